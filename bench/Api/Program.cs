@@ -81,7 +81,11 @@ async Task<int> RunAsync(ParseResult line)
     while (measured.Count < line.GetValue(rounds));
 
     List<Figure> figures = Rounds.Combine(measured);
-    figures = isOverEtcd ? Rounds.WithGoals(figures, Rounds.Combine(compared)) : figures;
+    if (isOverEtcd)
+    {
+        figures = Rounds.WithGoals(figures, Rounds.Combine(compared));
+    }
+
     FigureTable.Show(
         isOverEtcd ? "keelson apiserver and etcd, CPU of both" : "keelson up, CPU of the whole process",
         figures);

@@ -27,7 +27,11 @@ internal static class WriteProbe
                 recorder.Complete(put, result);
             }
 
-            longest = silence.Elapsed > longest ? silence.Elapsed : longest;
+            if (silence.Elapsed > longest)
+            {
+                longest = silence.Elapsed;
+            }
+
             if (put.Succeeded)
             {
                 silence.Restart();

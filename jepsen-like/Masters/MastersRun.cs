@@ -87,7 +87,11 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         await RecordFailureAsync(() => RunRoundsAsync(recovery, stopping));
         await calling.CancelAsync();
         await calls;
-        await (_unsettled.Count == 0 ? RecordFailureAsync(_objects.WaitForFinalWriteAsync) : Task.CompletedTask);
+        if (_unsettled.Count == 0)
+        {
+            await RecordFailureAsync(_objects.WaitForFinalWriteAsync);
+        }
+
         await watching.CancelAsync();
         await Task.WhenAll(leaders, polling, watches);
         return _objects.Record() with

@@ -76,10 +76,18 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
         var filler = new StoreFiller(sound.FirstOrDefault(testbed.Masters[0]).Api);
         await filler.CreateNamespaceAsync();
         Array.ForEach(machines, machine => machine.Disk!.Fill(left));
-        await (_random.Next(2) == 0 ? RestartAsync(machines[0]) : Task.CompletedTask);
+        if (_random.Next(2) == 0)
+        {
+            await RestartAsync(machines[0]);
+        }
+
         for (TimeSpan began = clock.Now, accepted = began; clock.Now - began < FullDiskLength;)
         {
-            accepted = await filler.RewriteAsync() ? clock.Now : accepted;
+            if (await filler.RewriteAsync())
+            {
+                accepted = clock.Now;
+            }
+
             if (2 * sound.Length > Testbed.MasterCount && clock.Now - accepted > RefusalMax)
             {
                 throw new TimeoutException($"{sound[0].Name} refuses writes while only another master's disk is full");

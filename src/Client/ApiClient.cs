@@ -41,7 +41,11 @@ public sealed class ApiClient(IApiConnection connection)
     public static ApiClient Connect(ClientOptions options)
     {
         ServerAccess access = ConfigurationFiles.ReadKubeconfig(options.Kubeconfig, options.Context);
-        access = options.CAFile is { } file ? access with { CABundle = PemSource.Read(file) } : access;
+        if (options.CAFile is { } file)
+        {
+            access = access with { CABundle = PemSource.Read(file) };
+        }
+
         var candidates = new ServerCandidates(options.ActsAs is { } user ? As(user, access) : access, options.Servers);
         return Over(FailoverConnection.Over(candidates, options.Time, options.Logger), access);
     }

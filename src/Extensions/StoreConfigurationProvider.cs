@@ -66,12 +66,19 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
     {
         try
         {
-            seen = seen == default ? Reload() : seen;
+            if (seen == default)
+            {
+                seen = Reload();
+            }
+
             await foreach (WatchBatch batch in store.WatchAsync(
                 KeyRange.Prefix(prefix), from: seen.Next(), cancellationToken: _disposed.Token))
             {
                 // The first read after several changes shows them all.
-                seen = batch.Revision > seen ? Reload() : seen;
+                if (batch.Revision > seen)
+                {
+                    seen = Reload();
+                }
             }
         }
         catch (StoreException exception) when (exception.Error == StoreError.Compacted)

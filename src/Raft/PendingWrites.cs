@@ -58,7 +58,11 @@ internal sealed class PendingWrites
         LogIndex durable = default;
         while (_pending.Count > 0 && _pending[0].Write <= write)
         {
-            durable = _pending[0].Last > durable ? _pending[0].Last : durable;
+            if (_pending[0].Last > durable)
+            {
+                durable = _pending[0].Last;
+            }
+
             _pending.RemoveAt(0);
         }
 

@@ -121,7 +121,11 @@ public sealed partial class RaftCore
         Role = RaftRole.Follower;
         Leader = leader;
         _elapsed = 0;
-        _earlyCampaigns = leader.Value == 0 ? _earlyCampaigns : 0;
+        if (leader.Value != 0)
+        {
+            _earlyCampaigns = 0;
+        }
+
         ResetElectionTimeout();
     }
 

@@ -268,7 +268,10 @@ public sealed partial class RaftCore
         _log.TruncateFrom(index);
         _configurations.TruncateFrom(index);
         _writes.TruncateFrom(index);
-        _unwritten = index < _unwritten ? index : _unwritten;
+        if (index < _unwritten)
+        {
+            _unwritten = index;
+        }
     }
 
     private void ResetElectionTimeout()

@@ -169,7 +169,10 @@ public static partial class KeelsonStoreExtensions
         }
         finally
         {
-            await (held is null ? lease.DisposeAsync() : default);
+            if (held is null)
+            {
+                await lease.DisposeAsync();
+            }
         }
 
         return held;

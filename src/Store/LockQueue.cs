@@ -63,7 +63,10 @@ internal sealed class LockQueue
             foreach (WatchChange change in batch.Changes.Where(static change => change.IsDelete))
             {
                 _ahead.Remove(change.KeyValue.Key);
-                CreateRevision = change.KeyValue.Key == Key ? default : CreateRevision;
+                if (change.KeyValue.Key == Key)
+                {
+                    CreateRevision = default;
+                }
             }
 
             _read = batch.Revision;

@@ -135,7 +135,11 @@ public sealed class RenewedLease : IAsyncDisposable
         try
         {
             bool isAlive = await _store.KeepLeaseAliveAsync(Id, linked.Token);
-            _renewed = isAlive ? began : _renewed;
+            if (isAlive)
+            {
+                _renewed = began;
+            }
+
             _hasFailed = false;
             return isAlive;
         }

@@ -75,7 +75,10 @@ public sealed partial class StoreNode
             _logger.BumpedRevision(Engine.State.Revision.Value);
         }
 
-        await (Removed.IsCompleted ? Task.CompletedTask : ServeAsync(stopping));
+        if (!Removed.IsCompleted)
+        {
+            await ServeAsync(stopping);
+        }
     }
 
     /// <summary>Returns when the member works in its cluster, was removed from it, or is stopped.</summary>

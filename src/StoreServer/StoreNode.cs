@@ -231,7 +231,11 @@ public sealed partial class StoreNode : IAsyncDisposable
             loops.RunAsync(new DiskMonitor(store, gate, TimeProvider.System, _logger).RunAsync),
             _keys?.RunAsync(loops) ?? Task.CompletedTask,
             _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
-        await (_options.IsUnattended ? AttendAsync(store, loops) : Task.CompletedTask);
+        if (_options.IsUnattended)
+        {
+            await AttendAsync(store, loops);
+        }
+
         _health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         _logger.Ready(identity.Member.ToString(), Addresses);
     }

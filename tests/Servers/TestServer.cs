@@ -50,7 +50,11 @@ public sealed class TestServer : IAsyncDisposable
             AdvertiseClientUrls = [socket],
         };
         StoreNode store = (await StoreNode.StartAsync(options, NullLogger.Instance))!;
-        await (prepare?.Invoke(store.KeyValues!) ?? Task.CompletedTask);
+        if (prepare is not null)
+        {
+            await prepare(store.KeyValues!);
+        }
+
         var certificates = new CertificateFiles(directory, TimeProvider.System);
         SharedTokenKey.WriteTo(directory);
         ApiServerNode node = await ApiServerNode.StartAsync(

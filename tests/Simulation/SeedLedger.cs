@@ -59,7 +59,11 @@ internal sealed class SeedLedger
         {
             _running.Remove(report.Seed);
             _virtualSeconds += report.VirtualMicroseconds / 1_000_000;
-            LastFailed = report.Violation is null ? LastFailed : Math.Max(LastFailed, report.Seed);
+            if (report.Violation is not null)
+            {
+                LastFailed = Math.Max(LastFailed, report.Seed);
+            }
+
             ulong first = _running.Count == 0 ? _next : _running.Min;
             File.WriteAllText(
                 _file, string.Create(CultureInfo.InvariantCulture, $"{first} {_virtualSeconds} {LastFailed} {First}"));

@@ -65,7 +65,11 @@ internal sealed class WatchCase(string name, int connections, double rate) : IAp
     {
         byte[] list = await server.Connections[0].ReadAsync(new ApiRequest("GET", $"{Pods.All}?limit=1"));
         ApiRequest request = new("GET", $"{Pods.All}?watch=true&resourceVersion={ObjectVersion.OfList(list)}");
-        request = IsProtobuf ? request with { Accept = CaseTable.Protobuf } : request;
+        if (IsProtobuf)
+        {
+            request = request with { Accept = CaseTable.Protobuf };
+        }
+
         Task[] following = new Task[Watches];
         RequestLoad opening = new(connections) { InFlight = Math.Min(ConnectingAtATime, connections.Length) };
         await opening.RunAsync(0, Watches, async (_, index) =>

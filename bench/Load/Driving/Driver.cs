@@ -275,7 +275,11 @@ internal sealed class Driver : IStreamHandler, IDisposable
                 return;
             }
 
-            doneAt = done && doneAt == 0 ? Stopwatch.GetTimestamp() : doneAt;
+            if (done && doneAt == 0)
+            {
+                doneAt = Stopwatch.GetTimestamp();
+            }
+
             if (done && Stopwatch.GetElapsedTime(doneAt) > _options.DrainTime)
             {
                 throw new TimeoutException($"{_busy} calls have got no answer");

@@ -19,7 +19,11 @@ internal sealed class MessageRemainder
     /// <summary>Returns a buffer for the whole message with its prefix.</summary>
     public Span<byte> Begin(int stream, FrameFlags flags, int length)
     {
-        _bytes = length > _bytes.Length ? new byte[length] : _bytes;
+        if (length > _bytes.Length)
+        {
+            _bytes = new byte[length];
+        }
+
         (Stream, Flags, _start, _end) = (stream, flags, 0, length);
         return _bytes.AsSpan(0, length);
     }

@@ -35,7 +35,11 @@ internal readonly record struct EtcdReply
                     break;
                 case 2:
                     ReadOnlySpan<byte> keyValue = reader.ReadBytes();
-                    modRevision = keys++ == 0 ? Number(keyValue, 3) : modRevision;
+                    if (keys++ == 0)
+                    {
+                        modRevision = Number(keyValue, 3);
+                    }
+
                     break;
                 case 4:
                     count = reader.ReadInt64();

@@ -71,7 +71,11 @@ internal sealed class WatchWorkload : IWorkload
                     break;
                 case 11:
                     ReadOnlySpan<byte> happened = reader.ReadBytes();
-                    started = events++ == 0 ? Started(happened) : started;
+                    if (events++ == 0)
+                    {
+                        started = Started(happened);
+                    }
+
                     break;
                 default:
                     reader.Skip();

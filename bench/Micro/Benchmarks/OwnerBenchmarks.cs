@@ -34,7 +34,11 @@ public class OwnerBenchmarks
         var pod = (Pod)ObjectJson.Read(
             Pod.Definition, Encoding.UTF8.GetBytes(PodSample.Json.Replace("NAME", "p", StringComparison.Ordinal)));
         ObjectDefaults.Apply(pod);
-        pod.Metadata.ManagedFields = hasOwners ? pod.Metadata.ManagedFields : null;
+        if (!hasOwners)
+        {
+            pod.Metadata.ManagedFields = null;
+        }
+
         return StorageCodec.Encode(pod);
     }
 

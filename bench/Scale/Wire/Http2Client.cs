@@ -58,7 +58,10 @@ internal sealed class Http2Client(
         finally
         {
             Handshakes.Release();
-            await (stream?.DisposeAsync() ?? default);
+            if (stream is not null)
+            {
+                await stream.DisposeAsync();
+            }
         }
     }
 

@@ -55,7 +55,11 @@ internal sealed class ProtobufFormat : WireFormat
         SequenceReader<byte> reader = new(bytes);
         frame = default;
         bool isWhole = reader.TryReadBigEndian(out int length) && reader.TryReadExact(length, out frame);
-        bytes = isWhole ? reader.UnreadSequence : bytes;
+        if (isWhole)
+        {
+            bytes = reader.UnreadSequence;
+        }
+
         return isWhole;
     }
 

@@ -175,7 +175,11 @@ internal sealed class ClassEmitter
     private void EmitFieldOf()
     {
         IEnumerable<string> names = _members.Select(member => member.JsonName);
-        names = IsKind ? names.Concat(["apiVersion", "kind"]) : names;
+        if (IsKind)
+        {
+            names = names.Concat(["apiVersion", "kind"]);
+        }
+
         _code.Line();
         _code.Line("private static int FieldOf(ReadOnlySpan<byte> name) => name.Length switch");
         _code.Line("{");

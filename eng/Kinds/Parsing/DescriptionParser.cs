@@ -188,7 +188,11 @@ internal sealed class DescriptionParser
             '?' => Presence.Optional,
             _ => Presence.Plain,
         };
-        type = presence == Presence.Plain ? type : type[..^1];
+        if (presence != Presence.Plain)
+        {
+            type = type[..^1];
+        }
+
         FieldShape shape = type.StartsWith("[]", StringComparison.Ordinal) ? FieldShape.List
             : type.StartsWith("map[string]", StringComparison.Ordinal) ? FieldShape.Map
             : FieldShape.Single;

@@ -80,7 +80,10 @@ internal static class ControlPlaneChecker
                     Guarantee.OnePerOrdinal, span.From, $"{span.Pod} ran twice at once", [$"{longest}", $"{span}"]);
             }
 
-            longest = longest?.To > span.To ? longest : span;
+            if (longest is null || longest.To <= span.To)
+            {
+                longest = span;
+            }
         }
     }
 }

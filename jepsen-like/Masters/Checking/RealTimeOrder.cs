@@ -21,7 +21,10 @@ internal sealed class RealTimeOrder(ChangeOrder order)
             while (_open.TryPeek(out (ObjectCall Call, long Place) next, out TimeSpan ended) && ended < call.Began)
             {
                 _open.Dequeue();
-                _floor = next.Place > _floor.Place ? next : _floor;
+                if (next.Place > _floor.Place)
+                {
+                    _floor = next;
+                }
             }
 
             if (Linearize(call) is { } anomaly)

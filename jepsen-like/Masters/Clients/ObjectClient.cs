@@ -36,7 +36,11 @@ internal sealed class ObjectClient(int number, IReadOnlyList<MasterMachine> mast
     /// <summary>Stays with one object for a while; otherwise nearly all its known versions would be stale.</summary>
     private ObjectCall Next()
     {
-        _name = _name.Length == 0 || _random.Next(4) == 0 ? $"o{_random.Next(Names)}" : _name;
+        if (_name.Length == 0 || _random.Next(4) == 0)
+        {
+            _name = $"o{_random.Next(Names)}";
+        }
+
         long version = _versions.GetValueOrDefault(_name);
         return _random.Next(10) switch
         {

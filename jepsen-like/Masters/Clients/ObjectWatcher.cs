@@ -38,7 +38,10 @@ internal sealed class ObjectWatcher(IReadOnlyList<MasterMachine> masters, Object
             if (masters.Count > 1)
             {
                 stay.CancelAfter(TimeSpan.FromSeconds(_random.NextDouble() * StaySecondsMax));
-                _reached = _sessions.Count > 0 && _random.Next(4) == 0 ? _sessions[^1].From : _reached;
+                if (_sessions.Count > 0 && _random.Next(4) == 0)
+                {
+                    _reached = _sessions[^1].From;
+                }
             }
 
             await WatchAsync(masters[_random.Next(masters.Count)], stay.Token);

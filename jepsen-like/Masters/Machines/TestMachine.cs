@@ -83,7 +83,11 @@ internal sealed class TestMachine : IDisposable
             ChangeAddress();
         }
 
-        await (Runtime?.BootAsync() ?? Task.CompletedTask);
+        if (Runtime is not null)
+        {
+            await Runtime.BootAsync();
+        }
+
         Server.Start();
     }
 

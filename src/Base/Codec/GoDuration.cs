@@ -56,7 +56,11 @@ public static class GoDuration
     {
         ReadOnlySpan<char> rest = text.AsSpan();
         bool isNegative = rest is ['-', ..];
-        rest = rest is ['-' or '+', ..] ? rest[1..] : rest;
+        if (rest is ['-' or '+', ..])
+        {
+            rest = rest[1..];
+        }
+
         if (rest is "0")
         {
             duration = TimeSpan.Zero;
@@ -71,7 +75,11 @@ public static class GoDuration
         }
 
         duration = error is null ? TimeSpan.FromTicks((long)(total / NanosecondsPerTick)) : TimeSpan.Zero;
-        duration = isNegative ? -duration : duration;
+        if (isNegative)
+        {
+            duration = -duration;
+        }
+
         return error is null ? null : $"{error} duration \"{text}\"";
     }
 

@@ -16,7 +16,11 @@ public static class IPText
     /// <summary>Parses an address.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, [NotNullWhen(true)] out IPAddress? address)
     {
-        text = text is ['[', .. var inner, ']'] && inner.Contains(':') ? inner : text;
+        if (text is ['[', .. var inner, ']'] && inner.Contains(':'))
+        {
+            text = inner;
+        }
+
         int last = text.LastIndexOf(':') + 1;
         address = ParseIPv4(text[last..]);
         return last == 0

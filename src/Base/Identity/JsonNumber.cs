@@ -19,7 +19,10 @@ internal static class JsonNumber
         long number = 0;
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
-            number = reader.TokenType == JsonTokenType.PropertyName ? number : reader.GetInt64();
+            if (reader.TokenType != JsonTokenType.PropertyName)
+            {
+                number = reader.GetInt64();
+            }
         }
 
         return number;

@@ -155,7 +155,10 @@ public sealed class EpochGate : IDisposable
         for (int index = 0; index < _slots.Length; index += SlotStride)
         {
             long announced = Volatile.Read(ref _slots[index]);
-            oldest = announced == 0 ? oldest : Math.Min(oldest, announced);
+            if (announced != 0)
+            {
+                oldest = Math.Min(oldest, announced);
+            }
         }
 
         return oldest;

@@ -45,7 +45,11 @@ internal sealed class ServerChoice(
         lock (_lock)
         {
             _users++;
-            _ = _isMonitored ? Task.CompletedTask : MonitorAsync();
+            if (!_isMonitored)
+            {
+                _ = MonitorAsync();
+            }
+
             _isMonitored = true;
             return _current;
         }

@@ -24,8 +24,15 @@ internal static class KeyDifference
                 : order == 0 && IsSame(next!, old!) ? null
                 : ChangePlan.Put(next!, keys);
             yield return (change, order >= 0 ? old : null);
-            next = order <= 0 ? await NextAsync(wanted) : next;
-            old = order >= 0 ? await NextAsync(present) : old;
+            if (order <= 0)
+            {
+                next = await NextAsync(wanted);
+            }
+
+            if (order >= 0)
+            {
+                old = await NextAsync(present);
+            }
         }
     }
 

@@ -37,7 +37,10 @@ internal static class KeyPages
 
             more = page.More && page.Values.Count > 0;
             limit = NextLimit(limit, bytes);
-            keys = more ? keys with { Key = (byte[])[.. page.Values[^1].Key.Span, 0] } : keys;
+            if (more)
+            {
+                keys = keys with { Key = (byte[])[.. page.Values[^1].Key.Span, 0] };
+            }
         }
     }
 

@@ -125,14 +125,22 @@ internal ref struct DnsReader
             int size = _bytes[at];
             if (size == 0)
             {
-                _at = pointers == 0 ? at + 1 : _at;
+                if (pointers == 0)
+                {
+                    _at = at + 1;
+                }
+
                 return new string(name[..Math.Max(0, length - 1)]);
             }
 
             if (size >= PointerBits && at + 1 < _bytes.Length && pointers < PointersMax)
             {
                 int target = ((size - PointerBits) << 8) | _bytes[at + 1];
-                _at = pointers++ == 0 ? at + 2 : _at;
+                if (pointers++ == 0)
+                {
+                    _at = at + 2;
+                }
+
                 // Each pointer must lead to before all that was read of the name, which rules out loops.
                 start = target >= DnsMessage.HeaderBytes && target < start ? target : _bytes.Length;
                 at = start;

@@ -103,7 +103,11 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
-        await (SandboxLogins is null ? Task.CompletedTask : PullSandboxImageAsync(SandboxLogins, cancellation));
+        if (SandboxLogins is not null)
+        {
+            await PullSandboxImageAsync(SandboxLogins, cancellation);
+        }
+
         var request = new RunPodSandboxRequest
         {
             Config = SandboxMessages.Of(config),

@@ -70,8 +70,14 @@ internal sealed class PluginAssignments(DevicePlugins plugins, DeviceRecords rec
                 assigned.Add(new(container.Name, resource, ids, edits.ToByteArray()));
                 bool ends = pod.Spec.InitContainers?.Contains(container) == true && !ContainerRules.IsSidecar(
                     container);
-                reusable = ends ? [.. reusable.Union(ids)] : reusable;
-                free = ends ? free : [.. free.Except(ids)];
+                if (ends)
+                {
+                    reusable = [.. reusable.Union(ids)];
+                }
+                else
+                {
+                    free = [.. free.Except(ids)];
+                }
             }
         }
 

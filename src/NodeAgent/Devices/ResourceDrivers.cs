@@ -52,9 +52,10 @@ internal sealed class ResourceDrivers(NodeSettings settings, TimeProvider time, 
                 var own = new ListOptions { FieldSelector = $"spec.nodeName={node}" };
                 foreach (ResourceSlice slice in (await client.ListAsync<ResourceSlice>("", own, cancellation)).Items)
                 {
-                    await (Find(slice.Spec.Driver) is null
-                        ? client.DeleteAsync(slice, null, cancellation)
-                        : Task.CompletedTask);
+                    if (Find(slice.Spec.Driver) is null)
+                    {
+                        await client.DeleteAsync(slice, null, cancellation);
+                    }
                 }
 
                 await _gone.WaitAsync(null, cancellation);

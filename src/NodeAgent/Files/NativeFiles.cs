@@ -122,7 +122,11 @@ internal static class NativeFiles
         while (true)
         {
             int error = RemoveFolder(ref path[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
-            error = error != NoFolder ? error : Unlink(ref path[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            if (error == NoFolder)
+            {
+                error = Unlink(ref path[0]) == 0 ? 0 : Marshal.GetLastPInvokeError();
+            }
+
             if (error is 0 or Missing or NotEmpty)
             {
                 return error != NotEmpty;

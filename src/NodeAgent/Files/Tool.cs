@@ -51,7 +51,10 @@ internal sealed class Tool(string name, TimeProvider time)
         try
         {
             await using StreamWriter? input = Input is null ? null : process.StandardInput;
-            await (input?.WriteAsync(Input) ?? Task.CompletedTask);
+            if (input is not null)
+            {
+                await input.WriteAsync(Input);
+            }
         }
         catch (IOException)
         {

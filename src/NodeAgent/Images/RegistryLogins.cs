@@ -43,7 +43,11 @@ internal static class RegistryLogins
     {
         string name = image.Split('@')[0];
         int tag = name.LastIndexOf(':');
-        name = tag > name.LastIndexOf('/') ? name[..tag] : name;
+        if (tag > name.LastIndexOf('/'))
+        {
+            name = name[..tag];
+        }
+
         if (name.Split('/', 2) is [var first, var rest]
             && (first == "localhost" || first.AsSpan().ContainsAny('.', ':') || first.Any(char.IsAsciiLetterUpper)))
         {
@@ -120,8 +124,12 @@ internal static class RegistryLogins
     {
         string pattern = key.Split("://")[^1];
         (string host, string path) = Split(pattern);
-        path = path is "/v1" or "/v2" || path.StartsWith("/v1/", StringComparison.Ordinal)
-            || path.StartsWith("/v2/", StringComparison.Ordinal) ? path[3..] : path;
+        if (path is "/v1" or "/v2" || path.StartsWith("/v1/", StringComparison.Ordinal)
+            || path.StartsWith("/v2/", StringComparison.Ordinal))
+        {
+            path = path[3..];
+        }
+
         return path == "/" ? host : host + path;
     }
 

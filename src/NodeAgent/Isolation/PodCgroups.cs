@@ -70,12 +70,19 @@ internal sealed class PodCgroups(
         bool isChanged = false;
         foreach (string group in podUids.SelectMany(GroupsOf))
         {
-            await (systemd?.StopAsync(Path.GetFileName(group), cancellation) ?? Task.CompletedTask);
+            if (systemd is not null)
+            {
+                await systemd.StopAsync(Path.GetFileName(group), cancellation);
+            }
+
             _files.Remove(group);
             isChanged = true;
         }
 
-        await (isChanged ? SetClassWeightAsync(Burstable, cancellation) : Task.CompletedTask);
+        if (isChanged)
+        {
+            await SetClassWeightAsync(Burstable, cancellation);
+        }
     }
 
     /// <summary>Removes the group around all pods with all in it, unless one still has a process.</summary>
@@ -84,7 +91,11 @@ internal sealed class PodCgroups(
     {
         if (SetsLimits && GroupOf("") is var group && _files.Exists(group) && !_files.HasProcesses(group))
         {
-            await (systemd?.StopAsync(Path.GetFileName(group), CancellationToken.None) ?? Task.CompletedTask);
+            if (systemd is not null)
+            {
+                await systemd.StopAsync(Path.GetFileName(group), CancellationToken.None);
+            }
+
             _files.Remove(group);
         }
     }

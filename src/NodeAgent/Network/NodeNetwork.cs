@@ -91,7 +91,11 @@ public sealed class NodeNetwork : IAsyncDisposable
         await StopAsync();
         await _pages.DisposeAsync();
         await _proxy.DisposeAsync();
-        await (_names?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_names is not null)
+        {
+            await _names.DisposeAsync();
+        }
+
         _metrics.Dispose();
         _stop.Dispose();
     }

@@ -80,12 +80,16 @@ internal static class NodeObjects
         status.Capacity = Merge(status.Capacity, description.Capacity);
         status.Allocatable = Merge(status.Capacity, description.Allocatable);
         // The node's own addresses are used until the cloud controller sets them.
-        status.Addresses = description.Cloud is not null && status.Addresses is { Count: > 0 } ? status.Addresses :
-        [
-            .. description.Addresses.Select(
-                static address => new NodeAddress { Type = "InternalIP", Address = address }),
-            new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
-        ];
+        if (description.Cloud is null || status.Addresses is not { Count: > 0 })
+        {
+            status.Addresses =
+            [
+                .. description.Addresses.Select(
+                    static address => new NodeAddress { Type = "InternalIP", Address = address }),
+                new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
+            ];
+        }
+
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;
         status.DeclaredFeatures = [.. Features];
         status.NodeInfo = description.System.Clone();

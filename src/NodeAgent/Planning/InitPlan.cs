@@ -25,7 +25,11 @@ internal static class InitPlan
         foreach (Container container in now.Spec.InitContainers ?? [])
         {
             RuntimeContainer? last = PodRestart.Current(now, container.Name);
-            last = last?.SandboxId == sandbox.Id ? last : null;
+            if (last?.SandboxId != sandbox.Id)
+            {
+                last = null;
+            }
+
             InitProgress progress = ContainerRules.IsSidecar(container) ? AddSidecar(draft, container, last)
                 : isInitialized ? InitProgress.Done
                 : AddInit(draft, container, last);

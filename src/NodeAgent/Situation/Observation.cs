@@ -11,7 +11,10 @@ internal static class Observation
         {
             ContainerWorkerState known = state[container.Name];
             ContainerWorkerState next = Add(known, container, now);
-            state = next == known ? state : state.With(container.Name, _ => next);
+            if (next != known)
+            {
+                state = state.With(container.Name, _ => next);
+            }
         }
 
         if (state.AllocatedToPod is null)

@@ -27,7 +27,11 @@ internal static class StaticManifest
         string hash = HashOf(content, $"{node} {path}");
         pod.Metadata.Uid = hash;
         pod.Metadata.Name = $"{pod.Metadata.Name}-{node}";
-        pod.Metadata.Namespace = pod.Metadata.Namespace.Length > 0 ? pod.Metadata.Namespace : "default";
+        if (pod.Metadata.Namespace.Length == 0)
+        {
+            pod.Metadata.Namespace = "default";
+        }
+
         pod.Metadata.Annotations = new Dictionary<string, string>(pod.Metadata.Annotations ?? [])
         {
             [StaticPodAnnotations.Source] = "file",

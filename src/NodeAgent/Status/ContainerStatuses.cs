@@ -54,7 +54,11 @@ internal sealed class ContainerStatuses(
             : WithoutContainer(container, before);
         if (waiting.TryGetValue(container.Name, out ContainerStateWaiting? reason) && status.State.Running is null)
         {
-            status.LastState = status.State.Terminated is null ? status.LastState : status.State;
+            if (status.State.Terminated is not null)
+            {
+                status.LastState = status.State;
+            }
+
             status.State = new ContainerState { Waiting = reason };
         }
 

@@ -54,7 +54,11 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
             throw new ConfigException(root.ErrorIfMissing!);
         }
 
-        await (isRecorded ? Task.CompletedTask : ReportAsync(volume, cancellation));
+        if (!isRecorded)
+        {
+            await ReportAsync(volume, cancellation);
+        }
+
         ShowInPodFolder(volume, root.Path);
     }
 

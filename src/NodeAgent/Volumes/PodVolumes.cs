@@ -44,7 +44,11 @@ internal sealed class PodVolumes(
             agent.Metrics?.VolumeOperations[
                 "volume_mount", root is null ? "fail-unknown" : "success", NodeMetrics.PluginOf(source)]
                 .Record(agent.Time.GetElapsedTime(start));
-            roots = root is null ? roots : roots.SetItem(source.Name, root);
+            if (root is not null)
+            {
+                roots = roots.SetItem(source.Name, root);
+            }
+
             hasFailed |= root is null;
         }
 

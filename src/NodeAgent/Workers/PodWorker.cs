@@ -107,7 +107,11 @@ internal sealed class PodWorker
         {
             bool isNewer = VersionOf(pod) > VersionOf(_pod);
             bool isUrgent = (isDeleted && !_isDeleted) || (isNewer && EndsSooner(_pod, pod));
-            _pod = isNewer ? pod : _pod;
+            if (isNewer)
+            {
+                _pod = pod;
+            }
+
             _isDeleted |= isDeleted;
             if (isUrgent)
             {
@@ -337,7 +341,11 @@ internal sealed class PodWorker
             PodWorkerState probed = reported.WithProbesOf(Volatile.Read(ref _state));
             bool isReported = ReferenceEquals(probed, reported)
                 || await TryReportAgainAsync(now with { State = probed }, cancellation);
-            reported = isReported ? probed : reported;
+            if (isReported)
+            {
+                reported = probed;
+            }
+
             await _wake.WaitAsync(isReported ? null : _agent.Clock.Now + RetryDelays.AfterFailure, cancellation);
         }
     }
@@ -371,7 +379,11 @@ internal sealed class PodWorker
         lock (_gate)
         {
             // A static pod has no version.
-            _pod = reported is not null && VersionOf(reported) >= VersionOf(_pod) ? reported : _pod;
+            if (reported is not null && VersionOf(reported) >= VersionOf(_pod))
+            {
+                _pod = reported;
+            }
+
             _reporting = null;
         }
 

@@ -40,7 +40,11 @@ internal sealed class ProbeLoop(IProber prober, TimeProvider time, ProbeTarget t
         {
             OnResult(result);
             bool? before = count.Verdict;
-            count = result.IsUnknown ? count : count.Next(probe, result.IsSuccess);
+            if (!result.IsUnknown)
+            {
+                count = count.Next(probe, result.IsSuccess);
+            }
+
             if (count.Verdict is { } verdict && verdict != before)
             {
                 decide(verdict);

@@ -64,19 +64,29 @@ internal sealed class RaftLog
         _terms.TruncateFrom(index);
         _window.TruncateFrom(index);
         _reloaded.Forget();
-        Durable = index.Previous < Durable ? index.Previous : Durable;
+        if (index.Previous < Durable)
+        {
+            Durable = index.Previous;
+        }
     }
 
     public void Commit(LogIndex index)
     {
         Invariant.Require(index <= Last);
-        Committed = index > Committed ? index : Committed;
+        if (index > Committed)
+        {
+            Committed = index;
+        }
     }
 
     public void MarkDurable(LogIndex index)
     {
         Invariant.Require(index <= Last);
-        Durable = index > Durable ? index : Durable;
+        if (index > Durable)
+        {
+            Durable = index;
+        }
+
         Evict();
     }
 

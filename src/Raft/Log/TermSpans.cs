@@ -67,7 +67,10 @@ internal sealed class TermSpans
     {
         Invariant.Require(index > Base.Index);
         _spans.RemoveAll(span => span.Index >= index);
-        Last = index.Previous < Last ? index.Previous : Last;
+        if (index.Previous < Last)
+        {
+            Last = index.Previous;
+        }
     }
 
     /// <summary>Removes the entries up to <paramref name="index"/>, except the term of the last one.</summary>

@@ -46,7 +46,10 @@ public sealed record Configuration
         if (IsJoint)
         {
             LogIndex outgoing = Agreed(Outgoing, reached);
-            index = outgoing < index ? outgoing : index;
+            if (outgoing < index)
+            {
+                index = outgoing;
+            }
         }
 
         return index;

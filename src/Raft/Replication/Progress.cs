@@ -108,7 +108,11 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
         }
 
         Match = index;
-        Next = Next > index ? Next : index.Next;
+        if (Next <= index)
+        {
+            Next = index.Next;
+        }
+
         ProbeSent = false;
         return true;
     }

@@ -28,7 +28,11 @@ public static class CertificateSubject
                 if (type is CommonName or Organization)
                 {
                     string value = ReadText(attribute);
-                    name = type == CommonName ? value : name;
+                    if (type == CommonName)
+                    {
+                        name = value;
+                    }
+
                     groups.AddRange(type == Organization ? [value] : []);
                 }
             }

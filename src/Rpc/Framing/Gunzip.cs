@@ -25,7 +25,10 @@ internal static class Gunzip
             while (length <= lengthMax && (count = gzip.Read(output, length, output.Length - length)) > 0)
             {
                 length += count;
-                output = length == output.Length ? Grow(output) : output;
+                if (length == output.Length)
+                {
+                    output = Grow(output);
+                }
             }
 
             status = length > lengthMax ? FrameErrors.TooLargeExpanded(lengthMax) : default;

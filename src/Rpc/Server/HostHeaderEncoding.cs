@@ -30,7 +30,11 @@ internal sealed class HostHeaderEncoding : Encoding
         int scheme = text.IndexOf("://", StringComparison.Ordinal);
         string host = scheme < 0 ? text : text[(scheme + "://".Length)..];
         int end = host.IndexOf('/', StringComparison.Ordinal);
-        host = end < 0 ? host : host[..end];
+        if (end >= 0)
+        {
+            host = host[..end];
+        }
+
         return IsHost(host) ? host : Unreadable;
     }
 

@@ -81,7 +81,11 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
 
         _options.Observer?.Started(route);
         RpcStatus error = context.Open(route, _options.ReceiveMessageBytesMax);
-        error = error.IsOK && _options.Gate is { } gate ? gate.Enter(route, context) : error;
+        if (error.IsOK && _options.Gate is { } gate)
+        {
+            error = gate.Enter(route, context);
+        }
+
         if (!error.IsOK)
         {
             EndUnary(context, error);

@@ -139,7 +139,10 @@ internal sealed class RpcStream : IMessageReader, IMessageWriter
         lock (_gate)
         {
             isFirst = !_isClosed && Failure.IsOK;
-            Failure = isFirst ? status : Failure;
+            if (isFirst)
+            {
+                Failure = status;
+            }
         }
 
         if (isFirst)

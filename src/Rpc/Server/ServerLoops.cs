@@ -24,7 +24,11 @@ public sealed partial class ServerLoops(TimeProvider time, ILogger logger, Cance
     {
         try
         {
-            await (delay > TimeSpan.Zero ? Task.Delay(delay, time, stop) : Task.CompletedTask);
+            if (delay > TimeSpan.Zero)
+            {
+                await Task.Delay(delay, time, stop);
+            }
+
             await loop(stop);
         }
         catch (Exception exception) when (!stop.IsCancellationRequested)

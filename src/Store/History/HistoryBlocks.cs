@@ -99,7 +99,11 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
             NativeBlock fetched = Fetch(segment, start, length);
             changes = BlockIndex.Of(fetched.Span);
             bytes = stripe.Add(key, fetched, changes, out bool isKept);
-            evictions = isKept ? evictions : HistoryBlock.Transient;
+            if (!isKept)
+            {
+                evictions = HistoryBlock.Transient;
+            }
+
             CollectWhenDue();
         }
 

@@ -176,7 +176,11 @@ internal sealed class HistoryStore : IDisposable
         }
 
         // A segment may end within a revision, and only the main revision of its last frame is known.
-        _last = _segment is null ? default : _last;
+        if (_segment is null)
+        {
+            _last = default;
+        }
+
         frame.KeyValue.CopyTo(Append(frame.Revision, frame.Flags, frame.KeyValue.Length));
     }
 

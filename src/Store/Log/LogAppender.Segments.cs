@@ -281,7 +281,11 @@ internal sealed partial class LogAppender
         {
             int last = _segments.Count == 0 ? 0 : CurrentSegment.Bytes;
             long grown = Math.Min((_isGrowing ? 2L : 1L) * last, _options.GrownSegmentBytes);
-            grown = HasBegun ? grown : Math.Min(grown, LogOptions.StartSegmentBytesMax);
+            if (!HasBegun)
+            {
+                grown = Math.Min(grown, LogOptions.StartSegmentBytesMax);
+            }
+
             long bytes = Math.Max(grown, _options.FirstSegmentBytes);
             while (bytes < _bytesWanted)
             {

@@ -185,7 +185,11 @@ internal sealed partial class LogAppender : IDisposable
         {
             _inFlight.Dequeue();
             Durable = oldest.Last;
-            _provenDurable = oldest.Watermark > _provenDurable ? oldest.Watermark : _provenDurable;
+            if (oldest.Watermark > _provenDurable)
+            {
+                _provenDurable = oldest.Watermark;
+            }
+
             oldest.ReleaseLargeBuffer();
             _freeWrites.Push(oldest);
         }

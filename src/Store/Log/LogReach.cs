@@ -61,7 +61,10 @@ internal static class LogReach
         string? last = null;
         foreach (string name in disk.List())
         {
-            last = IsFileName(name) ? name : last;
+            if (IsFileName(name))
+            {
+                last = name;
+            }
         }
 
         return last;

@@ -67,7 +67,11 @@ internal sealed class LogReader : IDisposable
             return false;
         }
 
-        _incarnation = offset == 0 ? header.Incarnation : _incarnation;
+        if (offset == 0)
+        {
+            _incarnation = header.Incarnation;
+        }
+
         return true;
     }
 

@@ -207,7 +207,11 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         }
 
         Tail = Tail.After(header, LogRecordHeader.Hash(record, payload), payload);
-        _watermark = header.Watermark > _watermark ? header.Watermark : _watermark;
+        if (header.Watermark > _watermark)
+        {
+            _watermark = header.Watermark;
+        }
+
         return true;
     }
 

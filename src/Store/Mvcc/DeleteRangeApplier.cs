@@ -76,7 +76,11 @@ internal sealed class DeleteRangeApplier(
         while (state.Versions.MoveNext(interval, out VersionEntry entry))
         {
             ChangeRevision change = state.NextChange();
-            first = deleted == 0 ? change : first;
+            if (deleted == 0)
+            {
+                first = change;
+            }
+
             Delete(entry, change, previous);
             deleted++;
         }

@@ -28,7 +28,11 @@ internal sealed class LateDetachment(WorkingState state, PageStore pages, scoped
         (byte[] lease, byte[] next) = LeaseEntry.Attachments(id);
         byte[] start = [.. lease, .. _start];
         byte[] end = _end.Length == 0 ? next : [.. lease, .. _end];
-        start = start.AsSpan().SequenceCompareTo(_position) < 0 ? _position : start;
+        if (start.AsSpan().SequenceCompareTo(_position) < 0)
+        {
+            start = _position;
+        }
+
         if (state.Cursor.Seek(state.LeaseKeys.Root, start, default)
             && (end.Length == 0 || state.Cursor.CompareKey(end) < 0))
         {

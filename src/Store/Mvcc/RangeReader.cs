@@ -109,7 +109,11 @@ internal sealed class RangeReader(
                 break;
             }
 
-            entry = request.KeysOnly ? entry with { ValueLength = 0 } : entry;
+            if (request.KeysOnly)
+            {
+                entry = entry with { ValueLength = 0 };
+            }
+
             int length = ProtoSize.Message(keyValuesField, entry.KeyValueBytes(_versions.KeyLength));
             largest = Math.Max(largest, length);
             bytes += length;

@@ -87,7 +87,11 @@ internal sealed class RevisionSlice
             kept--;
         }
 
-        To = kept < _count ? to : To;
+        if (kept < _count)
+        {
+            To = to;
+        }
+
         _count = kept;
     }
 

@@ -35,7 +35,11 @@ internal sealed class SettingsApplier(WorkingState state)
                 state.Settings.Insert(key, default, value, live: true);
             }
 
-            state.IsProtected = name.SequenceEqual(AuthSettings.Enabled) ? hasValue : state.IsProtected;
+            if (name.SequenceEqual(AuthSettings.Enabled))
+            {
+                state.IsProtected = hasValue;
+            }
+
             state.HasAuthChanges |= name.StartsWith(AuthSettings.Prefix);
         }
 

@@ -160,8 +160,16 @@ internal sealed class StateMachine
         ReadOnlySpan<byte> conditions, scoped in ConditionalRequest conditional, ProtoBuffer? response)
     {
         StoreError refused = AlarmGuard.Check(_state.Alarms, conditional.Kind, conditional.Request);
-        refused = refused == StoreError.None ? _settings.Compare(conditions) : refused;
-        refused = refused == StoreError.None ? _leaseConditions.Compare(conditions) : refused;
+        if (refused == StoreError.None)
+        {
+            refused = _settings.Compare(conditions);
+        }
+
+        if (refused == StoreError.None)
+        {
+            refused = _leaseConditions.Compare(conditions);
+        }
+
         return refused == StoreError.None ? Execute(conditional.Kind, conditional.Request, response) : refused;
     }
 

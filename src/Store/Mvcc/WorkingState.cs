@@ -276,7 +276,11 @@ internal sealed class WorkingState
         Invariant.Require(KeepsRequestStart);
         StoreState published = _published;
         PagePin pin = PinCurrent(out StoreState current);
-        Before = HasChanges ? Before : current with { Revision = Revision, Before = Before ?? published };
+        if (!HasChanges)
+        {
+            Before = current with { Revision = Revision, Before = Before ?? published };
+        }
+
         return pin;
     }
 
@@ -343,7 +347,11 @@ internal sealed class WorkingState
         ulong chainHash = EndBatch(index, term);
         _pages.Revisions.Add(Revision, _pages.Batch);
         _pages.Freeze();
-        AuthIndex = HasAuthChanges ? index : AuthIndex;
+        if (HasAuthChanges)
+        {
+            AuthIndex = index;
+        }
+
         HasAuthChanges = false;
         _published = new StoreState
         {

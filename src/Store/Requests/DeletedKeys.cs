@@ -106,8 +106,14 @@ internal sealed class DeletedKeys
         {
             int middle = (low + high) >> 1;
             bool isAfter = _sorted[middle].Start.AsSpan().SequenceCompareTo(key) > 0;
-            low = isAfter ? low : middle + 1;
-            high = isAfter ? middle : high;
+            if (!isAfter)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
         return low;

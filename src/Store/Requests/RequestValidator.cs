@@ -57,7 +57,11 @@ internal static class RequestValidator
     public static StoreError CheckTxn(ReadOnlySpan<byte> message, RequestLimits limits)
     {
         StoreError error = CheckTxn(message, limits.TxnOperationsMax, RequestLimits.TxnDepthMax);
-        error = error != StoreError.None ? error : TxnOverlap.Check(new TxnRequest(message));
+        if (error == StoreError.None)
+        {
+            error = TxnOverlap.Check(new TxnRequest(message));
+        }
+
         // etcd decodes the whole message first, so a malformed part takes precedence over other errors.
         return error == StoreError.None || TxnShape.IsWellFormed(message) ? error : StoreError.Malformed;
     }
@@ -91,7 +95,11 @@ internal static class RequestValidator
         StoreError error = CheckCompares(txn.Compares);
         // A nested transaction may have as many operations as its parent leaves (etcd 3.5: checkTxnRequest passes
         // maxTxnOps - opc down).
-        error = error != StoreError.None ? error : CheckBranch(txn.Success, operationsLeft - operations, depthLeft - 1);
+        if (error == StoreError.None)
+        {
+            error = CheckBranch(txn.Success, operationsLeft - operations, depthLeft - 1);
+        }
+
         return error != StoreError.None ? error : CheckBranch(txn.Failure, operationsLeft - operations, depthLeft - 1);
     }
 

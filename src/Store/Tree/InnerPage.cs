@@ -92,8 +92,15 @@ internal readonly ref struct InnerPage
                 order = separator is { } from ? from.CompareTo(revision) : 0;
             }
 
-            low = order >= 0 ? middle + 1 : low;
-            high = order >= 0 ? high : middle;
+            if (order >= 0)
+            {
+                low = middle + 1;
+            }
+
+            if (order < 0)
+            {
+                high = middle;
+            }
         }
 
         return low - 1;

@@ -111,8 +111,14 @@ internal readonly ref struct LeafPage
                 order = revision == ChangeRevision.Last ? -1 : Revision(middle).CompareTo(revision);
             }
 
-            low = order > 0 ? middle + 1 : low;
-            high = order > 0 ? high : middle;
+            if (order > 0)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
         return low;
@@ -135,8 +141,14 @@ internal readonly ref struct LeafPage
         {
             int middle = (low + high) >> 1;
             bool same = KeyOffset(middle) == offset;
-            low = same ? middle + 1 : low;
-            high = same ? high : middle;
+            if (same)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
         }
 
         return low;

@@ -77,8 +77,11 @@ internal sealed class TreeCheckpoint : IDisposable
                     break;
                 }
 
-                segment = _piece.WrittenCount == 0 ? _pageAddress.Segment : segment;
-                offset = _piece.WrittenCount == 0 ? _pageAddress.Offset : offset;
+                if (_piece.WrittenCount == 0)
+                {
+                    segment = _pageAddress.Segment;
+                    offset = _pageAddress.Offset;
+                }
             }
 
             if (_pageAddress.Segment != segment)

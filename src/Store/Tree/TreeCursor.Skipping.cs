@@ -150,8 +150,14 @@ internal sealed partial class TreeCursor
         {
             int middle = (from + to) >> 1;
             bool newer = leaf.Revision(middle) > atMost;
-            from = newer ? middle + 1 : from;
-            to = newer ? to : middle;
+            if (newer)
+            {
+                from = middle + 1;
+            }
+            else
+            {
+                to = middle;
+            }
         }
 
         return from;

@@ -49,7 +49,10 @@ internal sealed class WatchGroup(WatchRange range)
         {
             _reachesEnd |= child._reachesEnd;
             bool isLarger = child._largestEnd.Span.SequenceCompareTo(_largestEnd.Span) > 0;
-            _largestEnd = isLarger ? child._largestEnd : _largestEnd;
+            if (isLarger)
+            {
+                _largestEnd = child._largestEnd;
+            }
         }
     }
 }

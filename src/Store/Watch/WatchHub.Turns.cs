@@ -127,7 +127,10 @@ internal sealed partial class WatchHub
 
             while (_liveCursor.TryNext(new Revision(upTo), out HistoryFrame frame))
             {
-                upTo = Collect(frame, isLive: true) ? frame.Revision.Main : upTo;
+                if (Collect(frame, isLive: true))
+                {
+                    upTo = frame.Revision.Main;
+                }
             }
 
             _liveCursorNext = upTo + 1;

@@ -29,8 +29,16 @@ internal readonly record struct WatchRange(Bytes Key, Bytes End, WatchFilters Fi
     public int CompareTo(WatchRange other)
     {
         int order = Key.Span.SequenceCompareTo(other.Key.Span);
-        order = order != 0 ? order : End.Span.SequenceCompareTo(other.End.Span);
-        order = order != 0 ? order : Filters.CompareTo(other.Filters);
+        if (order == 0)
+        {
+            order = End.Span.SequenceCompareTo(other.End.Span);
+        }
+
+        if (order == 0)
+        {
+            order = Filters.CompareTo(other.Filters);
+        }
+
         return order != 0 ? order : PreviousKeyValue.CompareTo(other.PreviousKeyValue);
     }
 

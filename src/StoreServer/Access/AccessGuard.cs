@@ -69,7 +69,11 @@ internal sealed class AccessGuard(IMemberEngine member, ICallerTokens tokens, bo
         {
             bool isCurrent = rule.IsCurrent(request.Span);
             RpcStatus status = isCurrent ? await CatchUpAsync() : RpcStatus.OK;
-            status = status.IsOK ? await AuthorizeNowAsync(call, rule, request, isCurrent) : status;
+            if (status.IsOK)
+            {
+                status = await AuthorizeNowAsync(call, rule, request, isCurrent);
+            }
+
             if (status.IsOK || isCurrent || rule.IsLocal(request.Span))
             {
                 return status;

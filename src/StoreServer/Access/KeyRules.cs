@@ -25,7 +25,11 @@ internal static class KeyRules
         var put = PutRequest.Parse(message);
         var key = new KeyInterval(put.Key, default);
         RpcStatus status = access.AllowWrite(key);
-        status = status.IsOK && put.Lease != 0 ? access.AllowLease(put.Lease, writes: true) : status;
+        if (status.IsOK && put.Lease != 0)
+        {
+            status = access.AllowLease(put.Lease, writes: true);
+        }
+
         return status.IsOK && put.PreviousKeyValue ? access.AllowRead(key) : status;
     }
 
@@ -74,7 +78,10 @@ internal static class KeyRules
         RpcStatus status = access.AllowUsers();
         foreach (long lease in access.Leases.Leases)
         {
-            status = status.IsOK ? access.AllowLease(lease, writes: false) : status;
+            if (status.IsOK)
+            {
+                status = access.AllowLease(lease, writes: false);
+            }
         }
 
         return status;

@@ -55,7 +55,10 @@ internal sealed class WatchPermits(AccessGuard guard, RpcCall call)
             }
 
             // If this watch and the others were checked against different versions of the users, check all again.
-            _seen = permit.Permit == _seen ? _seen : 0;
+            if (permit.Permit != _seen)
+            {
+                _seen = 0;
+            }
         }
     }
 

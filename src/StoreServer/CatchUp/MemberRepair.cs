@@ -112,7 +112,11 @@ internal sealed class MemberRepair(MemberEngineOptions options, IClock clock, St
     {
         bool? hasMajority = _members.AreMajorityOf(replica.Status.Configuration);
         bool hasSource = _members.Sound.Length > 0;
-        _hopeMilliseconds = hasSource || hasMajority != false ? Now : _hopeMilliseconds;
+        if (hasSource || hasMajority != false)
+        {
+            _hopeMilliseconds = Now;
+        }
+
         IsHopeless = Now - _hopeMilliseconds > FreshTimeouts * ElectionMilliseconds;
 
         // Without its log, a member needs a state that has all of it, which only a working cluster is sure to reach.

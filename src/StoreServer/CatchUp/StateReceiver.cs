@@ -123,7 +123,10 @@ internal sealed class StateReceiver : IDisposable
     {
         lock (_lock)
         {
-            _transfer = _isBusy ? _transfer : 0;
+            if (!_isBusy)
+            {
+                _transfer = 0;
+            }
         }
     }
 
@@ -217,7 +220,11 @@ internal sealed class StateReceiver : IDisposable
         {
             _isBusy = false;
             _position = position;
-            _transfer = error is null ? _transfer : 0;
+            if (error is not null)
+            {
+                _transfer = 0;
+            }
+
             _wasRefused = error is not null;
             _isClosed |= result is not null;
         }

@@ -115,7 +115,11 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         RpcStatus status = await GuardAsync(
             target.Route, call, async () => await target.Handler.HandleAsync(call, requests, responses));
         gate.Leave(call);
-        status = requests.Error.IsOK ? status : requests.Error;
+        if (!requests.Error.IsOK)
+        {
+            status = requests.Error;
+        }
+
         if (!status.IsOK && !context.RequestAborted.IsCancellationRequested)
         {
             await responses.EndAsync(status);

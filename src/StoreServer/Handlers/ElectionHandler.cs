@@ -98,7 +98,10 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             status = entry.Value.Span.SequenceEqual(request.Value.Span)
                 ? RpcStatus.OK
                 : (await ProclaimAsync(ticket, request.Value.Memory, cancellation)).Status;
-            status = status.IsOK ? await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation) : status;
+            if (status.IsOK)
+            {
+                status = await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation);
+            }
         }
         finally
         {

@@ -75,7 +75,11 @@ internal sealed class HealthChecks
         string[] excluded = [.. context.Request.Query["exclude"].OfType<string>()];
         bool isSerializable = context.Request.Query["serializable"].ToString() == "true";
         string reason = AlarmReason(excluded);
-        reason = reason.Length > 0 ? reason : await ServiceReasonAsync(isSerializable);
+        if (reason.Length == 0)
+        {
+            reason = await ServiceReasonAsync(isSerializable);
+        }
+
         bool isHealthy = reason.Length == 0;
         _metrics.RecordHealth(isHealthy);
         if (!isHealthy)

@@ -61,7 +61,11 @@ internal sealed class WaitHub(V2Store keys) : IDisposable
                 return null;
             }
 
-            _seen = Count++ == 0 ? index : _seen;
+            if (Count++ == 0)
+            {
+                _seen = index;
+            }
+
             var waiter = new V2Waiter(range, first == 0 ? index + 1 : first, _seen);
             if (!_waiters.TryGetValue(range.Path, out HashSet<V2Waiter>? samePath))
             {
@@ -178,7 +182,11 @@ internal sealed class WaitHub(V2Store keys) : IDisposable
         string above = V2NodePath.Root;
         foreach (string name in V2NodePath.NamesOf(path).Prepend(""))
         {
-            above = name.Length == 0 ? above : V2NodePath.Join(above, name);
+            if (name.Length != 0)
+            {
+                above = V2NodePath.Join(above, name);
+            }
+
             if (_waiters.TryGetValue(above, out HashSet<V2Waiter>? waiters))
             {
                 yield return waiters;

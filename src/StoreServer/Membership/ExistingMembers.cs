@@ -32,7 +32,10 @@ internal static class ExistingMembers
                 existing,
                 $"PeerURLs: no match found for existing member ({new MemberId(member.ID)}, "
                 + $"[{string.Join(' ', member.PeerURLs)}])");
-            found = match.Name == options.Name ? member : found;
+            if (match.Name == options.Name)
+            {
+                found = member;
+            }
         }
 
         return found ?? throw Mismatch(existing, $"couldn't find local name \"{options.Name}\"");

@@ -29,7 +29,11 @@ internal sealed class HistoryComparison(MemberEngine member, PeerNetwork network
     public async Task<(IReadOnlyList<HistoryReport> Reports, int Members)> CompareAsync(
         Revision revision, CancellationToken cancellationToken)
     {
-        revision = revision.Value > 0 ? revision : member.Engine.State.Revision;
+        if (revision.Value <= 0)
+        {
+            revision = member.Engine.State.Revision;
+        }
+
         HistoryReport own = await ReadAsync(revision);
         MemberId[] others =
         [

@@ -25,7 +25,11 @@ internal sealed class LogPlacement
     /// <summary>Returns the origin as the identity file records it afterwards.</summary>
     public MemberOrigin Move(MemberOrigin origin, ILogger logger)
     {
-        origin = _isSeparate ? Mark(origin) : origin;
+        if (_isSeparate)
+        {
+            origin = Mark(origin);
+        }
+
         if (_wanted.Length > 0 && LogDirectory.Move(_directory, _wanted))
         {
             logger.MovedLog(_wanted);

@@ -216,9 +216,11 @@ internal sealed class ConfigurationFile
         bool isNanoseconds = flag.Kind == FlagKind.Duration
             && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
         FlagValue? value = FlagValue.Parse(flag.Kind, isNanoseconds ? text + "ns" : text, out error);
-        error = flag.Kind == FlagKind.Unsigned && text.StartsWith('-')
-            ? "expected a number that is not negative"
-            : error;
+        if (flag.Kind == FlagKind.Unsigned && text.StartsWith('-'))
+        {
+            error = "expected a number that is not negative";
+        }
+
         return value;
     }
 }

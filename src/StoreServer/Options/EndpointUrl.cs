@@ -95,7 +95,11 @@ public sealed record EndpointUrl
         int colon = authority.LastIndexOf(':');
         string host = colon < 0 ? "" : authority[..colon];
         bool isBracketed = host.StartsWith('[') && host.EndsWith(']');
-        host = isBracketed ? host[1..^1] : host;
+        if (isBracketed)
+        {
+            host = host[1..^1];
+        }
+
         bool isNamed = host.Length > 0 && (isBracketed || !host.Contains(':', StringComparison.Ordinal));
         if (!isNamed || !ushort.TryParse(authority.AsSpan(colon + 1), NumberStyles.None, null, out ushort port))
         {

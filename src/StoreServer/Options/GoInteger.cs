@@ -25,10 +25,17 @@ internal static class GoInteger
             int digit = letter == '_' ? 0 : ValueOf(letter);
             isWhole &= letter == '_' ? isSeparable : digit < radix;
             isSeparable = letter != '_';
-            number = letter == '_' ? number : Int128.Min((number * radix) + digit, Ceiling);
+            if (letter != '_')
+            {
+                number = Int128.Min((number * radix) + digit, Ceiling);
+            }
         }
 
-        number = text.StartsWith('-') ? -number : number;
+        if (text.StartsWith('-'))
+        {
+            number = -number;
+        }
+
         return isWhole && isSeparable;
     }
 

@@ -24,7 +24,11 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     public byte[] Encode()
     {
         byte[] urls = Encoding.UTF8.GetBytes(Urls ?? "");
-        urls = urls.Length <= UrlsBytesMax ? urls : [];
+        if (urls.Length > UrlsBytesMax)
+        {
+            urls = [];
+        }
+
         var payload = new byte[PeerFrameLayout.HelloBytes + urls.Length + (Directory is null ? 0 : sizeof(ulong))];
         urls.CopyTo(payload, PeerFrameLayout.HelloBytes);
         if (Directory is { } directory)

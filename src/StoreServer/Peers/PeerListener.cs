@@ -176,7 +176,11 @@ internal sealed class PeerListener : IAsyncDisposable
         }
         finally
         {
-            await (incoming?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (incoming is not null)
+            {
+                await incoming.DisposeAsync();
+            }
+
             socket.Dispose();
             Remove(receiver);
             Interlocked.Decrement(ref _open);

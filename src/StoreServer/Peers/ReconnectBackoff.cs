@@ -12,8 +12,16 @@ internal sealed class ReconnectBackoff(PeerOptions options)
     public TimeSpan Next(TimeSpan before, bool isRefused)
     {
         TimeSpan next = before * 2;
-        next = next < options.RetryMin ? options.RetryMin : next;
-        next = next > options.RetryMax || isRefused ? options.RetryMax : next;
+        if (next < options.RetryMin)
+        {
+            next = options.RetryMin;
+        }
+
+        if (next > options.RetryMax || isRefused)
+        {
+            next = options.RetryMax;
+        }
+
         ulong drawn;
         lock (_lock)
         {

@@ -52,7 +52,10 @@ internal sealed class ForwardedCalls(
             while (status.IsOK && await member.ResponseStream.MoveNext(CancellationToken.None))
             {
                 status = Write(call, member.ResponseStream.Current, responses.Begin());
-                status = !status.IsOK || await responses.SendAsync() ? status : call.CancellationStatus;
+                if (status.IsOK && !await responses.SendAsync())
+                {
+                    status = call.CancellationStatus;
+                }
             }
 
             return Log(call, status);

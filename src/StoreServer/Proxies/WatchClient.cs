@@ -209,7 +209,11 @@ internal sealed class WatchClient(WatchFeeds feeds, EtcdCallOptions caller)
             return;
         }
 
-        _progress = _progress is null || header.Revision < _progress.Revision ? header : _progress;
+        if (_progress is null || header.Revision < _progress.Revision)
+        {
+            _progress = header;
+        }
+
         if (_awaited.Count == 0 && _progress.Revision >= _sentRevision)
         {
             Send(new WatchResponse { Header = _progress, WatchId = WatchFeed.NoWatch });

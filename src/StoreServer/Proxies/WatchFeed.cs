@@ -94,7 +94,11 @@ internal sealed class WatchFeed(WatchFeeds feeds, string? name, AsyncDuplexStrea
         lock (feeds.Gate)
         {
             Header = new ResponseHeader(response.Header ?? new ResponseHeader());
-            Header.Revision = response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : Header.Revision;
+            if (response.Events.Count > 0)
+            {
+                Header.Revision = response.Events[^1].Kv.ModRevision;
+            }
+
             feeds.CoalescedEvents.Add((long)response.Events.Count * Math.Max(0, Count - 1));
             foreach ((WatchClient client, long id) in _watches.ToArray())
             {

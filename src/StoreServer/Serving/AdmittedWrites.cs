@@ -25,7 +25,11 @@ internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
         await Task.Yield();
         try
         {
-            request = kind == RequestKind.Txn ? store.Engine.Readers.CompareEarly(request) : request;
+            if (kind == RequestKind.Txn)
+            {
+                request = store.Engine.Readers.CompareEarly(request);
+            }
+
             ResponseSize size = Measure(kind, request.Span);
             if (size.IsTooLarge)
             {

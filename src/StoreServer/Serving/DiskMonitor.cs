@@ -95,7 +95,10 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
                 isDone &= await store.ProposeOwnAsync(RequestKind.Alarm, request);
             }
 
-            _disarmedRecoveries = isDone ? recoveries : _disarmedRecoveries;
+            if (isDone)
+            {
+                _disarmedRecoveries = recoveries;
+            }
         }
         catch (Exception exception) when (exception is StoreException || store.Engine.Damage.Report(exception))
         {

@@ -347,7 +347,10 @@ internal sealed class ServedStore
         StoreError error = StoreError.NoSpace;
         try
         {
-            await (Options.IsUnattended ? default : Quota.RaiseAsync(Engine, timeout));
+            if (!Options.IsUnattended)
+            {
+                await Quota.RaiseAsync(Engine, timeout);
+            }
         }
         catch (StoreException exception)
         {

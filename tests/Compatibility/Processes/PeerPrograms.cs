@@ -63,7 +63,11 @@ internal static class PeerPrograms
     public static string[] Keelson(params IEnumerable<string> arguments)
     {
         string? program = Environment.GetEnvironmentVariable(StoreProgramVariable);
-        program = string.IsNullOrEmpty(program) ? FindBuild() : program;
+        if (string.IsNullOrEmpty(program))
+        {
+            program = FindBuild();
+        }
+
         Assert.That(
             program, Is.Not.Null, $"keelson is not built: build src/Cli, or name a program in {StoreProgramVariable}");
         return program!.EndsWith(".dll", StringComparison.Ordinal)

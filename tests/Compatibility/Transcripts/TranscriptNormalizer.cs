@@ -91,7 +91,11 @@ internal sealed partial class TranscriptNormalizer
             }
 
             List<string> cells = [.. lines[index].Split('|').Select(cell => cell.Trim())];
-            columns = columns.Count == cells.Count ? columns : cells;
+            if (columns.Count != cells.Count)
+            {
+                columns = cells;
+            }
+
             bool heading = ReferenceEquals(columns, cells);
             lines[index] = string.Join(
                 " | ", cells.Select((cell, at) => !heading && IsOwnColumn(columns, at) ? "<own>" : cell)).Trim();

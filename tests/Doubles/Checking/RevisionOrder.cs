@@ -45,7 +45,10 @@ internal static class RevisionOrder
         {
             for (; ended < ends.Count && ends[ended].Returned < call.Invoked; ended++)
             {
-                newest = newest is null || ends[ended].Revision > newest.Revision ? ends[ended] : newest;
+                if (newest is null || ends[ended].Revision > newest.Revision)
+                {
+                    newest = ends[ended];
+                }
             }
 
             bool mayBeOld = call.Request is Operation.Range { Serializable: true };

@@ -113,7 +113,10 @@ internal static class WatchChecks
             }
 
             header = item.HeaderRevision;
-            bookmark = item is WatchItem.Progress ? header : bookmark;
+            if (item is WatchItem.Progress)
+            {
+                bookmark = header;
+            }
         }
 
         return null;

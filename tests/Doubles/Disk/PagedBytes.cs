@@ -70,7 +70,10 @@ internal sealed class PagedBytes
             done += length;
         }
 
-        Length = count == 0 ? Length : Math.Max(Length, offset + count);
+        if (count != 0)
+        {
+            Length = Math.Max(Length, offset + count);
+        }
     }
 
     public void SetLength(long length)

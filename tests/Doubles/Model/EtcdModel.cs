@@ -52,7 +52,11 @@ public sealed partial class EtcdModel
     public OperationResult Apply(Operation operation)
     {
         EtcdError error = RequestRules.Check(operation);
-        error = error == EtcdError.None ? CheckAlarms(operation) : error;
+        if (error == EtcdError.None)
+        {
+            error = CheckAlarms(operation);
+        }
+
         if (error != EtcdError.None)
         {
             return OperationResult.Failed(error);

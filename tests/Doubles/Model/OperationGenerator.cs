@@ -55,7 +55,10 @@ public sealed class OperationGenerator(IRandom random, GeneratorOptions options)
         string key = _keys.Key();
         for (int tries = 0; (ignoreValue || ignoreLease) && careful && tries < ProbeTries; tries++)
         {
-            key = model.Get(key) is null ? _keys.Key() : key;
+            if (model.Get(key) is null)
+            {
+                key = _keys.Key();
+            }
         }
 
         return new Operation.Put(key, ignoreValue && careful ? "" : _keys.Value())

@@ -56,7 +56,11 @@ internal sealed class FuzzDriver(FuzzTarget target)
         {
             long inputs = Inputs;
             long now = Environment.TickCount64;
-            since = inputs == seen ? since : now;
+            if (inputs != seen)
+            {
+                since = now;
+            }
+
             seen = inputs;
             if (now - since > HangMilliseconds)
             {

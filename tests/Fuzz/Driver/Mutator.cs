@@ -32,7 +32,10 @@ internal static class Mutator
             int part = random.Below(parts.Length);
             byte[] donor = target.Corpus[random.Below(target.Corpus.Count)].Parts[^1];
             byte[] changed = Change(parts[part], donor, random);
-            parts[part] = changed.Length <= parts[part].Length + GrowthBytesMax ? changed : parts[part];
+            if (changed.Length <= parts[part].Length + GrowthBytesMax)
+            {
+                parts[part] = changed;
+            }
         }
 
         bool resealed = random.Below(2) == 0 && target.TryReseal(parts);

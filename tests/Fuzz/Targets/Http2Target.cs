@@ -92,7 +92,11 @@ internal sealed class Http2Target : FuzzTarget
                 headers.Decode(payload, new RequestHead { BytesMax = 1 << 20 });
             }
 
-            error = frame.Type == FrameType.GoAway ? BinaryPrimitives.ReadInt32BigEndian(payload[4..]) : error;
+            if (frame.Type == FrameType.GoAway)
+            {
+                error = BinaryPrimitives.ReadInt32BigEndian(payload[4..]);
+            }
+
             sent = sent[(FrameHeader.Bytes + frame.Length)..];
         }
 

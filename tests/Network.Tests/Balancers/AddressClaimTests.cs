@@ -139,7 +139,11 @@ public sealed class AddressClaimTests
                 }
 
                 Frames++;
-                Announced = frame.Message == ClaimMessage.Announce ? frame.Sender : Announced;
+                if (frame.Message == ClaimMessage.Announce)
+                {
+                    Announced = frame.Sender;
+                }
+
                 foreach (int node in Connected.Except([frame.Sender]))
                 {
                     frames.Enqueue((node, _claims[node].Receive(frame.Message, node > frame.Sender, _now)));

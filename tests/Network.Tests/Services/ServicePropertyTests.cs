@@ -127,7 +127,11 @@ internal sealed class ServicePropertyTests
             chosen = near;
         }
 
-        chosen = chosen.Length > 0 ? chosen : allowed;
+        if (chosen.Length == 0)
+        {
+            chosen = allowed;
+        }
+
         bool isPod = isOwnPod || (isInner && packet.Source.Equals(node.At("10.244.2.1")));
         return chosen.Length == 0 ? [serving.Length > 0 ? "drop" : "reject"] : chosen
             .Select(static endpoint => IPAddress.Parse(endpoint.Addresses![0]))

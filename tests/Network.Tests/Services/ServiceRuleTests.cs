@@ -260,7 +260,15 @@ internal sealed class ServiceRuleTests
 
         _node.Write();
         Assert.That(IsWhole());
-        _ = losesSet ? _node.Table.Sets.Remove("hairpins") : _node.Table.Chains["refuse"].Remove("reject");
+        if (losesSet)
+        {
+            _node.Table.Sets.Remove("hairpins");
+        }
+        else
+        {
+            _node.Table.Chains["refuse"].Remove("reject");
+        }
+
         Assert.That(IsWhole(), Is.False);
     }
 

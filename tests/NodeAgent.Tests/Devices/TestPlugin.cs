@@ -132,8 +132,16 @@ internal sealed class TestPlugin(string data) : IAsyncDisposable, IStreamHandler
 
     public async ValueTask DisposeAsync()
     {
-        await (_server?.StopAsync(TimeSpan.Zero) ?? Task.CompletedTask);
-        await (_server?.DisposeAsync() ?? default);
+        if (_server is not null)
+        {
+            await _server.StopAsync(TimeSpan.Zero);
+        }
+
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
         _server = null;
     }
 

@@ -14,7 +14,11 @@ public sealed class ChangingPodTests
     public void NewImage_RestartsTheContainer([Values("Always", "Never")] string policy, [Values] bool isNewAgent)
     {
         PlannedNode node = Running($"{Main},'restartPolicy':'{policy}'");
-        node.State = isNewAgent ? PodWorkerState.Empty : node.State;
+        if (isNewAgent)
+        {
+            node.State = PodWorkerState.Empty;
+        }
+
         node.Change(static container => container.Image = "y");
         node.Settle();
         Assert.That(node.Log, Is.EqualTo(new[] { "stop main 30", "start main 1" }));

@@ -53,7 +53,11 @@ public sealed class RestartRuleTests
         node.End("watcher", 42);
         node.Settle();
         Assert.That((node.Status.Phase, IsRestarting(node)), Is.EqualTo(("Running", true)));
-        node.State = isAgentLost ? PodWorkerState.Empty : node.State;
+        if (isAgentLost)
+        {
+            node.State = PodWorkerState.Empty;
+        }
+
         node.End("setup", 0);
         node.Settle();
 
@@ -86,7 +90,11 @@ public sealed class RestartRuleTests
         node.Pod.Spec.Resources = new() { Limits = new() { ["memory"] = Quantity.Parse("2Gi") } };
         for (int round = 0; round < 2; round++)
         {
-            node.State = agentRestarts ? PodWorkerState.Empty : node.State;
+            if (agentRestarts)
+            {
+                node.State = PodWorkerState.Empty;
+            }
+
             node.Settle();
             Assert.That(node.Status.Resources?.Limits, Is.Null);
         }

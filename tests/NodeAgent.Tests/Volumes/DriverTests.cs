@@ -32,8 +32,15 @@ public sealed class DriverTests
     [TearDown]
     public async Task StopAsync()
     {
-        await (_driver?.DisposeAsync() ?? default);
-        await (_node?.DisposeAsync() ?? default);
+        if (_driver is not null)
+        {
+            await _driver.DisposeAsync();
+        }
+
+        if (_node is not null)
+        {
+            await _node.DisposeAsync();
+        }
     }
 
     [Test]

@@ -58,8 +58,16 @@ internal sealed class TestDriver(string name, string data) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_server?.StopAsync(TimeSpan.Zero) ?? Task.CompletedTask);
-        await (_server?.DisposeAsync() ?? default);
+        if (_server is not null)
+        {
+            await _server.StopAsync(TimeSpan.Zero);
+        }
+
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
         _server = null;
         File.Delete(Path.Combine(data, "plugins_registry", $"{name}-reg.sock"));
     }

@@ -76,7 +76,11 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
 
     public async Task StopAgentAsync()
     {
-        await (_host?.DisposeAsync() ?? default);
+        if (_host is not null)
+        {
+            await _host.DisposeAsync();
+        }
+
         _host = null;
     }
 

@@ -45,13 +45,21 @@ public sealed class AdoptionTests
         Pod other = await node.RunWithAsync("other", "'emptyDir':{}");
         await node.RunningAsync("other");
 
-        await (occasion == "restart" ? node.StopAgentAsync() : Task.CompletedTask);
+        if (occasion == "restart")
+        {
+            await node.StopAgentAsync();
+        }
+
         if (occasion != "watch")
         {
             node.Cluster.Pods.Deleted(pod);
         }
 
-        await (occasion == "restart" ? node.StartAgentAsync() : Task.CompletedTask);
+        if (occasion == "restart")
+        {
+            await node.StartAgentAsync();
+        }
+
         await node.DeleteAsync(other);
         Assert.That(file, Does.Exist);
 

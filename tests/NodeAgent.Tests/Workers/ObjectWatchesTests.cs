@@ -38,7 +38,11 @@ public sealed class ObjectWatchesTests
     {
         (server.Hangs, server.Version) = (true, 2);
         Assert.That(await server.ReadAfterAsync(2), Is.EqualTo("1"));
-        await (by == "reset" ? server.Watches.ResetAsync() : Task.CompletedTask);
+        if (by == "reset")
+        {
+            await server.Watches.ResetAsync();
+        }
+
         for (int minute = 0; by == "age" && minute < 20; minute++)
         {
             await server.ReadAfterAsync(60);

@@ -153,7 +153,10 @@ internal sealed class LogOrder
         {
             for (; ended < ends.Count && ends[ended].Returned < call.Invoked; ended++)
             {
-                last = last is null || _positions[ends[ended].Number] > _positions[last.Number] ? ends[ended] : last;
+                if (last is null || _positions[ends[ended].Number] > _positions[last.Number])
+                {
+                    last = ends[ended];
+                }
             }
 
             if (last is not null && _positions[call.Number] < _positions[last.Number])

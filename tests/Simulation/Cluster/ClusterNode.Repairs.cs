@@ -39,7 +39,11 @@ internal sealed partial class ClusterNode
     protected override void OnDamaged(StoreDamageException damage)
     {
         base.OnDamaged(damage);
-        _fatalDamage = Engine?.Failure is null ? _fatalDamage : damage;
+        if (Engine?.Failure is not null)
+        {
+            _fatalDamage = damage;
+        }
+
         BeginRepair(damage);
     }
 

@@ -22,18 +22,30 @@ internal sealed class ClusterStage
         World = new SimulatedWorld(seed);
         SeededRandom random = World.RandomOf("settings");
         Settings = ClusterSettings.Draw(random);
-        Settings = hasLoad ? Settings : Settings with { SpareMembers = [], MembershipChangeInterval = null };
+        if (!hasLoad)
+        {
+            Settings = Settings with { SpareMembers = [], MembershipChangeInterval = null };
+        }
+
         VoterTracker = new VoterTracker(Configuration.Of(Settings.Members));
         _invariants = new ClusterInvariants(VoterTracker);
         Load = NodeSettings.Draw(random);
-        Load = hasLoad ? Load : Load with { Clients = 0, Watchers = 0 };
+        if (!hasLoad)
+        {
+            Load = Load with { Clients = 0, Watchers = 0 };
+        }
+
         History = new CallHistory(World);
         ClientLoad = new ClientLoad(World, History, Load.ThinkTime);
         Network = new SimulatedNetwork<MemberMessage>(World, Settings.Network, MemberMessage.Format);
         foreach (MemberId id in Settings.All)
         {
             NodeSettings machine = ClusterSettings.Member(random);
-            machine = canary == ClusterCanary.None ? machine : ClusterSettings.Member(canary, machine);
+            if (canary != ClusterCanary.None)
+            {
+                machine = ClusterSettings.Member(canary, machine);
+            }
+
             HasTimelyExpiry &= machine.Disk.SlowIntervalMean == 0;
             AddNode(id, machine);
         }

@@ -115,7 +115,14 @@ internal sealed class MembershipChanges
         var after = new SortedSet<MemberId>(leader.Replica!.Status.Configuration.Voters);
         foreach (MemberChange step in change.Steps)
         {
-            _ = step.Kind == ChangeKind.AddVoter ? after.Add(step.Member) : after.Remove(step.Member);
+            if (step.Kind == ChangeKind.AddVoter)
+            {
+                after.Add(step.Member);
+            }
+            else
+            {
+                after.Remove(step.Member);
+            }
         }
 
         _stage.VoterTracker.Wanted = Configuration.Of(after);

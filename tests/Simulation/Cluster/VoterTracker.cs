@@ -22,9 +22,16 @@ internal sealed class VoterTracker(Configuration founders)
     {
         var logged = new ConfigurationSetting(status.Since, status.Configuration);
         _logged[member] = logged;
-        _applied = applied > _applied ? applied : _applied;
+        if (applied > _applied)
+        {
+            _applied = applied;
+        }
+
         // All members apply the same log, so the configuration with the highest index is the newest.
-        _settled = logged.Since <= applied && logged.Since > _settled.Since ? logged : _settled;
+        if (logged.Since <= applied && logged.Since > _settled.Since)
+        {
+            _settled = logged;
+        }
     }
 
     /// <summary>True if the intact members form a quorum in every configuration that may take effect.</summary>

@@ -47,7 +47,11 @@ internal sealed class MemoryStore : IKeyValueStore
         _revision += writes ? 1 : 0;
         var events = new List<WatchEvent>();
         TxnOutcome[] outcomes = [.. chosen.Select(operation => Execute(operation, events))];
-        _revision = events.Count == 0 ? before : _revision;
+        if (events.Count == 0)
+        {
+            _revision = before;
+        }
+
         Notify(events);
         return new(new TxnReply(Header, holds, outcomes));
     }
@@ -91,7 +95,11 @@ internal sealed class MemoryStore : IKeyValueStore
     {
         long next = command.Start.Value > 0 ? command.Start.Value : _revision + 1;
         int read = _events.FindIndex(candidate => candidate.Current.ModRevision.Value >= next);
-        read = read < 0 ? _events.Count : read;
+        if (read < 0)
+        {
+            read = _events.Count;
+        }
+
         yield return new WatchReply(Header, []);
         while (true)
         {

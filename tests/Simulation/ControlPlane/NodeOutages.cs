@@ -30,7 +30,11 @@ internal sealed class NodeOutages(ClusterUser user, IReadOnlyList<SimulatedProce
             await user.PauseAsync(90);
             TimeSpan duration = TimeSpan.FromSeconds(1 + user.Random.Below(SecondsMax));
             DateTimeOffset end = user.Time.GetUtcNow() + duration + RecoveryTime;
-            _end = end > _end ? end : _end;
+            if (end > _end)
+            {
+                _end = end;
+            }
+
             int node = user.Random.Below(nodes.Count);
             nodes[node].Pause(duration);
             if (duration > GivenUpAfter && user.Random.Below(2) == 0)

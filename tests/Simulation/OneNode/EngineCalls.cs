@@ -17,7 +17,11 @@ internal static class EngineCalls
     public static byte[] Encode(StoreEngine engine, Call call)
     {
         ReadOnlyMemory<byte> request = Model.RequestEncoder.Encode(call.Request);
-        request = call.Request is Model.Operation.Txn ? engine.Readers.CompareEarly(request) : request;
+        if (call.Request is Model.Operation.Txn)
+        {
+            request = engine.Readers.CompareEarly(request);
+        }
+
         var number = new MessageBytes();
         number.Int64(LogRecorder.CallField, call.Number);
         return [.. request.Span, .. number.ToArray()];

@@ -256,7 +256,11 @@ internal sealed class FaultPlan
             _node.Disk.Faults = call =>
             {
                 bool isNow = call.Kind == DiskCallKind.Write && left-- == 0;
-                _node.Disk.CapacityBytes = isNow ? capacity : _node.Disk.CapacityBytes;
+                if (isNow)
+                {
+                    _node.Disk.CapacityBytes = capacity;
+                }
+
                 return DiskFault.None;
             };
         }

@@ -309,7 +309,11 @@ internal class StoreNode
 
     private void Leave()
     {
-        DownSince = Engine is null ? DownSince : _world.Now;
+        if (Engine is not null)
+        {
+            DownSince = _world.Now;
+        }
+
         Engine = null;
         Machine = null;
         _threads = null;

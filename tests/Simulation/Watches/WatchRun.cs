@@ -117,7 +117,11 @@ internal sealed class WatchRun(ulong seed, WatchFault fault = WatchFault.None)
         for (int round = 0; round < Rounds && _violation is null; round++)
         {
             await DisturbAsync();
-            await (round == 1 ? StartServerAsync() : Task.CompletedTask);
+            if (round == 1)
+            {
+                await StartServerAsync();
+            }
+
             await CheckAsync();
         }
     }

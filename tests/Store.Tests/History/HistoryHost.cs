@@ -61,7 +61,11 @@ internal sealed class HistoryHost(IDisk disk)
     /// <summary>Starts from one of the roots, and deletes the files that neither root names.</summary>
     public HistoryState Start(bool fromOlder)
     {
-        Newer = fromOlder ? Older : Newer;
+        if (fromOlder)
+        {
+            Newer = Older;
+        }
+
         HashSet<string> named =
             [.. Decode(Newer).Segments.Concat(Decode(Older).Segments).Select(static segment => segment.FileName)];
         foreach (string name in disk.List().Where(name => !named.Contains(name)))

@@ -101,7 +101,11 @@ internal sealed class DiskReserveTests
         store.Disk.Faults = call =>
         {
             bool isRoot = call.Kind == DiskCallKind.Sync && call.File.StartsWith("root-", StringComparison.Ordinal);
-            store.Disk.CapacityBytes = isRoot ? 0 : store.Disk.CapacityBytes;
+            if (isRoot)
+            {
+                store.Disk.CapacityBytes = 0;
+            }
+
             return DiskFault.None;
         };
         await store.DeleteAsync("key-000000");
@@ -214,7 +218,11 @@ internal sealed class DiskReserveTests
     private static void FillAt(SmallDiskStore store, string file) => store.Disk.Faults = call =>
     {
         bool isNow = call.Kind == DiskCallKind.Write && call.File.StartsWith(file, StringComparison.Ordinal);
-        store.Disk.CapacityBytes = isNow ? 0 : store.Disk.CapacityBytes;
+        if (isNow)
+        {
+            store.Disk.CapacityBytes = 0;
+        }
+
         return DiskFault.None;
     };
 

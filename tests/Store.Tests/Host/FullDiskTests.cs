@@ -26,7 +26,11 @@ internal sealed class FullDiskTests
             disk.Faults = call =>
             {
                 bool isSegment = call.File.StartsWith("prewrite-", StringComparison.Ordinal);
-                disk.CapacityBytes = isSegment ? 0 : disk.CapacityBytes;
+                if (isSegment)
+                {
+                    disk.CapacityBytes = 0;
+                }
+
                 return DiskFault.None;
             };
             long capacity = disk.CapacityBytes;

@@ -115,7 +115,11 @@ public sealed class IndexRebuildTests
             }
         }
 
-        await (isCompacted ? store.CompactAsync(new Revision(store.Revision.Value - 20), physical: true) : default);
+        if (isCompacted)
+        {
+            await store.CompactAsync(new Revision(store.Revision.Value - 20), physical: true);
+        }
+
         return Describe(store);
     }
 }

@@ -182,7 +182,11 @@ public sealed class VerificationComparisonTests
         change(tree);
         parts.Pages.Freeze();
         StoreState state = parts.State with { Keys = tree.Root };
-        state = changeState is null ? state : changeState(state);
+        if (changeState is not null)
+        {
+            state = changeState(state);
+        }
+
         var checkpointer = new Checkpointer(parts, static () => { });
         using EpochPin pin = parts.Epochs.Enter();
         checkpointer.Write(checkpointer.Begin(state, FrozenSet<int>.Empty));

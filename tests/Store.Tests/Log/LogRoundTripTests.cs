@@ -164,7 +164,11 @@ public sealed class LogRoundTripTests
         {
             using var driver = new LogDriver(disk, 10 + round);
             Assert.That(driver.Replay(), Has.Count.EqualTo(3));
-            files = round == 2 ? disk.List().Count : files;
+            if (round == 2)
+            {
+                files = disk.List().Count;
+            }
+
             disk.Crash();
         }
 

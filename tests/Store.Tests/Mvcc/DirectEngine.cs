@@ -84,7 +84,11 @@ internal sealed class DirectEngine : IDisposable
                 continue;
             }
 
-            request = operations[index] is Model.Operation.Txn ? CompareEarly(request) : request;
+            if (operations[index] is Model.Operation.Txn)
+            {
+                request = CompareEarly(request);
+            }
+
             _batch.Add(ModelRequests.KindOf(operations[index]), request);
             outcomes.Expect(operations[index]);
         }

@@ -148,7 +148,11 @@ public sealed class TreeCursorTests
         long before = 0;
         for (int round = 0; round < 100; round++)
         {
-            before = round == 50 ? GC.GetAllocatedBytesForCurrentThread() : before;
+            if (round == 50)
+            {
+                before = GC.GetAllocatedBytesForCurrentThread();
+            }
+
             cursor.Seek(bench.Tree.Root, key, new ChangeRevision(long.MaxValue, 0));
             cursor.NextKey();
             cursor.SeekFirst(bench.Tree.Root);

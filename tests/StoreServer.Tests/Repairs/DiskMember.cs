@@ -43,7 +43,11 @@ internal sealed class DiskMember(StoreServerOptions options)
     public async Task StopAsync()
     {
         (Disk.Stalls, Disk.WriteDelay) = (false, default);
-        await (_starting?.CancelAsync() ?? Task.CompletedTask);
+        if (_starting is not null)
+        {
+            await _starting.CancelAsync();
+        }
+
         await Task.WhenAny(_started);
         if (Interlocked.Exchange(ref _node, null) is { } node)
         {

@@ -101,7 +101,11 @@ internal sealed class ReplacementTests
             DataDirectory = $"{cluster.Root}/second",
             ListenPeerUrls = [EndpointUrl.Parse($"http://127.0.0.1:{LoopbackPort.FindFree()}", out _)!],
         });
-        await (isMemberRestarting ? cluster[0].StopAsync() : Task.CompletedTask);
+        if (isMemberRestarting)
+        {
+            await cluster[0].StopAsync();
+        }
+
         await cluster.FindAsync(isLeader: true);
 
         Task starting = second.StartAsync();

@@ -68,7 +68,10 @@ internal sealed class PasswordsTests
             long began = Stopwatch.GetTimestamp();
             Assert.That(await passwords.VerifyAsync("ann", "guess", hash, CancellationToken.None), Is.False);
             TimeSpan took = Stopwatch.GetElapsedTime(began);
-            shortest = took < shortest ? took : shortest;
+            if (took < shortest)
+            {
+                shortest = took;
+            }
         }
 
         return shortest;

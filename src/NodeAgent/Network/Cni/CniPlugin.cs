@@ -30,7 +30,11 @@ public static class CniPlugin
             }
 
             var call = new CniCall(environment, Read(input));
-            version = Versions.Contains(call.Version) ? call.Version : version;
+            if (Versions.Contains(call.Version))
+            {
+                version = call.Version;
+            }
+
             CheckVersion(command, call.Version);
             bool isLoopback = $"{call.Configuration["type"]}" == LoopbackCommands.Type;
             Write(output, isLoopback ? LoopbackCommands.Run(command, call) : CniCommands.Run(command, call));

@@ -31,7 +31,11 @@ internal sealed class Resolvers(DnsServerOptions options)
             if (response?.Code is ResponseCode.NoError or ResponseCode.NXDomain)
             {
                 // Switch resolvers only after a timeout, not because one failed for a single name.
-                _preferred = isSilent ? resolver : _preferred;
+                if (isSilent)
+                {
+                    _preferred = resolver;
+                }
+
                 return response;
             }
 

@@ -60,7 +60,11 @@ internal sealed class KernelTable(ProxyNode node, TimeProvider time, ILogger log
         if (_writtenAt is not { } writtenAt)
         {
             // Left over from an earlier run in which the cluster used this family.
-            await (listing.IsEmpty ? Task.CompletedTask : RemoveAsync(cancellation));
+            if (!listing.IsEmpty)
+            {
+                await RemoveAsync(cancellation);
+            }
+
             return;
         }
 

@@ -17,7 +17,11 @@ internal sealed class OpenPorts<TKey>(Func<TKey, Task<IAsyncDisposable>> open, I
         foreach (TKey key in _listeners.Keys.Where(key => !wanted.Contains(key)).ToArray())
         {
             _listeners.Remove(key, out IAsyncDisposable? listener);
-            await (listener?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (listener is not null)
+            {
+                await listener.DisposeAsync();
+            }
+
             logger.Recovered(nameof(ServiceLogMessages.PortNotOpened), $"{key}");
         }
 

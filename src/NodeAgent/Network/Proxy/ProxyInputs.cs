@@ -72,7 +72,10 @@ internal sealed class ProxyInputs
     {
         foreach (IInformer? informer in (IInformer?[])[_nodes, _options.OwnPods, _options.Services, _slices, _policies])
         {
-            await (informer?.WaitForSyncAsync(cancellation) ?? Task.CompletedTask);
+            if (informer is not null)
+            {
+                await informer.WaitForSyncAsync(cancellation);
+            }
         }
     }
 
@@ -95,7 +98,10 @@ internal sealed class ProxyInputs
         {
             MarkPolicies();
             bool isIsolated = policies.Any(policy => PolicyPlan.Selects(policy, pod));
-            await (isIsolated ? written.WaitAsync(cancellation) : Task.CompletedTask);
+            if (isIsolated)
+            {
+                await written.WaitAsync(cancellation);
+            }
         }
     }
 

@@ -213,7 +213,10 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             new RouteWriter(kernel, problems).Replace(before, after);
         }
 
-        _written = problems.Count == 0 ? _written : null;
+        if (problems.Count != 0)
+        {
+            _written = null;
+        }
     }
 
     private void Reconcile(IReadOnlyList<Node> nodes, List<string> problems)

@@ -42,7 +42,10 @@ internal sealed class CsiUnstaging(AgentContext agent)
         }
 
         agent.Logger.Recovered(nameof(NodeLogMessages.UnstageFailed), record.Name);
-        await (record.IsAttached ? new NodeAttachments(agent).TryReportAsync(stop) : Task.CompletedTask);
+        if (record.IsAttached)
+        {
+            await new NodeAttachments(agent).TryReportAsync(stop);
+        }
     }
 
     /// <summary>Null for success.</summary>

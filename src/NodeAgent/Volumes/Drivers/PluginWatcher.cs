@@ -120,7 +120,11 @@ internal sealed class PluginWatcher(AgentContext agent)
             }
 
             Report(path, error: null);
-            await (follow?.Invoke(stop) ?? Task.CompletedTask);
+            if (follow is not null)
+            {
+                await follow(stop);
+            }
+
             await Task.Delay(Timeout.InfiniteTimeSpan, agent.Time, stop);
         }
         finally

@@ -109,7 +109,10 @@ internal sealed class TreeHistoryComparison
                 for (int count = 0; more && count < EntriesPerPin; count++)
                 {
                     more = TryNextFrame(out HistoryFrame frame);
-                    at = more ? CompareFrame(frame, at) : at;
+                    if (more)
+                    {
+                        at = CompareFrame(frame, at);
+                    }
                 }
             }
 

@@ -51,7 +51,11 @@ internal static class LogDirectory
 
         if (!IsAt(link, wanted))
         {
-            _ = link.Id.Length == 0 ? null : Follow(Full(directory), link);
+            if (link.Id.Length != 0)
+            {
+                Follow(Full(directory), link);
+            }
+
             RequireFree(Full(directory), link, Full(wanted));
         }
 

@@ -202,8 +202,16 @@ internal sealed class CommitLoop(
     {
         long now = clock.LocalMilliseconds;
         long next = Math.Min(order.DueMilliseconds, delay > 0 ? now + delay : NextTimeLocalMilliseconds(now));
-        next = order.NeedsSettling ? Math.Min(next, SettleDueMilliseconds) : next;
-        next = FullDisk.IsWatching ? Math.Min(next, now + SettleMilliseconds) : next;
+        if (order.NeedsSettling)
+        {
+            next = Math.Min(next, SettleDueMilliseconds);
+        }
+
+        if (FullDisk.IsWatching)
+        {
+            next = Math.Min(next, now + SettleMilliseconds);
+        }
+
         if (next == long.MaxValue)
         {
             return apply.IsIdle ? IdleSleep : SleepMax;

@@ -130,7 +130,10 @@ internal sealed class SingleNodeOrder : IBatchOrder
         while (_written.TryDequeue(out LogWrite? write))
         {
             LogDurable durable = _log.Complete(write);
-            _durable = durable.Index > _durable ? durable.Index : _durable;
+            if (durable.Index > _durable)
+            {
+                _durable = durable.Index;
+            }
         }
     }
 

@@ -13,7 +13,10 @@ internal sealed class TrimTiming(IStoreObserver? observer)
         if (observer is not null)
         {
             _sliceBegan = Stopwatch.GetTimestamp();
-            _began = _began == 0 ? _sliceBegan : _began;
+            if (_began == 0)
+            {
+                _began = _sliceBegan;
+            }
         }
     }
 

@@ -60,7 +60,11 @@ internal sealed class ClusterClock
     {
         lock (_lock)
         {
-            _expected = index > _expected ? index : _expected;
+            if (index > _expected)
+            {
+                _expected = index;
+            }
+
             if (_limitMilliseconds == NoLimit)
             {
                 SetLimit();

@@ -146,7 +146,15 @@ internal sealed class IndexRebuild
             return isKept;
         }
 
-        _ = frame.IsTombstone ? _doubtful.Remove(key) : _doubtful.Add(key);
+        if (frame.IsTombstone)
+        {
+            _doubtful.Remove(key);
+        }
+        else
+        {
+            _doubtful.Add(key);
+        }
+
         return true;
     }
 

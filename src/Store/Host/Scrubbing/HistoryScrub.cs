@@ -30,7 +30,11 @@ internal sealed class HistoryScrub(IDiskFile file, SegmentState segment)
             }
 
             // A frame may be larger than a piece.
-            piece = bytes > 0 ? piece : new byte[Math.Min(2L * piece.Length, segment.End - offset)];
+            if (bytes <= 0)
+            {
+                piece = new byte[Math.Min(2L * piece.Length, segment.End - offset)];
+            }
+
             offset += bytes;
             yield return bytes;
         }

@@ -46,7 +46,11 @@ internal sealed class StateBuild : IDisposable
         };
         live.StopRemovals();
         // A restored backup has no log entry that other members could compare.
-        own = own is null || StatePosition.Of(own).IsStart ? null : own;
+        if (own is null || StatePosition.Of(own).IsStart)
+        {
+            own = null;
+        }
+
         Begin(own);
         if (own is not null)
         {

@@ -45,7 +45,10 @@ internal sealed class PendingSettings(ISettings settings) : ISettings
                 return new(name, value);
             }
 
-            below = order == 0 ? settings.Next([.. name, 0]) : below;
+            if (order == 0)
+            {
+                below = settings.Next([.. name, 0]);
+            }
         }
 
         return below;
