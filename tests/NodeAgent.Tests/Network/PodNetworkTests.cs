@@ -223,7 +223,11 @@ public sealed class PodNetworkTests
         var time = new FakeTimeProvider();
         var network = new PodNetwork(one.OptionsFor(Informer) with { Time = time });
         network.Sync(Nodes);
-        _ = hasPod ? one.StartPod() : [];
+        if (hasPod)
+        {
+            one.StartPod();
+        }
+
         string other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
         File.WriteAllText(other, OtherPlugin);
         network.Sync(Nodes);

@@ -24,7 +24,11 @@ public class SlowPages : DispatchProxy
 
     private async Task<RpcResult<RangeReply>> ReadAsync(RangeCommand page, CancellationToken cancellationToken)
     {
-        await (Interlocked.Exchange(ref _before, null)?.Invoke() ?? Task.CompletedTask);
+        if (Interlocked.Exchange(ref _before, null) is { } before)
+        {
+            await before();
+        }
+
         return await _store!.RangeAsync(page, cancellationToken);
     }
 }
