@@ -47,7 +47,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             Metrics = _filters.Metrics,
             Gate = _filters.Gate,
             Heartbeats = new(time),
-            Version = _context.Version,
+            Features = _context.Features,
             Audit = _filters.Audit,
             Flows = _filters.Flows.Control,
             Time = time,
@@ -58,7 +58,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <summary>The served kinds; they can change while the server runs.</summary>
     public KindCatalog Kinds => _storage.Kinds;
 
-    public KubernetesVersion Version => _context.Version.Current;
+    public KubernetesVersion Version => _context.Features.Current.Version;
 
     /// <inheritdoc cref="Registry.Versions.ClusterVersion.Outdated"/>
     public Task Outdated => _storage.Version.Outdated;

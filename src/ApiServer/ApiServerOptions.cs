@@ -107,6 +107,12 @@ public sealed record ApiServerOptions
     public KubernetesVersion? EmulatedVersion { get; init; }
 
     /// <summary>
+    /// Chooses strict or lenient validation for all servers of a cluster that began under Keelson 0.3 or
+    /// kube-apiserver. With null the cluster keeps its last choice. Other clusters are always strict.
+    /// </summary>
+    public bool? ValidatesStrictly { get; init; }
+
+    /// <summary>
     /// Whether objects that kube-apiserver stored may lose the fields that the cluster's version does not support.
     /// Otherwise such objects stop the first start, and cannot be changed.
     /// </summary>

@@ -37,11 +37,13 @@ public static class ManifestReader
         Pod complete = pod.Clone();
         complete.Metadata.Namespace = pod.Metadata.Namespace.Length > 0 ? pod.Metadata.Namespace : "default";
         ObjectDefaults.Apply(complete);
+        // The cluster's version is not known here, and a pod that ran before an upgrade has to go on.
+        var tolerated = new FieldFaults();
+        InitResizeRules.Check(complete, before: null, tolerated);
         string[] errors =
         [
-            // The cluster's version is not known here, and a pod that ran before an upgrade has to go on.
             .. KindRules.Check(complete, before: null, Names.FaultsOfSubdomain)
-                .Where(static error => !error.Message.EndsWith(InitResizeRules.Error, StringComparison.Ordinal))
+                .Except(tolerated.All)
                 .Select(static error => $"{error.Field}: {error.Message}"),
         ];
         return errors.Length > 0 ? throw new ObjectFormatException($"invalid pod: {string.Join(", ", errors)}") : pod;

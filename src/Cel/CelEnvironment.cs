@@ -31,8 +31,8 @@ internal sealed class CelEnvironment
     }
 
     /// <summary>A version allows new expressions what the one before it can evaluate.</summary>
-    public static CelEnvironment ForNewIn(KubernetesVersion version) =>
-        version > KubernetesVersion.V134 ? ForStored : ForNew;
+    public static CelEnvironment ForNewIn(FeatureSet features) =>
+        features.Has(Feature.CelListExtension) ? ForStored : ForNew;
 
     /// <param name="name">May have dots, as authorizer.requestResource has.</param>
     /// <param name="type">Dyn for JSON without a schema.</param>

@@ -32,7 +32,7 @@ public abstract class ApiDocument
     }
 
     /// <summary>Removes what only later versions of Kubernetes serve.</summary>
-    internal virtual void DropNewerThan(KubernetesVersion version)
+    internal virtual void DropNewerThan(FeatureSet features)
     {
     }
 

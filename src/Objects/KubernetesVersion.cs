@@ -5,16 +5,10 @@ namespace Keelson.Objects;
 public readonly record struct KubernetesVersion(int Minor) : IComparable<KubernetesVersion>
 {
     /// <summary>The oldest that Keelson can serve.</summary>
-    public static KubernetesVersion Oldest => V134;
+    public static KubernetesVersion Oldest => new(34);
 
     /// <summary>What new clusters serve.</summary>
-    public static KubernetesVersion Newest => V136;
-
-    internal static KubernetesVersion V134 => new(34);
-
-    internal static KubernetesVersion V135 => new(35);
-
-    internal static KubernetesVersion V136 => new(36);
+    public static KubernetesVersion Newest => new(36);
 
     /// <summary>Whether Keelson can serve it.</summary>
     public bool IsSupported => Oldest <= this && this <= Newest;

@@ -10,12 +10,14 @@ public static class ObjectDefaults
     public static void Apply(ApiDocument value) => value.SetDefaults();
 
     /// <summary>The same for an older version, which also drops the fields that it does not serve.</summary>
-    public static void Apply(ApiDocument value, KubernetesVersion version)
+    public static void Apply(ApiDocument value, KubernetesVersion version) => Apply(value, new FeatureSet(version));
+
+    internal static void Apply(ApiDocument value, FeatureSet features)
     {
         value.SetDefaults();
-        if (version < KubernetesVersion.Newest)
+        if (features.Version < KubernetesVersion.Newest)
         {
-            value.DropNewerThan(version);
+            value.DropNewerThan(features);
         }
     }
 }

@@ -88,16 +88,22 @@ public static class KindRules
     /// <param name="faultsOfName">The rule for names of this kind.</param>
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName) =>
-        Check(value, before, faultsOfName, KubernetesVersion.Newest);
+        Check(value, before, faultsOfName, FeatureSet.Newest);
 
     /// <summary>The same by the rules of a version, for an object with the defaults of that version.</summary>
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value,
         KubernetesObject? before,
         Func<string, IReadOnlyList<string>> faultsOfName,
-        KubernetesVersion version)
+        KubernetesVersion version) => Check(value, before, faultsOfName, new FeatureSet(version));
+
+    internal static IReadOnlyList<FieldFault> Check(
+        KubernetesObject value,
+        KubernetesObject? before,
+        Func<string, IReadOnlyList<string>> faultsOfName,
+        FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         faultsOfName = MetadataProfiles.HasAllowedDots(value) ? ObjectMetaRules.FaultsOfSegmentPrefix : faultsOfName;
         bool isLast = before is null && MetadataProfiles.IsCheckedLast(value);
         if (before is not null)
@@ -112,6 +118,11 @@ public static class KindRules
         {
             ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
             CheckFinalizers(value, errors);
+        }
+
+        if (value is NetworkingV1.Ingress)
+        {
+            errors.MarkStrict(0, static error => error.Field == "metadata.generateName");
         }
 
         if (!ByKind.TryGetValue(value.Kind, out IKindRules? rules))
@@ -144,12 +155,12 @@ public static class KindRules
     /// <summary>Validates an update of the status; empty if it may be stored.</summary>
     /// <param name="value">The object with its new status and otherwise unchanged.</param>
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before) =>
-        CheckStatus(value, before, KubernetesVersion.Newest);
+        CheckStatus(value, before, FeatureSet.Newest);
 
     internal static IReadOnlyList<FieldFault> CheckStatus(
-        KubernetesObject value, KubernetesObject before, KubernetesVersion version)
+        KubernetesObject value, KubernetesObject before, FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);
         if (MetadataProfiles.ChecksNamesOfStatus(value))
         {
@@ -172,26 +183,26 @@ public static class KindRules
     /// <summary>Validates an update of the ephemeralcontainers subresource.</summary>
     /// <param name="value">The pod with its new ephemeral containers and otherwise unchanged.</param>
     public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before) =>
-        CheckEphemeralContainers(value, before, KubernetesVersion.Newest);
+        CheckEphemeralContainers(value, before, FeatureSet.Newest);
 
     /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
     /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
     public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before) =>
-        CheckResources(value, before, KubernetesVersion.Newest);
+        CheckResources(value, before, FeatureSet.Newest);
 
     internal static IReadOnlyList<FieldFault> CheckEphemeralContainers(
-        CoreV1.Pod value, CoreV1.Pod before, KubernetesVersion version)
+        CoreV1.Pod value, CoreV1.Pod before, FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         CheckMetadata(value, before, errors);
         PodRules.CheckEphemeralContainers(value, before, errors);
         return errors.All;
     }
 
     internal static IReadOnlyList<FieldFault> CheckResources(
-        CoreV1.Pod value, CoreV1.Pod before, KubernetesVersion version)
+        CoreV1.Pod value, CoreV1.Pod before, FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         CheckMetadata(value, before, errors);
         ObjectMetaRules.CheckPrefix(value.Metadata, before.Metadata, Names.FaultsOfSubdomain, errors);
         PodRules.CheckAgain(value, errors);
@@ -199,7 +210,7 @@ public static class KindRules
         return errors.All;
     }
 
-    /// <summary>An update of a pod's status can change these too.</summary>
+    /// <summary>An update of a pod's status can change its annotations too.</summary>
     internal static IReadOnlyList<FieldFault> CheckAnnotations(CoreV1.Pod value)
     {
         var errors = new FieldFaults();
@@ -209,13 +220,14 @@ public static class KindRules
     }
 
     /// <summary>Validates an update of a namespace's finalize subresource.</summary>
-    internal static IReadOnlyList<FieldFault> CheckFinalize(CoreV1.Namespace value, KubernetesObject before)
+    internal static IReadOnlyList<FieldFault> CheckFinalize(
+        CoreV1.Namespace value, KubernetesObject before, FeatureSet features)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Features = features };
         CheckMetadata(value, before, errors);
         foreach ((int index, string finalizer) in (value.Spec.Finalizers ?? []).Index())
         {
-            NamespaceRules.CheckFinalizer(finalizer, FieldPath.Of("spec", "finalizers").At(index), errors);
+            NamespaceRules.CheckFinalizer(finalizer, FieldPath.Of("spec", "finalizers").At(index), errors.Strict);
         }
 
         return errors.All;
@@ -231,7 +243,7 @@ public static class KindRules
     {
         if (value.Metadata.Finalizers is not null && MetadataProfiles.NeedsQualifiedFinalizers(value))
         {
-            ObjectMetaRules.CheckStandardFinalizers(value.Metadata, errors);
+            ObjectMetaRules.CheckStandardFinalizers(value.Metadata, errors.Strict);
         }
     }
 }

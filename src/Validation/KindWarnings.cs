@@ -22,16 +22,16 @@ public static class KindWarnings
     private static readonly FieldPath Template = Spec.Child("template");
 
     /// <param name="value">As stored. For pods there are no warnings on updates.</param>
-    public static IEnumerable<string> Of(KubernetesObject value) => Of(value, KubernetesVersion.Newest);
+    public static IEnumerable<string> Of(KubernetesObject value) => Of(value, FeatureSet.Newest);
 
-    internal static IEnumerable<string> Of(KubernetesObject value, KubernetesVersion version) => value switch
+    internal static IEnumerable<string> Of(KubernetesObject value, FeatureSet features) => value switch
     {
         PodTemplate template => PodWarnings.Of(template.Template, FieldPath.Of("template")),
         ReplicationController { Spec.Template: { } template } => PodWarnings.Of(template, Template),
         DaemonSet set => PodWarnings.Of(set.Spec.Template, Template),
         Deployment deployment => PodWarnings.Of(deployment.Spec.Template, Template),
         ReplicaSet set => PodWarnings.Of(set.Spec.Template, Template),
-        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, false)],
+        StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec)],
         Job job => Of(job.Spec, Spec),
         CronJob job => Of(job.Spec.JobTemplate.Spec, Spec.Child("jobTemplate").Child("spec")),
         Service service => ServiceWarnings.Of(service),
@@ -43,28 +43,27 @@ public static class KindWarnings
                 .Select(text => $"scheduling.nodeSelector: {text}"),
         StorageClass type => Of(type),
         CSIDriver { Spec: { TokenRequests.Count: > 0, ServiceAccountTokenInSecrets: null } }
-            when version >= KubernetesVersion.V135 => [TokensInAttributes],
+            when features.Has(Feature.CSIServiceAccountTokenSecrets) => [TokensInAttributes],
         CSIStorageCapacity { NodeTopology: { } nodes } => NodeLabelWarnings.Of(nodes, FieldPath.Of("nodeTopology")),
         Node node => Of(node.Spec),
         Endpoints endpoints => EndpointWarnings.Of(endpoints),
         DiscoveryV1.EndpointSlice slice => EndpointWarnings.Of(slice),
-        ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition, version),
+        ApiextensionsV1.CustomResourceDefinition definition => DefinitionWarnings.Of(definition, features),
         _ => [],
     };
 
     /// <summary>Templates of pods are only looked at again when the spec changes.</summary>
     internal static IEnumerable<string> OfUpdate(
-        KubernetesObject value, KubernetesObject before, KubernetesVersion version) => value switch
+        KubernetesObject value, KubernetesObject before, FeatureSet features) => value switch
         {
-            StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec, true),
-            StatefulSet set => [.. PodWarnings.Of(set.Spec.Template, Template), .. BesidesPods(set.Spec, true)],
+            StatefulSet set when set.Metadata.Generation == before.Metadata.Generation => BesidesPods(set.Spec),
             PodTemplate or ReplicationController or { Kind.Group: "apps" or "batch" }
                 when value.Metadata.Generation == before.Metadata.Generation => [],
             DaemonSet set when set.Spec.Template.DeepEquals(((DaemonSet)before).Spec.Template) => [],
             DiscoveryV1.EndpointSlice slice => EndpointWarnings.OfAddresses(slice),
-            ApiextensionsV1.CustomResourceDefinition => Of(value, version).Except(Of(before, version)),
+            ApiextensionsV1.CustomResourceDefinition => Of(value, features).Except(Of(before, features)),
             CSIDriver driver when TokensOf(driver).SequenceEqual(TokensOf((CSIDriver)before)) => [],
-            _ => Of(value, version),
+            _ => Of(value, features),
         };
 
     internal static IEnumerable<string> OfStatus(KubernetesObject value) => value switch
@@ -92,15 +91,13 @@ public static class KindWarnings
         .. AddressWarnings.OfRanges(spec.PodCIDRs, Spec.Child("podCIDRs")),
     ];
 
-    private static IEnumerable<string> BesidesPods(StatefulSetSpec spec, bool isUpdate)
+    private static IEnumerable<string> BesidesPods(StatefulSetSpec spec)
     {
         List<PersistentVolumeClaim> claims = spec.VolumeClaimTemplates ?? [];
         FieldPath field = Spec.Child("volumeClaimTemplates");
         return
         [
-            // On an update, upstream's path has the name of the Go field.
-            .. claims.SelectMany((claim, index) =>
-                VolumeWarnings.Of(claim.Spec, isUpdate ? field.At(index).Child("Spec") : field.At(index))),
+            .. claims.SelectMany((claim, index) => VolumeWarnings.Of(claim.Spec, field.At(index))),
             .. spec.RevisionHistoryLimit < 0
                 ? ["spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is "
                     + "recommended"]

@@ -29,6 +29,10 @@ internal static class NetworkRules
         : IsMapped(text, address) ? "must not be an IPv4-mapped IPv6 address"
         : $"must be in canonical form ({GoStrings.Quote(address.ToString())})";
 
+    /// <summary>Whether all parsers read the same address from the text, canonical or not.</summary>
+    public static bool IsUnambiguous(string text) => NetworkAddress.TryParse(text, out NetworkAddress address)
+        && !NetworkAddress.HasLeadingZeros(text) && !IsMapped(text, address);
+
     /// <inheritdoc cref="CheckCanonicalAddress"/>
     public static string? ValidateCanonicalRange(string text)
     {

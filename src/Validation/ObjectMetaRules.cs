@@ -84,31 +84,29 @@ public static class ObjectMetaRules
     {
         CheckAnnotations(metadata.Annotations, field.Child("annotations"), errors);
         LabelRules.Check(metadata.Labels, field.Child("labels"), errors);
-        ReadOnlySpan<(string Name, bool IsSet)> others =
-        [
-            ("name", metadata.Name.Length > 0),
-            ("generateName", metadata.GenerateName.Length > 0),
-            ("namespace", metadata.Namespace.Length > 0),
-            ("selfLink", metadata.SelfLink.Length > 0),
-            // Upstream derives this name from the Go field UID.
-            ("uID", metadata.Uid.Length > 0),
-            ("resourceVersion", metadata.ResourceVersion.Length > 0),
-            ("generation", metadata.Generation != 0),
-            ("creationTimestamp", metadata.CreationTimestamp is not null),
-            ("deletionTimestamp", metadata.DeletionTimestamp is not null),
-            ("deletionGracePeriodSeconds", metadata.DeletionGracePeriodSeconds is not null),
-            // Even an empty list counts.
-            ("ownerReferences", metadata.OwnerReferences is not null),
-            ("finalizers", metadata.Finalizers is not null),
-            ("managedFields", metadata.ManagedFields is not null),
-        ];
-        foreach ((string name, bool isSet) in others)
+        void Forbid(string name, bool isSet, FieldFaults target)
         {
             if (isSet)
             {
-                errors.Forbidden(field.Child(name), "cannot be set");
+                target.Forbidden(field.Child(name), "cannot be set");
             }
         }
+
+        Forbid("name", metadata.Name.Length > 0, errors);
+        Forbid("generateName", metadata.GenerateName.Length > 0, errors);
+        Forbid("namespace", metadata.Namespace.Length > 0, errors);
+        Forbid("selfLink", metadata.SelfLink.Length > 0, errors.Strict);
+        // Upstream derives this name from the Go field UID.
+        Forbid("uID", metadata.Uid.Length > 0, errors);
+        Forbid("resourceVersion", metadata.ResourceVersion.Length > 0, errors);
+        Forbid("generation", metadata.Generation != 0, errors);
+        Forbid("creationTimestamp", metadata.CreationTimestamp is not null, errors);
+        Forbid("deletionTimestamp", metadata.DeletionTimestamp is not null, errors.Strict);
+        Forbid("deletionGracePeriodSeconds", metadata.DeletionGracePeriodSeconds is not null, errors.Strict);
+        // Even an empty list counts.
+        Forbid("ownerReferences", metadata.OwnerReferences is not null, errors.Strict);
+        Forbid("finalizers", metadata.Finalizers is not null, errors.Strict);
+        Forbid("managedFields", metadata.ManagedFields is not null, errors.Strict);
     }
 
     /// <summary>Checks a new or changed generateName.</summary>
@@ -155,7 +153,7 @@ public static class ObjectMetaRules
         LabelRules.Check(metadata.Labels, Metadata.Child("labels"), errors);
         CheckAnnotations(metadata.Annotations, Metadata.Child("annotations"), errors);
         CheckOwners(metadata.OwnerReferences ?? [], errors);
-        CheckManagers(metadata.ManagedFields, errors);
+        CheckManagers(metadata.ManagedFields, errors.Strict);
         foreach (string finalizer in metadata.Finalizers ?? [])
         {
             errors.InvalidIf(Finalizers, finalizer, Names.FaultsOfQualifiedName(finalizer));

@@ -36,12 +36,4 @@ internal abstract class RulesOf<T> : IKindRules
     /// </summary>
     protected static void CheckRest(T value, int start, FieldFaults errors) =>
         errors.Overlap(start, () => value.CheckFields(path: null, errors));
-
-    /// <summary>For kinds for which Kubernetes runs the rules for new objects again on an update.</summary>
-    protected void CheckWholeTwice(T value, FieldFaults errors)
-    {
-        int start = errors.Count;
-        CheckWhole(value, errors);
-        errors.Repeat(start);
-    }
 }

@@ -21,7 +21,7 @@ internal static class SignerRules
             return;
         }
 
-        errors.LimitLength(field, parts[0], DomainLengthMax);
+        errors.Strict.LimitLength(field, parts[0], DomainLengthMax);
         CheckLabels(parts[0], Names.FaultsOfDnsLabel, field, errors);
         if (!parts[0].Contains('.', StringComparison.Ordinal))
         {

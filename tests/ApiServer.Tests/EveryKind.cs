@@ -12,7 +12,7 @@ internal static class EveryKind
     public static ServedGroups Served { get; } = In(KubernetesVersion.Newest);
 
     /// <summary>Those of the version that the reference files describe.</summary>
-    public static ServedGroups Recorded { get; } = In(KubernetesVersion.V134);
+    public static ServedGroups Recorded { get; } = In(KubernetesVersion.Oldest);
 
     private static ServedGroups In(KubernetesVersion version) => new(
         Scheme.Kinds.Where(kind => kind.Plural.Length > 0 && kind.Group != "metrics.k8s.io" && kind.Since <= version)

@@ -19,7 +19,7 @@ public sealed class DefaultsTests
     public void Apply_WhatWasSaid_IsCompletedAsUpstreamDoes(string kindName, string given, string expected)
     {
         ApiDocument value = Read(kindName, given);
-        ObjectDefaults.Apply(value, KubernetesVersion.V134);
+        ObjectDefaults.Apply(value, KubernetesVersion.Oldest);
         JsonObject found = JsonNode.Parse(Documents.Write(value))!.AsObject();
         JsonObject wanted = JsonNode.Parse(expected)!.AsObject();
         foreach ((string name, JsonNode? part) in wanted)

@@ -13,7 +13,7 @@ public class AccessBenchmarks
     private const int Bindings = 1_000;
 
     private readonly RbacPolicy _policy =
-        BootstrapText.Load(KubernetesVersion.Newest).Concat(BootstrapText.Parse(Enumerable
+        BootstrapText.Load(FeatureSet.Newest).Concat(BootstrapText.Parse(Enumerable
             .Range(0, Bindings)
             .SelectMany(static user => new[]
             {

@@ -81,7 +81,7 @@ internal sealed class ColumnsEmitter
     private string ArgumentOf(ResolvedColumn column, string path) => path switch
     {
         "now" => "row.Now",
-        "served" => "row.Served",
+        "served" => "row.Features",
         "this" => column.Prefix.Length == 0 ? "this" : FieldAt(column, "").Code,
         _ => FieldAt(column, path).Code,
     };

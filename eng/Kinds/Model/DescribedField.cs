@@ -45,11 +45,11 @@ internal sealed record DescribedField : IDocumented
     /// <summary>The first minor version whose types have the field, served or not; 0 for all.</summary>
     public int KnownSince { get; init; }
 
-    /// <summary>The first minor version that keeps its values; 0 for all.</summary>
-    public int ServedSince { get => Math.Max(field, KnownSince); init; }
+    /// <summary>The feature without which a cluster drops the field's values; null if none is needed.</summary>
+    public string? Feature { get; init; }
 
     /// <summary>Some versions serve the field, and older ones drop it.</summary>
-    public bool IsNewer => ServedSince > 0 && !IsDisabled;
+    public bool IsNewer => (KnownSince > 0 || Feature is not null) && !IsDisabled;
 
     /// <summary>Applying defaults changes the field.</summary>
     public bool HasDefault => Default is not null || IsRoundedToMilli || IsDisabled;

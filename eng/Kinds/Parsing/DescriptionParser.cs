@@ -216,7 +216,7 @@ internal sealed class DescriptionParser
             ("milli", []) => field with { IsRoundedToMilli = true },
             ("off", []) => field with { IsDisabled = true },
             ("new", [var version]) => field with { KnownSince = ReadMinor(version) },
-            ("since", [var version]) => field with { ServedSince = ReadMinor(version) },
+            ("feature", [var feature]) => field with { Feature = feature },
             ("nonempty", []) => field with { Checks = field.Checks with { IsNeeded = true } },
             ("enum", [_, ..]) => field with { Checks = field.Checks with { Allowed = arguments } },
             ("min", [var min]) => field with { Checks = field.Checks with { Minimum = ReadNumber(min) } },
@@ -239,7 +239,7 @@ internal sealed class DescriptionParser
             ("atomic", []) => field with { Merging = field.Merging with { IsAtomic = true } },
             _ => throw Error(
                 $"\"{word}\" says nothing about a field: expected default(VALUE), milli, off, nonempty, "
-                + "new(VERSION), since(VERSION), enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, "
+                + "new(VERSION), feature(NAME), enum(VALUE,...), min(NUMBER), max(NUMBER), positive, unchecked, "
                 + "omitzero, always, required, optional, values(VALUE,...), open, published, merge, merge(KEY), "
                 + "retain, replace, keys(KEY,...), set or atomic"),
         };

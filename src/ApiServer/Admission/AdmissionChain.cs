@@ -17,7 +17,7 @@ internal sealed class AdmissionChain(IReadOnlyList<IAdmissionPlugin> plugins)
 
             if (!ReferenceEquals(request.Value, given))
             {
-                ObjectDefaults.Apply(request.Value, request.Write.Version);
+                ObjectDefaults.Apply(request.Value, request.Write.Features);
             }
         }
 

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Authorization;
 /// Lets a user act as another. Needs the permission to "impersonate" the user, each group, the uid and each extra value
 /// (apiserver, pkg/endpoints/filters/impersonation.go).
 /// </summary>
-internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion version)
+internal sealed class Impersonation(Authorizer authorizer, ServedFeatures features)
 {
     public const string Group = "authentication.k8s.io";
 
@@ -17,7 +17,7 @@ internal sealed class Impersonation(Authorizer authorizer, EffectiveVersion vers
     private const string UidHeader = $"{AnyHeader}Uid";
     private const string ExtraHeader = $"{AnyHeader}Extra-";
 
-    private bool HasModes => version.Current >= KubernetesVersion.V136;
+    private bool HasModes => features.Current.Has(Feature.ConstrainedImpersonation);
 
     /// <summary>Returns the impersonated user, or the client's own if the headers name none.</summary>
     /// <param name="user">The client's own user.</param>

@@ -24,8 +24,8 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <inheritdoc cref="EffectiveVersion.IsLenient"/>
-    public bool IsLenient { get; init; }
+    /// <summary>The cluster's features when the request arrived.</summary>
+    public FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     /// <summary>Long work is done in steps, each in a turn.</summary>
     public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
@@ -55,17 +55,12 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     public StatusError? ReadNumber(string name, out long value) =>
         Read(name, NumberStyles.AllowLeadingSign, out value) is { } error ? StatusErrors.BadRequest(error) : null;
 
-    /// <summary>
-    /// Reads the resourceVersion parameter, 0 if missing. An invalid value is an internal error for get and watch, and
-    /// a bad request for list and for the get of an event, which upstream does not cache. Clients may rely on that.
-    /// </summary>
+    /// <summary>Reads the resourceVersion parameter, 0 if missing. Returns an error if it is invalid.</summary>
     public StatusError? ReadVersion(out Revision version)
     {
         string? error = Read("resourceVersion", NumberStyles.None, out long value);
         version = new Revision(value);
-        return error is null ? null
-            : Info is { Verb: "watch" } or { Verb: "get", Resource: not "events" } ? StatusErrors.Unclassified(error)
-            : StatusErrors.BadRequest($"invalid resource version: {error}");
+        return error is null ? null : StatusErrors.BadRequest($"invalid resource version: {error}");
     }
 
     /// <summary>The target and options of a write, without its body.</summary>
@@ -90,7 +85,8 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
             IsDryRun = dryRun.Length > 0,
             Options = RequestOptions.Read(this, dryRun),
             Warnings = new ResponseWarnings(Http),
-            Features = Http.Features,
+            Features = Features,
+            HttpFeatures = Http.Features,
             Audit = AuditNotes.Of(Http),
             // An eviction changes its pod without a field manager.
             Manager = Info.Verb is "update" or "patch" || (Info.Verb == "create" && Info.Subresource.Length == 0)

@@ -33,7 +33,8 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
 
         DeleteOptions options = value.DeleteOptions ?? new DeleteOptions();
         options.DryRun = request.Value.IsDryRun && options.DryRun is null or [] ? ["All"] : options.DryRun;
-        StatusError? error = (call.IsLenient ? null : RefuseUnsafe(options, call.Info.Name))
+        StatusError? error =
+            (call.Features.Has(Feature.StrictEvictionOptions) ? RefuseUnsafe(options, call.Info.Name) : null)
             ?? await sent.ValidateAsync(body.Value)
             ?? RequestOptions.Check(options)
             ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });

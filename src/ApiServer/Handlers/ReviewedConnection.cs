@@ -13,20 +13,18 @@ namespace Keelson.ApiServer.Handlers;
 /// </summary>
 internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAdmission review) : IResourceHandler
 {
-    /// <summary>Null for proxies, which are the same in every version.</summary>
-    public EffectiveVersion? Version { get; init; }
-
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
         HttpRequest request = call.Http.Request;
         var write = new WriteRequest(kind, call.Info.ObjectNamespace, call.Info.Name)
         {
             User = call.User,
+            Features = call.Features,
             Warnings = new ResponseWarnings(call.Http),
             Audit = AuditNotes.Of(call.Http),
             Cancellation = call.Cancellation,
         };
-        if (call.Info.Verb == "get" && Version?.Current >= KubernetesVersion.V135
+        if (call.Info.Verb == "get" && call.Info.Subresource != "proxy" && call.Features.Has(Feature.ConnectVerbWarning)
             && await call.Authorize(call.User, call.Info with { Verb = "create" }, call.Cancellation) is not null)
         {
             // Kubernetes refuses this; here no request fails because a cluster was raised.

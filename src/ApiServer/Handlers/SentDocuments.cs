@@ -28,7 +28,7 @@ internal sealed class SentDocuments(IAttributesAdmission review, NamespaceLifecy
         ObjectDefaults.Apply(body.Value);
         if (body.Value is Objects.PolicyV1.Eviction)
         {
-            // In the other two, the uid is a precondition.
+            // In a binding or a token request, the uid is a precondition.
             ObjectLifecycle.Wipe(body.Value.Metadata);
         }
 
@@ -40,8 +40,7 @@ internal sealed class SentDocuments(IAttributesAdmission review, NamespaceLifecy
             FieldManager.Record(body.Value, before: null, manager, call.Info.Subresource, time.GetUtcNow());
         }
 
-        var attributes = new AdmissionAttributes(
-            request with { IsLenient = call.IsLenient }, new(asked, call.Info.Subresource), "CREATE")
+        var attributes = new AdmissionAttributes(request, new(asked, call.Info.Subresource), "CREATE")
         {
             Value = body.Value,
         };

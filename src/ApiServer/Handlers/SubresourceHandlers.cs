@@ -29,7 +29,7 @@ internal sealed class SubresourceHandlers
         _common = common;
         var sent = new SentDocuments(services.Review, services.Namespaces, time);
         _log = new ConnectHandler(storage, kinds.Find(Node.Definition).Codec, services.Nodes);
-        _connect = new ReviewedConnection(_log, services.Review) { Version = writer.Version };
+        _connect = new ReviewedConnection(_log, services.Review);
         _proxy = new ReviewedConnection(services.Proxy, services.Review);
         _bind = new BindHandler(kinds.Find(Pod.Definition), new PodBinding(writer, time), sent);
         var budgets = new DisruptionBudgets(kinds.Find(PodDisruptionBudget.Definition), storage, writer, time);

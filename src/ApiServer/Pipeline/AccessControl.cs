@@ -30,13 +30,13 @@ internal sealed class AccessControl : IAsyncDisposable
         RbacCache rbac,
         Authorizer authorizer,
         RequestAuthenticator authentication,
-        EffectiveVersion version,
+        ServedFeatures features,
         TimeProvider time)
     {
         _rbac = rbac;
         _authentication = authentication;
         _authorizer = authorizer;
-        _impersonation = new Impersonation(_authorizer, version);
+        _impersonation = new Impersonation(_authorizer, features);
         _time = time;
     }
 

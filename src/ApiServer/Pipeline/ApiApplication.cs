@@ -36,7 +36,7 @@ internal sealed class ApiApplication(
 
     public required HeartbeatBatches Heartbeats { get; init; }
 
-    public required EffectiveVersion Version { get; init; }
+    public required ServedFeatures Features { get; init; }
 
     /// <summary>Null if no request is recorded.</summary>
     public AuditTrail? Audit { get; init; }
@@ -262,7 +262,7 @@ internal sealed class ApiApplication(
             Unsent = server.UnsentAnswers,
             Authorize = access.CheckAsync,
             Turns = arrival.Turns,
-            IsLenient = Version.IsLenient,
+            Features = Features.Current,
             Logger = logger,
         };
         if (info.Verb == "watch")

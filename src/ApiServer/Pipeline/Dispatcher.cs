@@ -38,7 +38,7 @@ internal sealed class Dispatcher
         _reviews = reviews;
         _health = new HealthHandler(services.Storage);
         _components = new ComponentStatuses(services.Storage);
-        Negotiation = new Negotiation(services.Time) { Version = services.Writer.Version };
+        Negotiation = new Negotiation(services.Time) { Features = services.Writer.Features };
         _tokens = new TokenDocuments(services.Tokens.Signer);
         _documents = new Derived<ServedDocuments>(Describe);
     }
@@ -62,7 +62,7 @@ internal sealed class Dispatcher
 
     public required DefinitionCatalog Definitions { get; init; }
 
-    private KubernetesVersion Version => _services.Writer.Version.Current;
+    private FeatureSet Features => _services.Writer.Features.Current;
 
     public bool IsCustom(RequestInfo info) =>
         info.Group.Contains('.', StringComparison.Ordinal) && Find(info)?.Description.Custom is not null;
@@ -141,7 +141,7 @@ internal sealed class Dispatcher
         }
 
         ApiDeprecation? deprecation =
-            kind.Deprecation.Length > 0 ? new(kind.Deprecation) : ApiDeprecation.OfBeta(kind.Description, Version);
+            kind.Deprecation.Length > 0 ? new(kind.Deprecation) : ApiDeprecation.OfBeta(kind.Description, call.Features);
         deprecation?.AddTo(call.Http);
         return await handler.HandleAsync(call, kind);
     }
@@ -168,7 +168,7 @@ internal sealed class Dispatcher
         var described = new ServedGroups(ListResources(isForDiscovery: false));
         return new ServedDocuments(
             new ServedGroups([.. ListResources(isForDiscovery: true), .. ResourceMetricsApi.Resources]),
-            new OpenApiDocuments(described, _services.Storage, _builtInCache) { Served = Version });
+            new OpenApiDocuments(described, _services.Storage, _builtInCache) { Features = Features });
     }
 
     private async ValueTask<Response> DescribeAsync(ApiCall call)
@@ -184,7 +184,7 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
-        if ((Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), Version)
+        if ((Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), call.Features)
             ?? Dumps?.Find(call.Info.Path, call.Http.Request)) is { } page)
         {
             return page;
@@ -196,7 +196,7 @@ internal sealed class Dispatcher
         return call.Info.Path.Trim('/') switch
         {
             "" => discovery.DescribePaths(),
-            "version" => ServedApi.Describe(Version),
+            "version" => ServedApi.Describe(call.Features.Version),
             StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),

@@ -20,11 +20,12 @@ internal sealed class ZPages(IReadOnlyDictionary<string, string> flags, TimeProv
 
     private readonly DateTimeOffset _started = time.GetUtcNow();
 
-    /// <summary>Null for another path, and before Kubernetes 1.36.</summary>
-    public Response? Find(string path, string accept, KubernetesVersion version) =>
-        version < KubernetesVersion.V136 ? null
-        : path == "/statusz" ? Respond("Statusz", DescribeStatus(version), accept)
-        : path == "/flagz" ? Respond("Flagz", new() { ["flags"] = DescribeFlags() }, accept)
+    /// <summary>Null for another path, or if the cluster lacks the page.</summary>
+    public Response? Find(string path, string accept, FeatureSet features) =>
+        path == "/statusz" && features.Has(Feature.ComponentStatusz)
+            ? Respond("Statusz", DescribeStatus(features.Version), accept)
+        : path == "/flagz" && features.Has(Feature.ComponentFlagz)
+            ? Respond("Flagz", new() { ["flags"] = DescribeFlags() }, accept)
         : null;
 
     private static Response Respond(string kind, JsonObject members, string accept)

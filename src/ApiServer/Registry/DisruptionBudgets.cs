@@ -69,21 +69,20 @@ internal sealed class DisruptionBudgets(
             Causes = [new StatusCause { Reason = "DisruptionBudget", Message = why }],
         };
 
-    /// <summary>From 1.35 on, the counts are given only if they are current and explain the refusal.</summary>
-    private static string Explain(PodDisruptionBudgetStatus status, KubernetesVersion version)
+    /// <summary>The counts are given only if they are current and explain the refusal.</summary>
+    private static string Explain(PodDisruptionBudgetStatus status)
     {
         const string Closed = "does not allow evicting pods currently";
         string counts = $"needs {status.DesiredHealthy} healthy pods and has {status.CurrentHealthy} currently";
         Condition? why = status.Conditions?.Find(
             static condition => condition is { Type: Allowed, Status: "False", Message.Length: > 0 });
-        return version < KubernetesVersion.V135 ? counts
-            : why is { Reason: "SyncFailed" } ? $"{Closed} because it failed sync: {why.Message}"
+        return why is { Reason: "SyncFailed" } ? $"{Closed} because it failed sync: {why.Message}"
             : status.CurrentHealthy <= status.DesiredHealthy ? counts
             : why is null ? Closed
             : $"{Closed} ({why.Reason}): {why.Message}";
     }
 
-    private static StatusError? Check(PodDisruptionBudget budget, KubernetesVersion version)
+    private static StatusError? Check(PodDisruptionBudget budget)
     {
         string name = budget.Metadata.Name;
         PodDisruptionBudgetStatus status = budget.Status;
@@ -94,13 +93,13 @@ internal sealed class DisruptionBudgets(
             : null;
         return status.ObservedGeneration < budget.Metadata.Generation ? StillProcessing(name)
             : error is not null ? StatusErrors.Forbidden("policy", "poddisruptionbudget", name, error)
-            : status.DisruptionsAllowed == 0 ? Refuse($"The disruption budget {name} {Explain(status, version)}")
+            : status.DisruptionsAllowed == 0 ? Refuse($"The disruption budget {name} {Explain(status)}")
             : null;
     }
 
     private ApiResult<KubernetesObject> Take(PodDisruptionBudget before, string pod)
     {
-        if (Check(before, writer.Version.Current) is { } refusal)
+        if (Check(before) is { } refusal)
         {
             return refusal;
         }

@@ -11,11 +11,10 @@ namespace Keelson.ApiServer.Registry;
 /// </summary>
 internal static class Leniency
 {
-    /// <summary>Turns the errors that were none then into warnings, unless others refuse the request anyway.</summary>
-    public static IReadOnlyList<FieldFault> Apply(
-        KindDescription kind, IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
+    /// <summary>Turns tolerated errors into warnings, unless other errors refuse the request anyway.</summary>
+    public static IReadOnlyList<FieldFault> Apply(IReadOnlyList<FieldFault> errors, ResponseWarnings? warnings)
     {
-        FieldFault[] left = [.. errors.Where(error => !NewerRules.Contains(kind, error))];
+        FieldFault[] left = [.. errors.Where(static error => !error.IsTolerated)];
         if (left.Length > 0)
         {
             return left;
@@ -29,7 +28,7 @@ internal static class Leniency
         return [];
     }
 
-    /// <summary>Undoes the changes of metadata that had no effect then, and are validated today.</summary>
+    /// <summary>Undoes the changes of metadata that Keelson 0.3 ignored, and that strict validation checks.</summary>
     public static void ResetMetadata(KubernetesObject value, ObjectMeta before, WriteRequest request)
     {
         ObjectMeta metadata = value.Metadata;

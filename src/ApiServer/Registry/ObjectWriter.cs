@@ -31,7 +31,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     /// <inheritdoc cref="WriteCommit.Recorder"/>
     public ChangeRecorder? Recorder { get => _commit.Recorder; init => _commit.Recorder = value; }
 
-    public EffectiveVersion Version { get; init; } = new(KubernetesVersion.Newest);
+    public ServedFeatures Features { get; init; } = new(FeatureSet.Newest);
 
     /// <summary>Whether a write may lose fields that another server has stored.</summary>
     public bool DropsUnsupportedFields { get; init; }
@@ -142,9 +142,10 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
 
     private async ValueTask<ApiResult<WriteResult>> RetryAsync(WriteIntent intent, WriteRequest request)
     {
-        if ((request.Version, request.IsLenient) != (Version.Current, Version.IsLenient))
+        // The server's own writes bring no features, and a slow request must not drop fields of a raised version.
+        if (request.Features != Features.Current)
         {
-            request = request with { Version = Version.Current, IsLenient = Version.IsLenient };
+            request = request with { Features = Features.Current };
         }
 
         StoredValue? current = null;
@@ -208,7 +209,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
         WriteRequest request = attempt.Admitted.Write;
         if (attempt is not { Intent.Delete: null, Current: { } stored }
             || attempt.Admitted.Before is not { Metadata.DeletionTimestamp: null } before
-            || request.Kind.Codec.FindLostFields(stored.Value.Span, request.Version) is not { } lost)
+            || request.Kind.Codec.FindLostFields(stored.Value.Span, request.Features.Version) is not { } lost)
         {
             return null;
         }

@@ -23,11 +23,11 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
             : await writer.UpdateAsync(
                 before => Bind(binding, (Pod)before), request with { Subresource = Subresource, Manager = null });
 
-    /// <summary>From 1.35 on they become the pod's.</summary>
+    /// <summary>A binding's labels are validated only if the pod gets them.</summary>
     private StatusError? ValidateLabels(Binding binding)
     {
         var errors = new FieldFaults();
-        if (writer.Version.Current >= KubernetesVersion.V135)
+        if (writer.Features.Current.Has(Feature.PodTopologyLabelsAdmission))
         {
             Validation.LabelRules.Check(binding.Metadata.Labels, FieldPath.Of("metadata", "labels"), errors);
         }
@@ -85,9 +85,14 @@ internal sealed class PodBinding(ObjectWriter writer, TimeProvider time)
             (pod.Metadata.Annotations ??= [])[key] = value;
         }
 
-        if (writer.Version.Current >= KubernetesVersion.V135)
+        FeatureSet features = writer.Features.Current;
+        if (features.Has(Feature.ClearingNominatedNodeNameAfterBinding))
         {
             pod.Status.NominatedNodeName = "";
+        }
+
+        if (features.Has(Feature.PodTopologyLabelsAdmission))
+        {
             foreach ((string key, string value) in binding.Metadata.Labels ?? [])
             {
                 (pod.Metadata.Labels ??= [])[key] = value;

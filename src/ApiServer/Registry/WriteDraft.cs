@@ -28,7 +28,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         // A default that the storage version cannot hold would make every repeated apply a change.
         if (apply is not { IsUnchanged: true } || shown is not CustomObject)
         {
-            ObjectDefaults.Apply(value, request.Version);
+            ObjectDefaults.Apply(value, request.Features);
         }
 
         request.Kind.Strategy.Normalize(value);
@@ -36,7 +36,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         {
             ObjectLifecycle.Wipe(value.Metadata);
         }
-        else if (request.IsLenient)
+        else if (!request.Features.Has(Feature.StrictMetadataUpdates))
         {
             Leniency.ResetMetadata(value, shown.Metadata, request);
         }
@@ -88,8 +88,10 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         if (shown is Objects.AutoscalingV1.Scale scale)
         {
             scale.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
-            bool hasReplicas = request.IsLenient || ScaleView.Validate(before) is null;
-            scale.Spec.Replicas = hasReplicas ? scale.Spec.Replicas : ScaleView.NoReplicas;
+            if (request.Features.Has(Feature.StrictScaleReplicas) && ScaleView.Validate(before) is not null)
+            {
+                scale.Spec.Replicas = ScaleView.NoReplicas;
+            }
         }
 
         return shown;
@@ -106,12 +108,12 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {
-            if (!request.IsLenient)
+            if (request.Features.Has(Feature.StrictViewDefaults))
             {
                 view.PreventDefaults(converted.Value);
             }
 
-            ObjectDefaults.Apply(converted.Value, request.Version);
+            ObjectDefaults.Apply(converted.Value, request.Features);
             converted.Value.Metadata.ManagedFields = view is ScaleView
                 ? ScaleManagedFields.FromScale(shown, before!, request.Kind.Codec)
                 : shown.Metadata.ManagedFields;

@@ -24,9 +24,9 @@ internal static class WriteValidation
             errors = [.. errors.Where(error => !known.Contains(error))];
         }
 
-        if (errors.Count > 0 && request.IsLenient)
+        if (errors.Count > 0)
         {
-            errors = Leniency.Apply(value.Kind, errors, request.Warnings);
+            errors = Leniency.Apply(errors, request.Warnings);
         }
 
         errors = admitted.Errors.Count == 0 ? errors : [.. admitted.Errors, .. errors];
@@ -38,15 +38,15 @@ internal static class WriteValidation
             }
         }
 
-        return StatusErrors.InvalidIfAny(value, LabelWording.Apply(errors, request.Version));
+        return StatusErrors.InvalidIfAny(value, errors);
     }
 
     /// <summary>For a custom object that names another apiVersion or kind.</summary>
     public static StatusError RefuseType(AdmissionRequest admitted, TypeMeta type)
     {
-        (KubernetesObject value, KubernetesVersion version) = (admitted.Value, admitted.Write.Version);
-        IReadOnlyList<FieldFault> errors = CustomObjectRules.CheckType(value, admitted.Before, type, version);
-        return StatusErrors.ChangedType(type, value.Metadata.Name, LabelWording.Apply(errors, version));
+        (KubernetesObject value, FeatureSet features) = (admitted.Value, admitted.Write.Features);
+        IReadOnlyList<FieldFault> errors = CustomObjectRules.CheckType(value, admitted.Before, type, features);
+        return StatusErrors.ChangedType(type, value.Metadata.Name, errors);
     }
 
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
@@ -58,22 +58,25 @@ internal static class WriteValidation
     private static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, WriteRequest request) => request.Rules is { } view
         ? KindRules.Check(
-            view.FromStored(value), before is null ? null : view.FromStored(before), Names.FaultsOfSubdomain)
+            view.FromStored(value),
+            before is null ? null : view.FromStored(before),
+            Names.FaultsOfSubdomain,
+            request.Features)
         : request.Kind.Strategy.Check(value, before, request);
 
     private static IEnumerable<string> WarningsOf(
         KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
         ObjectStrategy strategy = request.Kind.Strategy;
-        KubernetesVersion version = request.Version;
+        FeatureSet features = request.Features;
         return before is null
-            ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value, version), .. strategy.Warn(value, version)]
+            ? [.. strategy.WarnOnCreate(value), .. KindWarnings.Of(value, features), .. strategy.Warn(value, features)]
             : request.Subresource == "status" ? KindWarnings.OfStatus(value)
             : request.Subresource is not ("" or "scale") ? []
             : value is CustomObject
                 ? DefinitionWarnings.OfFinalizers(
                     (value.Metadata.Finalizers ?? []).Except(before.Metadata.Finalizers ?? []))
-            : KindWarnings.OfUpdate(value, before, version).Concat(strategy.WarnOnUpdate(value, before))
-                .Concat(strategy.Warn(value, version));
+            : KindWarnings.OfUpdate(value, before, features).Concat(strategy.WarnOnUpdate(value, before))
+                .Concat(strategy.Warn(value, features));
     }
 }

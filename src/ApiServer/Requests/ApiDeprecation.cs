@@ -11,8 +11,8 @@ namespace Keelson.ApiServer.Requests;
 internal sealed record ApiDeprecation(string Warning, string RemovedRelease = "")
 {
     /// <summary>Null if the kind is no deprecated beta (api, zz_generated.prerelease-lifecycle.go).</summary>
-    public static ApiDeprecation? OfBeta(KindDescription kind, KubernetesVersion served) =>
-        kind is { Group: "resource.k8s.io", Version: "v1beta2" } && served >= KubernetesVersion.V136
+    public static ApiDeprecation? OfBeta(KindDescription kind, FeatureSet features) =>
+        kind is { Group: "resource.k8s.io", Version: "v1beta2" } && features.Has(Feature.BetaDevicesWarning)
             ? new($"{kind.ApiVersion} {kind.Name} is deprecated in v1.36+, unavailable in v1.39+", "1.39")
             : null;
 

@@ -26,7 +26,7 @@ internal sealed class Negotiation(TimeProvider time)
     private readonly ConcurrentDictionary<string, MediaRange[]> _known = new();
 
     /// <summary>Decides some cells of tables.</summary>
-    public EffectiveVersion Version { get; init; } = new(KubernetesVersion.Newest);
+    public ServedFeatures Features { get; init; } = new(FeatureSet.Newest);
 
     /// <summary>All supported media types.</summary>
     public static IReadOnlyList<string> Types => Offered;
@@ -140,7 +140,7 @@ internal sealed class Negotiation(TimeProvider time)
         Serializer json = range.Form switch
         {
             "" => new ObjectJsonSerializer(),
-            TableSerializer.Form => new TableSerializer(time, apiVersion, includeObject) { Served = Version.Current },
+            TableSerializer.Form => new TableSerializer(time, apiVersion, includeObject) { Features = Features.Current },
             _ => new MetadataSerializer(apiVersion),
         };
         Serializer chosen = type switch

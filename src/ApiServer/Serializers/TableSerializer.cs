@@ -17,7 +17,7 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
     /// <summary>In a watch only the first event has column definitions.</summary>
     private bool _hasNamedColumns;
 
-    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
+    public FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     public override string ContentType => MediaRange.Json;
 
@@ -142,7 +142,7 @@ internal sealed class TableSerializer(TimeProvider time, string apiVersion, stri
         json.BeginObject();
         json.Property("\"cells\":"u8);
         json.BeginArray();
-        value.WriteCells(new TableRow(json, time.GetUtcNow()) { Served = Served });
+        value.WriteCells(new TableRow(json, time.GetUtcNow()) { Features = Features });
         json.EndArray();
         if (Completion.Of(value) is { } completion)
         {

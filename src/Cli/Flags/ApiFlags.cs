@@ -18,6 +18,10 @@ internal static class ApiFlags
     private static readonly Option<string> Version =
         DefineVersion("A new cluster defaults to the newest; an existing one is raised to it, for good.");
 
+    private static readonly Option<string> Validation = Define.Flag<string>(
+        "--validation", "strict or lenient, for a cluster from Keelson 0.3.0 or kube-apiserver. The choice is stored.")
+        .Accepting(static text => text is "strict" or "lenient", "strict or lenient");
+
     private static readonly Option<bool> DropsFields = Define.Flag<bool>(
         "--drop-unsupported-fields", "Take over kube-apiserver's data even if objects lose fields.");
 
@@ -31,13 +35,14 @@ internal static class ApiFlags
         RetentionFlags.AddTo(command);
         AuditFlags.AddTo(command);
         AdmissionFlags.AddTo(command);
-        command.AddFlags(HelpGroup.Api, Version, DropsFields, ApiAddressFlags.InsecureNodes);
+        command.AddFlags(HelpGroup.Api, Version, Validation, DropsFields, ApiAddressFlags.InsecureNodes);
         EncryptionFlags.AddTo(command);
     }
 
     public static ApiServerOptions WithFlags(this ApiServerOptions options, ParseResult flags) => (options with
     {
         EmulatedVersion = ReadVersion(flags),
+        ValidatesStrictly = flags.GetValue(Validation) is { } mode ? mode == "strict" : null,
         DropsUnsupportedFields = flags.GetValue(DropsFields),
         Flags = Describe(flags),
         TokenFile = flags.GetValue(TokenFile),

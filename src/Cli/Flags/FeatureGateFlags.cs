@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.ApiServer;
 using Keelson.Base.Codec;
 using Keelson.Cli.Help;
 using Keelson.Objects;
@@ -7,95 +8,10 @@ namespace Keelson.Cli.Flags;
 
 /// <summary>
 /// --feature-gates and --runtime-config. Keelson has one set of features and APIs for each version, so it accepts the
-/// settings that describe that set. Gates are named as in kube-apiserver's metric kubernetes_feature_enabled.
+/// settings that describe that set.
 /// </summary>
 internal static class FeatureGateFlags
 {
-    private const string On = """
-        AggregatedDiscoveryRemoveBetaType AllowUnsafeMalformedObjectDeletion AnonymousAuthConfigurableEndpoints
-        AnyVolumeDataSource AuthorizeNodeWithSelectors AuthorizeWithSelectors CRDValidationRatcheting
-        CronJobsScheduledAnnotation CustomResourceFieldSelectors DRAAdminAccess DRAPrioritizedList
-        DRAResourceClaimDeviceStatus DisableAllocatorDualWrite DynamicResourceAllocation HonorPVReclaimPolicy
-        InPlacePodVerticalScaling JobBackoffLimitPerIndex JobManagedBy JobPodReplacementPolicy JobSuccessPolicy
-        KubeletFineGrainedAuthz KubeletServiceAccountTokenForCredentialProviders LoadBalancerIPMode
-        MatchLabelKeysInPodAffinity MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
-        MultiCIDRServiceAllocator NodeInclusionPolicyInPodTopologySpread OpenAPIEnums OrderedNamespaceDeletion
-        PodDeletionCost PodIndexLabel PodLevelResources PodLifecycleSleepAction PodLifecycleSleepActionAllowZero
-        PodObservedGenerationTracking PodSchedulingReadiness PortForwardWebsockets PreferSameTrafficDistribution
-        ProbeHostPodSecurityStandards ProcMountType RecoverVolumeExpansionFailure RecursiveReadOnlyMounts
-        RelaxedDNSSearchValidation RelaxedEnvironmentVariableValidation RemoteRequestHeaderUID RetryGenerateName
-        SELinuxChangePolicy SELinuxMountReadWriteOncePod ServiceAccountNodeAudienceRestriction ServiceAccountTokenJTI
-        ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo
-        ServiceTrafficDistribution SidecarContainers StatefulSetAutoDeletePVC StatefulSetSemanticRevisionComparison
-        StorageVersionHash StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks
-        StructuredAuthenticationConfiguration StructuredAuthorizationConfiguration SupplementalGroupsPolicy
-        TokenRequestServiceAccountUIDValidation TopologyAwareHints TranslateStreamCloseWebsocketRequests
-        UserNamespacesSupport VolumeAttributesClass WatchList
-        """;
-
-    private const string Off = """
-        APIServerIdentity AllAlpha AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth
-        AllowServiceLBStatusOnNonLB AuthorizePodWebsocketUpgradeCreatePermission CBORServingAndStorage
-        ClusterTrustBundle ClusterTrustBundleProjection ComponentSLIs ContainerStopSignals CoordinatedLeaderElection
-        CrossNamespaceVolumeDataSource DRADeviceTaintRules DRAListTypeAttributes DRANodeAllocatableResources
-        DRAResourceClaimGranularStatusAuthorization DRAResourcePoolStatus DRAWorkloadResourceClaims GangScheduling
-        GenericWorkload HPAScaleToZero ImageVolumeWithDigest KMSv1 ManifestBasedAdmissionControlConfig
-        MaxUnavailableStatefulSet MutablePVNodeAffinity NominatedNodeNameForExpectation
-        PersistentVolumeClaimUnusedSinceTime PodCertificateRequest PodLogsQuerySplitStreams SELinuxMount
-        ShardedListAndWatch StorageVersionAPI StorageVersionMigrator StrictIPCIDRValidation
-        TaintTolerationComparisonOperators TopologyAwareWorkloadScheduling UnknownVersionInteroperabilityProxy
-        UserNamespacesHostNetworkSupport UserNamespacesPodSecurityStandards VolumeLimitScaling WorkloadAwarePreemption
-        WorkloadWithJob
-        """;
-
-    private const string OnSince135 = """
-        CSIServiceAccountTokenSecrets ClearingNominatedNodeNameAfterBinding ContainerRestartRules
-        DeploymentReplicaSetTerminatingReplicas EnvFiles HPAConfigurableTolerance HostnameOverride ImageVolume
-        MutableCSINodeAllocatableCount PodTopologyLabelsAdmission
-        """;
-
-    private const string OnSince136 = """
-        CRDObservedGenerationTracking ComponentFlagz ComponentStatusz ConstrainedImpersonation DRAConsumableCapacity
-        DRADeviceBindingConditions DRADeviceTaints DRAExtendedResource DRAPartitionableDevices
-        InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingInitContainers
-        MutablePodResourcesForSuspendedJobs MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy
-        NodeDeclaredFeatures RelaxedServiceNameValidation ResourceHealthStatus ResourceHealthStatusMessage
-        RestartAllContainersOnContainerExits ServiceCIDRStatusFieldWiping
-        """;
-
-    /// <summary>These only tune kube-apiserver, belong to other components, or need a flag that is refused.</summary>
-    private const string WithoutEffect = """
-        APIResponseCompression APIServerTracing APIServingWithRoutine AllowDNSOnlyNodeCSR
-        AllowOverwriteTerminationGracePeriodSeconds AllowServiceExternalIPs BtreeWatchCache CPUManagerPolicyAlphaOptions
-        CPUManagerPolicyBetaOptions CPUManagerPolicyOptions CRIListStreaming CSIMigrationPortworx CSIVolumeHealth
-        ChangeContainerStatusOnKubeletRestart ClientsAllowCBOR ClientsPreferCBOR
-        CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook ConcurrentWatchObjectDecode
-        ConsistentListFromCache ContainerCheckpoint ContextualLogging CustomCPUCFSQuotaPeriod DRASchedulerFilterTimeout
-        DeclarativeValidation DeclarativeValidationBeta DeclarativeValidationTakeover DetectCacheInconsistency
-        DisableCPUQuotaWithExclusiveCPUs DisableNodeKubeProxyVersion EventedPLEG ExecProbeTimeout
-        ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner GitRepoVolumeDriver GracefulNodeShutdown
-        GracefulNodeShutdownBasedOnPodPriority ImageMaximumGCAge InOrderInformers
-        InPlacePodVerticalScalingAllocatedStatus InPlacePodVerticalScalingExclusiveCPUs
-        InPlacePodVerticalScalingExclusiveMemory InTreePluginPortworxUnregister InformerResourceVersion
-        KubeletCgroupDriverFromCRI KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletInUserNamespace
-        KubeletPSI KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletPodResourcesListUseActivePods
-        KubeletRegistrationGetOnExistsOnly KubeletSeparateDiskGC KubeletTracing ListFromCacheSnapshot
-        LocalStorageCapacityIsolationFSQuotaMonitoring LogarithmicScaleDown LoggingAlphaOptions LoggingBetaOptions
-        MemoryManager MemoryQoS NFTablesProxyMode NodeLogQuery NodeSwap OpportunisticBatching PLEGOnDemandRelist
-        PodAndContainerStatsFromCRI PodLevelResourceManagers PodReadyToStartContainersCondition PodsAPI
-        PreventStaticPodAPIReferences QOSReserved ReduceDefaultCrashLoopBackOffDecay ReloadKubeletClientCAFile
-        ReloadKubeletServerCertificateFile ResilientWatchCacheInitialization RotateKubeletServerCertificate
-        RuntimeClassInImageCriApi SchedulerAsyncAPICalls SchedulerAsyncPreemption SchedulerPopFromBackoffQ
-        SchedulerQueueingHints SeparateCacheWatchRPC SeparateTaintEvictionController SizeBasedListCostEstimate
-        SizeMemoryBackedVolumes StaleControllerConsistencyDaemonSet StaleControllerConsistencyJob
-        StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet StorageCapacityScoring
-        StorageNamespaceIndex StreamingCollectionEncodingToJSON StreamingCollectionEncodingToProtobuf
-        StructuredAuthenticationConfigurationEgressSelector StructuredAuthenticationConfigurationJWKSMetrics
-        SystemdWatchdog TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions TopologyManagerPolicyOptions
-        UnauthenticatedHTTP2DOSMitigation WatchCacheInitializationPostStartHook WatchFromStorageWithoutResourceVersion
-        WatchListClient WinDSR WinOverlay WindowsCPUAndMemoryAffinity WindowsGracefulNodeShutdown WindowsHostNetwork
-        """;
-
     private const string Served = """
         v1 api/v1 api/ga autoscaling/v2 apps/v1 autoscaling/v1 batch/v1 policy/v1 admissionregistration.k8s.io/v1
         apiextensions.k8s.io/v1 apiregistration.k8s.io/v1 authentication.k8s.io/v1 authorization.k8s.io/v1
@@ -125,7 +41,7 @@ internal static class FeatureGateFlags
     {
         foreach (string setting in flags.ReadList(Gates))
         {
-            if (ParseGate(setting) is not { } gate || FirstVersionOf(gate.Name) is not { } first)
+            if (ParseGate(setting) is not { } gate || KubernetesGates.FirstVersionOf(gate.Name) is not { } first)
             {
                 continue;
             }
@@ -139,23 +55,14 @@ internal static class FeatureGateFlags
         }
     }
 
-    private static KubernetesVersion? FirstVersionOf(string gate) =>
-        OnSince135.Split().Contains(gate) ? new(35) : OnSince136.Split().Contains(gate) ? new(36) : null;
-
     private static Toggle? ParseGate(string setting) =>
         (setting.StartsWith("kube:", StringComparison.Ordinal) ? setting["kube:".Length..] : setting)
             .Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var text]
         && GoBoolean.Parse(text) is { } isWanted ? new(name, isWanted) : null;
 
-    private static string? CheckGate(string setting) =>
-        ParseGate(setting) is { } gate ? CheckGate(gate.Name, gate.IsWanted) : "expected NAME=true or NAME=false";
-
-    private static string? CheckGate(string name, bool isWanted) =>
-        On.Split().Contains(name) ? (isWanted ? null : "Keelson cannot turn this feature off")
-        : Off.Split().Contains(name) ? (isWanted ? "Keelson does not have this feature" : null)
-        : WithoutEffect.Split().Contains(name) || FirstVersionOf(name) is not null ? null
-        : name == "AllBeta" ? "Keelson has the beta features that are on by default, and no others"
-        : "Keelson knows no such feature gate";
+    private static string? CheckGate(string setting) => ParseGate(setting) is { } gate
+        ? KubernetesGates.Check(gate.Name, gate.IsWanted)
+        : "expected NAME=true or NAME=false";
 
     private static Toggle? ParseApi(string setting)
     {

@@ -65,7 +65,8 @@ internal static class JobPlan
         unstarted.StartTime = null;
         return new Plan
         {
-            Query = new ServerQuery.Version(version => planFor(version >= KubernetesVersion.V136 ? unstarted : status)),
+            Query = new ServerQuery.Features(features => planFor(
+                features?.Has(Feature.MutableSchedulingDirectivesForSuspendedJobs) == true ? unstarted : status)),
             WhenRefused = _ => planFor(status),
         };
     }

@@ -19,6 +19,6 @@ internal abstract record ServerQuery
     /// <summary>Whether a user may do something.</summary>
     public sealed record Access(SubjectAccessReviewSpec Review, Func<bool, Plan> Then) : ServerQuery;
 
-    /// <summary>The version of Kubernetes that is served now; null if the server names none.</summary>
-    public sealed record Version(Func<KubernetesVersion?, Plan> Then) : ServerQuery;
+    /// <summary>The features of the version that is served now; null if the server names no version.</summary>
+    public sealed record Features(Func<FeatureSet?, Plan> Then) : ServerQuery;
 }

@@ -5,7 +5,7 @@ namespace Keelson.Objects.Columns;
 
 internal static class IngressClassColumns
 {
-    public static string Name(ObjectMeta metadata, KubernetesVersion served) => served >= KubernetesVersion.V136
+    public static string Name(ObjectMeta metadata, FeatureSet features) => features.Has(Feature.DetailedColumns)
         && metadata.Annotations?.GetValueOrDefault(WellKnown.DefaultIngressClassAnnotation) == "true"
             ? $"{metadata.Name} (default)"
             : metadata.Name;

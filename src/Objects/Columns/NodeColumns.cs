@@ -7,11 +7,11 @@ internal static class NodeColumns
     private const string RolePrefix = "node-role.kubernetes.io/";
     private const string RoleLabel = "kubernetes.io/role";
 
-    public static string Kernel(Node node, KubernetesVersion served)
+    public static string Kernel(Node node, FeatureSet features)
     {
         NodeSystemInfo system = node.Status.NodeInfo;
         string kernel = CellText.Or(system.KernelVersion, CellText.Unknown);
-        return served >= KubernetesVersion.V136 && system.Architecture.Length > 0
+        return features.Has(Feature.DetailedColumns) && system.Architecture.Length > 0
             ? $"{kernel} ({system.Architecture})"
             : kernel;
     }

@@ -11,7 +11,7 @@ internal readonly struct TableRow(JsonWriter json, DateTimeOffset now)
 {
     public DateTimeOffset Now => now;
 
-    public KubernetesVersion Served { get; init; } = KubernetesVersion.Oldest;
+    public FeatureSet Features { get; init; } = FeatureSet.Oldest;
 
     public void Add(string? text)
     {

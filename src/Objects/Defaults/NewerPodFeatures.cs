@@ -3,21 +3,29 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Defaults;
 
 /// <summary>
-/// Removes what Kubernetes 1.34 does not serve: image volumes and restart policies of single containers (kubernetes,
-/// pkg/api/pod/util.go: dropImageVolumes, dropContainerRestartRules). Fields that are simply dropped name their first
-/// version in the descriptions.
+/// Removes what a cluster may lack: image volumes and restart policies of single containers (kubernetes,
+/// pkg/api/pod/util.go: dropImageVolumes, dropContainerRestartRules). Fields that are simply dropped name their
+/// feature in the descriptions.
 /// </summary>
 internal static class NewerPodFeatures
 {
     private const string Sidecar = "Always";
 
-    public static void Drop(PodSpec spec, KubernetesVersion version)
+    public static void Drop(PodSpec spec, FeatureSet features)
     {
-        if (version >= KubernetesVersion.V135)
+        if (!features.Has(Feature.ContainerRestartRules))
         {
-            return;
+            DropRestartPolicies(spec);
         }
 
+        if (!features.Has(Feature.ImageVolume))
+        {
+            DropImages(spec);
+        }
+    }
+
+    private static void DropRestartPolicies(PodSpec spec)
+    {
         foreach (Container container in spec.InitContainers ?? [])
         {
             // This value makes an init container a sidecar, so it stays.
@@ -33,8 +41,6 @@ internal static class NewerPodFeatures
         {
             container.RestartPolicy = null;
         }
-
-        DropImages(spec);
     }
 
     private static void DropImages(PodSpec spec)

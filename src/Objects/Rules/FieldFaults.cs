@@ -10,26 +10,41 @@ public sealed class FieldFaults
 
     private const string NotNegative = "must be greater than or equal to 0";
 
-    private readonly List<FieldFault> _errors = [];
-    private HashSet<(string Reason, string Field)>? _reported;
-    private HashSet<string>? _skipped;
-    private long _length;
-    private int _omitted;
+    private readonly Collected _state;
+    private readonly bool _tolerates;
+
+    public FieldFaults()
+    {
+        _state = new Collected();
+    }
+
+    private FieldFaults(FieldFaults whole)
+    {
+        _state = whole._state;
+        _tolerates = true;
+        Features = whole.Features;
+    }
 
     /// <summary>In the order of their discovery. The last one may give the number of omitted errors.</summary>
-    public IReadOnlyList<FieldFault> All => _omitted == 0 ? _errors :
+    public IReadOnlyList<FieldFault> All => _state.Omitted == 0 ? _state.Errors :
     [
-        .. _errors,
-        new FieldFault("FieldValueTooMany", "[]", $"Too many: {_omitted} more errors are not shown"),
+        .. _state.Errors,
+        new FieldFault("FieldValueTooMany", "[]", $"Too many: {_state.Omitted} more errors are not shown"),
     ];
 
     /// <summary>Further errors are only counted, so their messages need not be formatted.</summary>
-    public bool IsFull => _length >= LengthMax;
+    public bool IsFull => _state.Length >= LengthMax;
 
-    /// <summary>Whose rules apply.</summary>
-    internal KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
+    /// <summary>Decides which rules apply.</summary>
+    internal FeatureSet Features { get; init; } = FeatureSet.Newest;
 
-    public int Count => _errors.Count + _omitted;
+    /// <summary>
+    /// The same collection, for the rules that Keelson 0.3 lacked: errors that are added through it are tolerated
+    /// unless validation is strict. `make compare RELEASE=…` finds the rules that have to use it.
+    /// </summary>
+    internal FieldFaults Strict => Features.Has(Feature.StrictFieldRules) ? this : field ??= new FieldFaults(this);
+
+    public int Count => _state.Errors.Count + _state.Omitted;
 
     /// <summary>
     /// Runs rules that may repeat errors added since <paramref name="start"/>; a second error for the same field is
@@ -37,17 +52,15 @@ public sealed class FieldFaults
     /// </summary>
     public void Overlap(int start, Action rules)
     {
-        _reported = [.. _errors.Skip(start).Select(static error => (error.Reason, error.Field))];
+        _state.Reported = [.. _state.Errors.Skip(start).Select(static error => (error.Reason, error.Field))];
         rules();
-        _reported = null;
+        _state.Reported = null;
     }
 
-    /// <summary>
-    /// Adds all errors since <paramref name="start"/> again, as Kubernetes does where it validates twice.
-    /// </summary>
+    /// <summary>Adds all errors since <paramref name="start"/> again.</summary>
     public void Repeat(int start)
     {
-        foreach (FieldFault error in _errors[Math.Min(start, _errors.Count)..])
+        foreach (FieldFault error in _state.Errors[Math.Min(start, _state.Errors.Count)..])
         {
             Add(error);
         }
@@ -165,12 +178,12 @@ public sealed class FieldFaults
     {
         if (IsFull)
         {
-            _omitted++;
+            _state.Omitted++;
             return;
         }
 
         string path = field.ToString();
-        if (_reported is not null && (_reported.Contains((reason, path)) || IsSkipped(path)))
+        if (_state.Reported is not null && (_state.Reported.Contains((reason, path)) || IsSkipped(path)))
         {
             return;
         }
@@ -181,22 +194,47 @@ public sealed class FieldFaults
 
     /// <summary>The field is refused as a whole, so <see cref="Overlap"/> adds no errors below it.</summary>
     internal void Skip(FieldPath field) =>
-        (_skipped ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase)).Add(field.ToString());
+        (_state.Skipped ??= new HashSet<string>(StringComparer.OrdinalIgnoreCase)).Add(field.ToString());
 
-    private bool IsSkipped(string path) => _skipped is not null
+    private bool IsSkipped(string path) => _state.Skipped is not null
         && path.AsSpan().LastIndexOfAny('.', '[') is > 0 and var end
-        && (_skipped.Contains(path[..end]) || IsSkipped(path[..end]));
+        && (_state.Skipped.Contains(path[..end]) || IsSkipped(path[..end]));
 
     /// <summary>Adds an error that was found elsewhere.</summary>
     internal void Add(FieldFault error)
     {
         if (IsFull)
         {
-            _omitted++;
+            _state.Omitted++;
             return;
         }
 
-        _length += error.Field.Length + error.Message.Length;
-        _errors.Add(error);
+        _state.Length += error.Field.Length + error.Message.Length;
+        _state.Errors.Add(_tolerates ? error with { IsTolerated = true } : error);
+    }
+
+    /// <summary>Like <see cref="Strict"/>, for some of the errors that shared or generated rules have added.</summary>
+    internal void MarkStrict(int start, Predicate<FieldFault> isStrict)
+    {
+        for (int index = start; index < _state.Errors.Count; index++)
+        {
+            if (!Features.Has(Feature.StrictFieldRules) && isStrict(_state.Errors[index]))
+            {
+                _state.Errors[index] = _state.Errors[index] with { IsTolerated = true };
+            }
+        }
+    }
+
+    private sealed class Collected
+    {
+        public List<FieldFault> Errors { get; } = [];
+
+        public HashSet<(string Reason, string Field)>? Reported { get; set; }
+
+        public HashSet<string>? Skipped { get; set; }
+
+        public long Length { get; set; }
+
+        public int Omitted { get; set; }
     }
 }

@@ -42,42 +42,6 @@ internal static class EmbeddedMetadata
         }
     }
 
-    /// <summary>The error of Go's decoder for malformed metadata; null for the fields that are structures.</summary>
-    public static string? DescribeMismatch(DocumentNode value)
-    {
-        if (value is not DocumentObject fields)
-        {
-            return $"json: cannot unmarshal {TypeOf(value)} into Go value of type v1.ObjectMeta";
-        }
-
-        (string name, DocumentNode member) = fields.Members.FirstOrDefault(static field => !IsValid(field));
-        (DocumentNode? found, string expected) = (name, member) switch
-        {
-            ("labels" or "annotations", DocumentObject map) => (map.Members.Values.FirstOrDefault(IsNoText), "string"),
-            ("labels" or "annotations", _) => (member, "map[string]string"),
-            ("finalizers", DocumentList list) => (list.Elements.Find(IsNoText), "string"),
-            ("finalizers", _) => (member, "[]string"),
-            ("generation" or "deletionGracePeriodSeconds", _) => (member, "int64"),
-            ("uid", _) => (member, "types.UID"),
-            ("name" or "generateName" or "namespace" or "resourceVersion" or "selfLink", _) => (member, "string"),
-            _ => (null, ""),
-        };
-        return found is null
-            ? null
-            : $"json: cannot unmarshal {TypeOf(found)} into Go struct field ObjectMeta.{name} of type {expected}";
-    }
-
-    private static bool IsNoText(DocumentNode value) => !value.IsNull && TypeOf(value) != "string";
-
-    private static string TypeOf(DocumentNode value) => value switch
-    {
-        DocumentObject => "object",
-        DocumentList => "array",
-        DocumentScalar { Kind: ScalarKind.Text } => "string",
-        DocumentScalar { Kind: ScalarKind.Number } => "number",
-        _ => "bool",
-    };
-
     private static bool IsValid(KeyValuePair<string, DocumentNode> field) => TryRead(ObjectOf([field])) is not null;
 
     private static DocumentObject ObjectOf(IEnumerable<KeyValuePair<string, DocumentNode>> fields)

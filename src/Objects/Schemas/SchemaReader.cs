@@ -66,7 +66,7 @@ internal static class SchemaReader
             DocumentNode value = Read(ref json, schema: null, keeps: true);
             return json.IsStored
                 ? EmbeddedMetadata.Coerce(value)
-                : throw Invalid(value, EmbeddedMetadata.DescribeMismatch(value) ?? exception.Message, start.Offset);
+                : throw Invalid(value, exception.Message, start.Offset);
         }
     }
 

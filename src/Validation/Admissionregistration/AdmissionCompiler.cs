@@ -16,7 +16,7 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
     private readonly Dictionary<string, CelType> _variables = new(StringComparer.Ordinal);
 
     /// <summary>Decides which functions new expressions have.</summary>
-    public KubernetesVersion Version { get; init; }
+    public FeatureSet Features { get; init; } = FeatureSet.Oldest;
 
     public CelType ObjectType { get; init; } = CelType.Dyn;
 
@@ -83,7 +83,7 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
     {
         CelEnvironment functions = use is ExpressionUse.ApplyConfiguration or ExpressionUse.JsonPatch
             ? CelEnvironment.ForMutations
-            : isStored(source) ? CelEnvironment.ForStored : CelEnvironment.ForNewIn(Version);
+            : isStored(source) ? CelEnvironment.ForStored : CelEnvironment.ForNewIn(Features);
         CelEnvironment all = functions
             .With("object", ObjectType)
             .With("oldObject", ObjectType)

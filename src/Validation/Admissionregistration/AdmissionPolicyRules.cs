@@ -50,7 +50,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
             FieldPath reference = field.At(index).Child("fieldRef");
             if (errors.Require(reference, found.FieldRef.Trim()) && JsonPathError(found.FieldRef.Trim()) is { } error)
             {
-                errors.Invalid(reference, found.FieldRef.Trim(), $"invalid JSONPath: {error}");
+                errors.Strict.Invalid(reference, found.FieldRef.Trim(), $"invalid JSONPath: {error}");
             }
         }
 
@@ -60,7 +60,7 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
     private static void Check(ValidatingAdmissionPolicy value, HashSet<string> stored, FieldFaults errors)
     {
         ValidatingAdmissionPolicySpec spec = value.Spec;
-        var compiler = new AdmissionCompiler(spec.ParamKind is not null, stored.Contains) { Version = errors.Version };
+        var compiler = new AdmissionCompiler(spec.ParamKind is not null, stored.Contains) { Features = errors.Features };
         MatchRules.CheckChoice(spec.FailurePolicy, Spec.Child("failurePolicy"), errors, "Fail", "Ignore");
         if (spec.ParamKind is { } kind)
         {

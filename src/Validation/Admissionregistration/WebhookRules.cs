@@ -16,7 +16,7 @@ internal static class WebhookRules
         HashSet<string> stored =
             [.. before.SelectMany(static webhook => webhook.MatchConditions ?? [])
                 .Select(static condition => condition.Expression.Trim())];
-        var compiler = new AdmissionCompiler(hasParams: false, stored.Contains) { Version = errors.Version };
+        var compiler = new AdmissionCompiler(hasParams: false, stored.Contains) { Features = errors.Features };
         var allowed = Allowances.Of(before);
         HashSet<string> names = new(StringComparer.Ordinal);
         for (int index = 0; index < hooks.Count; index++)

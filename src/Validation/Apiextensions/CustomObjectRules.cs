@@ -17,9 +17,9 @@ internal static class CustomObjectRules
     /// <param name="isStatus">Only the status has changed.</param>
     /// <param name="warn">Receives the failures of rules on unchanged values.</param>
     public static IReadOnlyList<FieldFault> Check(
-        CustomObject value, CustomObject? before, bool isStatus, KubernetesVersion version, Action<string>? warn)
+        CustomObject value, CustomObject? before, bool isStatus, FeatureSet features, Action<string>? warn)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         Schema schema = value.Kind.Schema;
         DocumentObject whole = WithNames(value);
         DocumentObject? old = before is null ? null : WithNames(before);
@@ -62,9 +62,9 @@ internal static class CustomObjectRules
 
     /// <summary>An object that names another type has no schema. An update still has its metadata checked.</summary>
     public static IReadOnlyList<FieldFault> CheckType(
-        KubernetesObject value, KubernetesObject? before, TypeMeta type, KubernetesVersion version)
+        KubernetesObject value, KubernetesObject? before, TypeMeta type, FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
+        var errors = new FieldFaults { Features = features };
         if (before is not null)
         {
             ObjectMetaRules.CheckChange(value.Metadata, before.Metadata, errors);

@@ -9,18 +9,19 @@ namespace Keelson.Validation.Apiextensions;
 /// Each default of a schema must be a valid value for the schema that has it (apiextensions-apiserver,
 /// pkg/apiserver/schema/defaulting/validation.go).
 /// </summary>
-internal static class DefaultRules
+internal sealed class DefaultRules
 {
-    /// <summary>The only error of a default after which rules are still evaluated for it.</summary>
-    public const string NotPruned = "must not have unknown fields";
+    private readonly List<FieldFault> _unpruned = [];
 
-    public static void Check(Schema schema, FieldPath field, FieldFaults errors) =>
-        Check(schema, field, embed: null, errors);
+    /// <summary>The errors about unknown fields. Rules are still evaluated for a default with only these.</summary>
+    public IReadOnlyList<FieldFault> Unpruned => _unpruned;
+
+    public void Check(Schema schema, FieldPath field, FieldFaults errors) => Check(schema, field, embed: null, errors);
 
     /// <param name="embed">
     /// At and below the apiVersion, kind or metadata of an embedded resource, makes such a resource around a value.
     /// </param>
-    private static void Check(
+    private void Check(
         Schema schema, FieldPath field, Func<DocumentNode, DocumentObject>? embed, FieldFaults errors)
     {
         if (schema.Default is { } value
@@ -75,13 +76,13 @@ internal static class DefaultRules
         {
             string text = string.Join(", ", found.All.Select(static error => $"{error.Field}: {error.Message}"));
             text = found.Count > 1 ? $"[{text}]" : text;
-            errors.Invalid(field, Documents.ToFieldValue(value), $"must result in valid metadata: {text}");
+            errors.Strict.Invalid(field, Documents.ToFieldValue(value), $"must result in valid metadata: {text}");
         }
 
         return found.Count == 0;
     }
 
-    private static void CheckValue(
+    private void CheckValue(
         DocumentNode value, Schema schema, FieldPath field, bool isInMetadata, FieldFaults errors)
     {
         // Unknown fields in embedded metadata are allowed, and dropped when the default is used.
@@ -101,7 +102,11 @@ internal static class DefaultRules
         // Metadata is not pruned by the schema.
         if (unknown.Count > 0 && !isInMetadata)
         {
-            errors.Invalid(field, Documents.ToFieldValue(value), NotPruned);
+            errors.Invalid(field, Documents.ToFieldValue(value), "must not have unknown fields");
+            if (!errors.IsFull)
+            {
+                _unpruned.Add(errors.All[^1]);
+            }
         }
 
         int start = errors.Count;

@@ -23,7 +23,8 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         {
             if (name.Length > 0 && name != $"{value.Spec.Names.Plural}.{value.Spec.Group}")
             {
-                errors.Invalid(FieldPath.Of("metadata", field), name, "must be spec.names.plural+\".\"+spec.group");
+                FieldFaults target = field == "generateName" ? errors.Strict : errors;
+                target.Invalid(FieldPath.Of("metadata", field), name, "must be spec.names.plural+\".\"+spec.group");
             }
         }
 
@@ -45,7 +46,7 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         DefinitionNameRules.CheckGroup(spec.Group, Spec.Child("group"), errors);
         CheckChoice(spec.Scope, Spec.Child("scope"), errors, "Cluster", "Namespaced");
         versions.CheckEach();
-        CheckVersionList(spec.Versions ?? [], versions, errors);
+        CheckVersionList(spec.Versions ?? [], errors);
         DefinitionNameRules.CheckSpecNames(spec.Names, Spec.Child("names"), errors);
         versions.CheckCommon();
         ConversionRules.Check(spec, before, errors);
@@ -71,7 +72,7 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         if ((spec.Versions ?? []).Exists(static version => version.Schema?.OpenAPIV3Schema is { } root
             && SchemaParts.All(root).Any(static part => part.Default is not null)))
         {
-            errors.Invalid(field, true, "must be false in order to use defaults in the schema");
+            errors.Strict.Invalid(field, true, "must be false in order to use defaults in the schema");
         }
 
         if (before?.PreserveUnknownFields != true)
@@ -97,17 +98,17 @@ internal sealed class DefinitionRules : RulesOf<CustomResourceDefinition>
         }
     }
 
-    private static void CheckVersionList(
-        List<CustomResourceDefinitionVersion> all, VersionRules rules, FieldFaults errors)
+    private static void CheckVersionList(List<CustomResourceDefinitionVersion> all, FieldFaults errors)
     {
-        if (all.DistinctBy(static version => version.Name).Count() != all.Count)
+        List<string> names = all.ConvertAll(static version => version.Name);
+        if (names.Distinct().Count() != all.Count)
         {
-            errors.Invalid(Versions, rules.ErrorValue, "must contain unique version names");
+            errors.Invalid(Versions, names, "must contain unique version names");
         }
 
         if (all.Count(static version => version.Storage) != 1)
         {
-            errors.Invalid(Versions, rules.ErrorValue, "must have exactly one version marked as storage version");
+            errors.Invalid(Versions, names, "must have exactly one version marked as storage version");
         }
 
         if (all is [{ Name.Length: > 0 } first, ..])

@@ -79,8 +79,7 @@ internal static class EmbeddedRules
         }
         catch (ObjectFormatException exception)
         {
-            string why = EmbeddedMetadata.DescribeMismatch(value) ?? exception.Message;
-            own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), why);
+            own.Invalid(FieldPath.Of("metadata"), Documents.ToFieldValue(value), exception.Message);
         }
 
         foreach (FieldFault error in own.All)

@@ -27,7 +27,7 @@ internal static class ScalarRules
 
         // For a string with a format, kube-openapi compares the formats (pkg/validation/validate/type.go).
         if (schema is { Type: SchemaType.String, Format.Length: > 0 } && !value.IsNull && value is not DocumentList
-            && StringFormats.Find(schema.Format, found.Version) is not null)
+            && StringFormats.Find(schema.Format, found.Features) is not null)
         {
             string format = type switch { SchemaType.Integer => "int64", SchemaType.Number => "float64", _ => "" };
             found.WrongType(path, format, schema.Format);
@@ -43,14 +43,14 @@ internal static class ScalarRules
         if (value is DocumentScalar { Kind: ScalarKind.Text, Text: var text })
         {
             CheckText(text, schema.Limits, path, found, ref steps);
-            if (schema.Format.Length > 0 && StringFormats.Find(schema.Format, found.Version)?.Invoke(text) == false)
+            if (schema.Format.Length > 0 && StringFormats.Find(schema.Format, found.Features)?.Invoke(text) == false)
             {
                 found.WrongType(path, text, schema.Format);
             }
         }
         else if (value is DocumentScalar { Kind: ScalarKind.Number } number)
         {
-            if (found.Version >= KubernetesVersion.V136 && !FitsFormat(number, schema))
+            if (found.Features.Has(Feature.NumberFormats) && !FitsFormat(number, schema))
             {
                 OutOfRange(schema, path, found);
             }
@@ -99,8 +99,8 @@ internal static class ScalarRules
     };
 
     private static void OutOfRange(Schema schema, FieldPath? path, ValueErrors found) =>
-        found.Add(null, (errors, field, _) => errors.Invalid(
-            field, "", $"{NewerRules.RangeError} {NameOf(schema.Type)} with format {schema.Format} in {path}"));
+        found.Add(null, (errors, field, _) => errors.Strict.Invalid(
+            field, "", $"Checked value must be of type {NameOf(schema.Type)} with format {schema.Format} in {path}"));
 
     private static void TooMany(int count, int max, FieldPath? path, ValueErrors found) =>
         found.Add(path, (errors, field, _) => errors.TooMany(field, count, max));

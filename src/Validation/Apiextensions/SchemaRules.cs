@@ -47,9 +47,10 @@ internal static class SchemaRules
         Schema? compiled = FindUnreadable(root) is null && StructuralRules.Check(root, field, errors)
             ? new SchemaCompiler().Compile(root)
             : null;
+        var defaults = new DefaultRules();
         if (compiled is not null)
         {
-            DefaultRules.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
+            defaults.Check(root.Default is null ? compiled : CompileAsResource(root), field, errors);
         }
 
         FieldFault[] ofDefaults = [.. errors.All.Skip(start)];
@@ -59,10 +60,11 @@ internal static class SchemaRules
             // Errors that were cut off could be anywhere.
             IsEmpty = compiled is null || errors.IsFull,
             HasValidStructureAndDefaults = ofDefaults.Length == 0,
-            DefaultErrors = ofDefaults.Where(
-                static error => !error.Message.EndsWith(DefaultRules.NotPruned, StringComparison.Ordinal)),
+            DefaultErrors = ofDefaults.Except(defaults.Unpruned),
         };
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);
+        string insideRootDefault = $"{field}.default.";
+        errors.MarkStrict(start, error => error.Field.StartsWith(insideRootDefault, StringComparison.Ordinal));
     }
 
     /// <summary>Why Kubernetes cannot even tell whether the schema is structural; null if it can.</summary>

@@ -23,7 +23,7 @@ internal static partial class StringFormats
     private const string Phrase = $@"(?>({Atom}|\.|{Quoted})({Atom}|[. \t]|{Quoted}|{Comment})*)";
 
     /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
-    public static Func<string, bool>? Find(string format, KubernetesVersion version) => format.Replace("-", "") switch
+    public static Func<string, bool>? Find(string format, FeatureSet features) => format.Replace("-", "") switch
     {
         "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
         "uri" => static text => CelUrl.Parse(text, isRequest: true) is CelUrl,
@@ -51,8 +51,10 @@ internal static partial class StringFormats
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
         // These came with 1.34, but a version checks only the formats of the one before it, to allow a downgrade.
-        "k8sshortname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfDnsLabel(text).Count == 0,
-        "k8slongname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfSubdomain(text).Count == 0,
+        "k8sshortname" when features.Has(Feature.NameFormats) =>
+            static text => Names.FaultsOfDnsLabel(text).Count == 0,
+        "k8slongname" when features.Has(Feature.NameFormats) =>
+            static text => Names.FaultsOfSubdomain(text).Count == 0,
         _ => null,
     };
 

@@ -5,15 +5,15 @@ namespace Keelson.Validation.Apiextensions;
 /// that another one replaces, and those of values that an update leaves as they were.
 /// </summary>
 /// <param name="root">Of the checked value in its object; null for the whole object.</param>
-/// <param name="version">Whose rules apply.</param>
-internal sealed class ValueErrors(FieldPath? root, KubernetesVersion version)
+/// <param name="features">Decides which rules apply.</param>
+internal sealed class ValueErrors(FieldPath? root, FeatureSet features)
 {
     /// <summary>More do not fit into a response.</summary>
     private const int CountMax = 4096;
 
     private readonly List<(FieldPath? Path, Action<FieldFaults, FieldPath, string> Add)> _all = [];
 
-    public KubernetesVersion Version => version;
+    public FeatureSet Features => features;
 
     public int Count => _all.Count;
 
@@ -23,7 +23,7 @@ internal sealed class ValueErrors(FieldPath? root, KubernetesVersion version)
     public int Visited { get; set; }
 
     /// <summary>An empty collection of errors for the same value.</summary>
-    public ValueErrors Fork() => new(root, version);
+    public ValueErrors Fork() => new(root, features);
 
     /// <param name="path">From the checked value; null for that itself.</param>
     /// <param name="add">Gets the path in the object, and the text of <paramref name="path"/>.</param>
@@ -57,7 +57,7 @@ internal sealed class ValueErrors(FieldPath? root, KubernetesVersion version)
     /// <summary>Each error once.</summary>
     public void CopyTo(FieldFaults errors)
     {
-        var formatted = new FieldFaults();
+        var formatted = new FieldFaults { Features = features };
         foreach ((FieldPath? path, Action<FieldFaults, FieldPath, string> add) in _all.TakeWhile(
             _ => !formatted.IsFull))
         {

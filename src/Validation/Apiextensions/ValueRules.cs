@@ -41,7 +41,7 @@ internal sealed class ValueRules(bool isDefault)
     private void Run(DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors)
     {
         _isWhole = field is null;
-        var found = new ValueErrors(field, errors.Version);
+        var found = new ValueErrors(field, errors.Features);
         Check(new CheckedValue(value, Before: null, Path: null), schema, found);
         if (found.Count > 0 && before is not null)
         {

@@ -49,9 +49,7 @@ internal static class VersionPathRules
     {
         if (version is { SelectableFields.Count: > 0, Schema: null or { OpenAPIV3Schema: null } })
         {
-            errors.Invalid(field, "", field.ToString() == "spec.selectableFields"
-                ? "may only be set when validations.schema is included"
-                : "may only be set when `version.schema.openAPIV3Schema` is not included");
+            errors.Invalid(field, "", "may only be set when validations.schema is included");
             return;
         }
 
@@ -87,7 +85,8 @@ internal static class VersionPathRules
                 : null;
             if (wrong is not null)
             {
-                errors.Invalid(field, path, $"is an invalid path: {wrong}");
+                FieldFaults target = step is ["."] ? errors.Strict : errors;
+                target.Invalid(field, path, $"is an invalid path: {wrong}");
                 return false;
             }
         }

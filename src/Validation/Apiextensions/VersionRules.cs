@@ -36,10 +36,6 @@ internal sealed class VersionRules(
         Selectable = 8,
     }
 
-    /// <summary>The versions as upstream's errors show them, but without their large parts.</summary>
-    public FieldValue ErrorValue =>
-        FieldValue.Of(spec.Versions, static (json, all) => ListCodec.WriteJson(json, all, WriteVersion));
-
     public void CheckEach()
     {
         FieldPath versions = Spec.Child("versions");
@@ -110,21 +106,6 @@ internal sealed class VersionRules(
     private static bool IsPrintable(Rune letter) => letter.Value == ' ' || Rune.GetUnicodeCategory(letter)
         is not ((>= UnicodeCategory.SpaceSeparator and <= UnicodeCategory.PrivateUse)
             or UnicodeCategory.OtherNotAssigned);
-
-    private static void WriteVersion(JsonWriter json, CustomResourceDefinitionVersion version)
-    {
-        json.Raw("{\"Name\":"u8);
-        json.Text(version.Name);
-        foreach ((string name, bool value) in (ReadOnlySpan<(string, bool)>)
-            [("Served", version.Served), ("Storage", version.Storage), ("Deprecated", version.Deprecated)])
-        {
-            json.Property(name);
-            json.Bool(value);
-        }
-
-        json.Raw(",\"DeprecationWarning\":null,\"Schema\":null,\"Subresources\":null"u8);
-        json.Raw(",\"AdditionalPrinterColumns\":null,\"SelectableFields\":null}"u8);
-    }
 
     private CustomResourceDefinitionVersion? FindBefore(CustomResourceDefinitionVersion version) =>
         _before[version.Name].FirstOrDefault();

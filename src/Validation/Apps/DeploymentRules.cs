@@ -13,7 +13,7 @@ internal sealed class DeploymentRules : RulesOf<Deployment>
         WorkloadRules.CheckSelector(spec.Selector, "deployment", errors);
         ReplicaSetRules.CheckTemplate(spec.Selector, spec.Template, errors);
         CheckStrategy(spec.Strategy, WorkloadRules.Spec.Child("strategy"), errors);
-        CheckRollback(value.Metadata.Annotations?.GetValueOrDefault(WellKnown.RollbackToAnnotation), errors);
+        CheckRollback(value.Metadata.Annotations?.GetValueOrDefault(WellKnown.RollbackToAnnotation), errors.Strict);
         errors.InvalidIfNegative(WorkloadRules.Spec.Child("progressDeadlineSeconds"), spec.ProgressDeadlineSeconds);
         if (spec.ProgressDeadlineSeconds is { } seconds && seconds <= spec.MinReadySeconds)
         {

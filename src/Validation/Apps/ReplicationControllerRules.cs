@@ -28,10 +28,6 @@ internal sealed class ReplicationControllerRules : RulesOf<ReplicationController
         WorkloadRules.CheckAlwaysRestarts(template, "ReplicationController", errors);
     }
 
-    protected override void CheckChange(
-        ReplicationController value, ReplicationController before, FieldFaults errors) =>
-        CheckWholeTwice(value, errors);
-
     protected override void CheckStatusChange(
         ReplicationController value, ReplicationController before, FieldFaults errors) => ReplicaSetRules.CheckCounts(
         new()

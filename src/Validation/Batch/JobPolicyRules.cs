@@ -186,7 +186,7 @@ internal static class JobPolicyRules
             }
         }
 
-        errors.InvalidIfNegative(field.Child("succeededCount"), rule.SucceededCount);
+        errors.Strict.InvalidIfNegative(field.Child("succeededCount"), rule.SucceededCount);
         if (rule.SucceededCount > completions)
         {
             errors.Invalid(

@@ -40,7 +40,7 @@ internal sealed class JobRules : RulesOf<Job>
         bool hasPrefixed = before.Spec.Template.Metadata.Labels is { } labels
             && labels.ContainsKey($"{Prefix}controller-uid") && labels.ContainsKey($"{Prefix}job-name");
         CheckGenerated(value, hasPrefixed, errors);
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         CheckHostNames(value, errors);
         JobSpec spec = value.Spec;
         JobSpec old = before.Spec;
@@ -159,12 +159,13 @@ internal sealed class JobRules : RulesOf<Job>
     {
         PodTemplateSpec template = value.Spec.Template;
         PodTemplateSpec old = before.Spec.Template;
-        bool isRelaxed = errors.Version >= KubernetesVersion.V136 && before.Status.Active == 0;
-        if (before.Spec.Suspend == true
-            && (before.Status.StartTime is null || (isRelaxed && JobConditionRules.Is(before.Status, "Suspended"))))
+        bool isIdle = before.Status.Active == 0;
+        bool isSuspendedAgain = errors.Features.Has(Feature.MutableSchedulingDirectivesForSuspendedJobs)
+            && isIdle && JobConditionRules.Is(before.Status, "Suspended");
+        if (before.Spec.Suspend == true && (before.Status.StartTime is null || isSuspendedAgain))
         {
             old = WithSchedulingOf(template, old);
-            if (isRelaxed)
+            if (isIdle && errors.Features.Has(Feature.MutablePodResourcesForSuspendedJobs))
             {
                 CheckAllButResources(template.Spec, old.Spec, errors);
                 return;

@@ -155,7 +155,7 @@ internal static class JobStatusRules
     private static void RefuseStart(DateTimeOffset? start, FieldFaults errors)
     {
         FieldPath field = Status.Child("startTime");
-        if (errors.Version >= KubernetesVersion.V136)
+        if (errors.Features.Has(Feature.MutableSchedulingDirectivesForSuspendedJobs))
         {
             errors.Invalid(field, FieldValue.FromTime(start), "field is immutable for unsuspended job once set");
         }

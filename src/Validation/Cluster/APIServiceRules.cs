@@ -46,7 +46,7 @@ internal sealed class APIServiceRules : RulesOf<APIService>
         CheckTrust(spec, errors);
         if (spec.Service?.Port is { } port && NetworkRules.ValidatePort(port) is { } error)
         {
-            errors.Invalid(Spec.Child("service").Child("port"), port, $"port is not valid: {error}");
+            errors.Strict.Invalid(Spec.Child("service").Child("port"), port, $"port is not valid: {error}");
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class APIServiceRules : RulesOf<APIService>
         foreach ((int index, APIServiceCondition condition) in (value.Status.Conditions ?? []).Index())
         {
             FieldPath field = FieldPath.Of("status", "conditions").At(index).Child("status");
-            errors.AllowOnly(field, condition.Status, "True", "False", "Unknown");
+            errors.Strict.AllowOnly(field, condition.Status, "True", "False", "Unknown");
         }
     }
 

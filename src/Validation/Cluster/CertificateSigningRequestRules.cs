@@ -30,14 +30,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
     protected override void Check(CertificateSigningRequest value, FieldFaults errors)
     {
         CertificateSigningRequestSpec spec = value.Spec;
-        if (ValidateRequest(spec.Request ?? []) is { } error)
-        {
-            errors.Invalid(
-                Spec.Child("request"),
-                spec.Request is null ? FieldValue.Null : Convert.ToBase64String(spec.Request),
-                error);
-        }
-
+        CheckRequest(spec.Request, errors);
         CheckUsages(spec.Usages ?? [], errors);
         if (spec.SignerName == "kubernetes.io/legacy-unknown")
         {
@@ -75,7 +68,7 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
         byte[] certificate = before.Status.Certificate ?? [];
         if (value.Status.Certificate is { Length: > 0 } issued && !certificate.AsSpan().SequenceEqual(issued))
         {
-            errors.InvalidIf(
+            errors.Strict.InvalidIf(
                 FieldPath.Of("status", "certificate"),
                 "<certificate data>",
                 ValidateChain(Encoding.UTF8.GetString(issued)));
@@ -132,24 +125,35 @@ internal sealed class CertificateSigningRequestRules : RulesOf<CertificateSignin
                 errors.Duplicate(field, type);
             }
 
-            errors.Require(field, type);
-            errors.RequireOneOf(
-                Conditions.At(index).Child("status"),
-                conditions[index].Status,
-                type is Approved or Denied or "Failed" ? ["True"] : ["False", "True", "Unknown"]);
+            errors.Strict.Require(field, type);
+            string status = conditions[index].Status;
+            bool isFinal = type is Approved or Denied or "Failed";
+            FieldFaults target = isFinal && status is not ("" or "Unknown") ? errors : errors.Strict;
+            target.RequireOneOf(
+                Conditions.At(index).Child("status"), status, isFinal ? ["True"] : ["False", "True", "Unknown"]);
         }
     }
 
-    private static string? ValidateRequest(byte[] pem)
+    private static void CheckRequest(byte[]? pem, FieldFaults errors)
     {
-        return PemBlock.FindAll(Encoding.UTF8.GetString(pem)).FirstOrDefault()?.Type != "CERTIFICATE REQUEST"
-                ? "PEM block type must be CERTIFICATE REQUEST"
-            : SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
-            : request.IsEd25519 || request.FindSignatureError(ed25519: null) is not { } error ? null
-            : error != SigningRequest.WrongSignature ? "x509: cannot verify signature: algorithm unimplemented"
-            : request.Key.Oid.FriendlyName == "RSA" ? "crypto/rsa: verification error"
-            : "x509: ECDSA verification failure";
+        FieldPath field = Spec.Child("request");
+        FieldValue shown = pem is null ? FieldValue.Null : Convert.ToBase64String(pem);
+        if (PemBlock.FindAll(Encoding.UTF8.GetString(pem ?? [])).FirstOrDefault()?.Type != "CERTIFICATE REQUEST")
+        {
+            errors.Invalid(field, shown, "PEM block type must be CERTIFICATE REQUEST");
+        }
+        else if (ValidateSignature(pem ?? []) is { } error)
+        {
+            errors.Strict.Invalid(field, shown, error);
+        }
     }
+
+    private static string? ValidateSignature(byte[] pem) =>
+        SigningRequest.Read(pem) is not { } request ? "asn1: syntax error: expected a PKCS #10 request"
+        : request.IsEd25519 || request.FindSignatureError(ed25519: null) is not { } error ? null
+        : error != SigningRequest.WrongSignature ? "x509: cannot verify signature: algorithm unimplemented"
+        : request.Key.Oid.FriendlyName == "RSA" ? "crypto/rsa: verification error"
+        : "x509: ECDSA verification failure";
 
     private static string? ValidateChain(string text)
     {

@@ -21,10 +21,10 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
             FieldPath field = FieldPath.Of("status", "conditions").At(index).Child("type");
             if (!seen.Add(type))
             {
-                errors.Duplicate(field, type);
+                errors.Strict.Duplicate(field, type);
             }
 
-            errors.Require(field, type);
+            errors.Strict.Require(field, type);
         }
     }
 
@@ -208,7 +208,7 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
 
         if (subject is { Kind: "ServiceAccount", ServiceAccount: { } account })
         {
-            CheckAccount(account, field.Child("serviceAccount"), errors);
+            CheckAccount(account, field.Child("serviceAccount"), errors.Strict);
         }
 
         ReadOnlySpan<(string Kind, string Name, bool IsSet)> parts =
@@ -233,7 +233,7 @@ internal sealed class FlowSchemaRules : RulesOf<FlowSchema>
 
     private static void CheckAccount(ServiceAccountSubject account, FieldPath field, FieldFaults errors)
     {
-        if (account.Name is not ("" or "*"))
+        if (errors.Require(field.Child("name"), account.Name) && account.Name != "*")
         {
             errors.InvalidIf(field.Child("name"), account.Name, Names.FaultsOfSubdomain(account.Name));
         }

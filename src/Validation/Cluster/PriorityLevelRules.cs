@@ -15,7 +15,7 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
     {
         if (value.Metadata.Annotations?.ContainsKey(BetaAnnotation) == true)
         {
-            errors.Forbidden(FieldPath.Of("metadata", "annotations"), $"annotation '{BetaAnnotation}' is forbidden");
+            errors.Strict.Forbidden(FieldPath.Of("metadata", "annotations"), $"annotation '{BetaAnnotation}' is forbidden");
         }
 
         PriorityLevelConfigurationSpec spec = value.Spec;
@@ -42,7 +42,7 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
             errors.Skip(Spec.Child("limited"));
         }
 
-        CheckExempt(value, Spec.Child("exempt"), errors);
+        CheckExempt(value, Spec.Child("exempt"), errors.Strict);
 
         if (value.Metadata.Name == DefaultFlows.CatchAll
             && !spec.DeepEquals(
@@ -129,15 +129,24 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
                 queuing.Queues <= 0 ? "must be positive"
                     : queuing.Queues > QueuesMax ? $"must not be greater than {QueuesMax}"
                     : null);
-            errors.InvalidIf(
-                field.Child("handSize"),
-                queuing.HandSize,
-                queuing.HandSize <= 0 ? "must be positive"
-                    : queuing.HandSize > queuing.Queues ? $"should not be greater than queues ({queuing.Queues})"
-                : Math.Ceiling(Math.Log2(queuing.Queues) * queuing.HandSize) > HashBitsMax
-                    ? $"required entropy bits of deckSize {queuing.Queues} and handSize {queuing.HandSize} should not "
-                        + $"be greater than {HashBitsMax}"
-                : null);
+            CheckHand(queuing.HandSize, queuing.Queues, field.Child("handSize"), errors);
+        }
+    }
+
+    private static void CheckHand(int size, int queues, FieldPath field, FieldFaults errors)
+    {
+        if (size <= 0)
+        {
+            errors.Invalid(field, size, "must be positive");
+        }
+        else if (size > queues)
+        {
+            errors.Invalid(field, size, $"should not be greater than queues ({queues})");
+        }
+        else if (Math.Ceiling(Math.Log2(queues) * size) > HashBitsMax)
+        {
+            string bits = $"required entropy bits of deckSize {queues} and handSize {size}";
+            errors.Strict.Invalid(field, size, $"{bits} should not be greater than {HashBitsMax}");
         }
     }
 }

@@ -12,9 +12,9 @@ internal static class ReviewSelectorRules
     private static readonly FieldPath Fields = FieldPath.Of("spec.resourceAttributes.fieldSelector");
     private static readonly FieldPath Labels = FieldPath.Of("spec.resourceAttributes.labelSelector");
 
-    public static IEnumerable<FieldFault> Check(ResourceAttributes? resource)
+    public static IEnumerable<FieldFault> Check(ResourceAttributes? resource, FeatureSet features)
     {
-        var errors = new FieldFaults();
+        FieldFaults errors = new FieldFaults { Features = features }.Strict;
         if (resource?.FieldSelector is { } fields)
         {
             CheckForm(fields.RawSelector, fields.Requirements?.Count > 0, Fields, errors);

@@ -33,7 +33,7 @@ internal sealed class RuntimeClassRules : RulesOf<RuntimeClass>
             Toleration toleration = scheduling.Tolerations![index];
             if (!seen.Add((toleration.Key, toleration.Operator, toleration.Value, toleration.Effect)))
             {
-                errors.Duplicate(tolerations.At(index), FieldValue.Of(toleration, Toleration.WriteJson));
+                errors.Strict.Duplicate(tolerations.At(index), FieldValue.Of(toleration, Toleration.WriteJson));
             }
         }
     }

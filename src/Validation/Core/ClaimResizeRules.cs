@@ -18,10 +18,9 @@ internal static class ClaimResizeRules
             if (state is not ("ControllerResizeInProgress" or "ControllerResizeInfeasible" or "NodeResizeInProgress"
                 or "NodeResizeInfeasible" or "NodeResizePending"))
             {
-                // Upstream shows the resource name instead of the status.
                 errors.NotSupported(
                     states,
-                    name,
+                    state,
                     "ControllerResizeInProgress",
                     "ControllerResizeInfeasible",
                     "NodeResizeInProgress",

@@ -12,9 +12,14 @@ internal static partial class DeclaredFeatureRules
 
     public static void Check(List<string>? features, FieldFaults errors)
     {
-        for (int index = 0; errors.Version >= KubernetesVersion.V136 && index < (features?.Count ?? 0); index++)
+        if (features is null || !errors.Features.Has(Feature.NodeDeclaredFeatures))
         {
-            string name = features![index];
+            return;
+        }
+
+        for (int index = 0; index < features.Count; index++)
+        {
+            string name = features[index];
             int order = index == 0 ? 1 : string.CompareOrdinal(name, features[index - 1]);
             if (order == 0)
             {

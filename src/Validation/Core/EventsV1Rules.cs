@@ -70,8 +70,6 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         [
             ("reason", value.Reason, before.Reason),
             ("message", value.Note, before.Note),
-            // Upstream reports this field twice.
-            ("reason", value.Reason, before.Reason),
             ("type", value.Type, before.Type),
             ("action", value.Action, before.Action),
             ("reportingController", value.ReportingController, before.ReportingController),
@@ -81,7 +79,8 @@ internal sealed class EventsV1Rules : RulesOf<Event>
         {
             if (now != old)
             {
-                errors.Immutable(FieldPath.Of(name), now);
+                FieldFaults target = name == "eventTime" ? errors : errors.Strict;
+                target.Immutable(FieldPath.Of(name), now);
             }
         }
 

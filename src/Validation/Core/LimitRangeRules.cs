@@ -144,7 +144,8 @@ internal sealed class LimitRangeRules : RulesOf<LimitRange>
                 string shown = double.IsInfinity(highest)
                     ? "-Inf"
                     : highest.ToString("F6", CultureInfo.InvariantCulture);
-                errors.Invalid(field, ratio, $"ratio {ratio} is greater than max/min = {shown}");
+                FieldFaults target = double.IsInfinity(highest) ? errors.Strict : errors;
+                target.Invalid(field, ratio, $"ratio {ratio} is greater than max/min = {shown}");
             }
         }
     }

@@ -13,7 +13,7 @@ internal sealed class NodeRules : RulesOf<Node>
     protected override void Check(Node value, FieldFaults errors)
     {
         CheckTaints(value, errors);
-        AvoidPodsRules.Check(value, errors);
+        AvoidPodsRules.Check(value, errors.Strict);
         CheckAmounts(value.Status.Capacity, Status.Child("capacity"), errors);
         CheckAmounts(value.Status.Allocatable, Status.Child("allocatable"), errors);
     }
@@ -23,7 +23,7 @@ internal sealed class NodeRules : RulesOf<Node>
         CheckWhole(value, errors);
         if (value.Status.NodeInfo.Swap?.Capacity is <= 0 and var swap)
         {
-            errors.Invalid(FieldPath.Of("metadata.nodeSwapStatus.capacity"), swap, "must be greater than zero");
+            errors.Strict.Invalid(FieldPath.Of("metadata.nodeSwapStatus.capacity"), swap, "must be greater than zero");
         }
 
         DeclaredFeatureRules.Check(value.Status.DeclaredFeatures, errors);
@@ -33,10 +33,9 @@ internal sealed class NodeRules : RulesOf<Node>
     protected override void CheckChange(Node value, Node before, FieldFaults errors)
     {
         int start = errors.Count;
-        CheckTaints(value, errors);
         CheckRanges(value, errors);
-        CheckRest(value, start, errors);
         CheckDifference(value, before, errors);
+        CheckRest(value, start, errors);
     }
 
     protected override void CheckStatusChange(Node value, Node before, FieldFaults errors) =>
@@ -96,8 +95,8 @@ internal sealed class NodeRules : RulesOf<Node>
     private static void CheckTaints(Node node, FieldFaults errors)
     {
         FieldPath field = FieldPath.Of("metadata", "annotations");
-        List<Taint> old = errors.ReadAnnotation(field, node.Metadata.Annotations, OldTaints, Taint.ReadJson);
-        CheckTaints(old, field.Child(OldTaints), errors);
+        List<Taint> old = errors.Strict.ReadAnnotation(field, node.Metadata.Annotations, OldTaints, Taint.ReadJson);
+        CheckTaints(old, field.Child(OldTaints), errors.Strict);
         CheckTaints(node.Spec.Taints ?? [], FieldPath.Of("metadata", "taints"), errors);
     }
 

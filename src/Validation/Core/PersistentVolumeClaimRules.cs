@@ -29,7 +29,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
 
     protected override void CheckChange(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         if (before.Spec is { DataSource: null or { ApiGroup: null }, DataSourceRef: null or { ApiGroup: null } })
         {
             CheckGroups(value.Spec, Spec, errors);

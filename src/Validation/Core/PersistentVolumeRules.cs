@@ -77,7 +77,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
     protected override void CheckChange(PersistentVolume value, PersistentVolume before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         PersistentVolumeSpec source = PersistentSourceRules.OnlySource(value.Spec);
         PersistentVolumeSpec sourceBefore = PersistentSourceRules.OnlySource(before.Spec);
         if (source.Csi is not null && sourceBefore.Csi is { ControllerExpandSecretRef: null })

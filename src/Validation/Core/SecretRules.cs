@@ -101,33 +101,18 @@ internal sealed class SecretRules : RulesOf<Secret>
         }
     }
 
-    /// <summary>The first two messages are Go's (encoding/json).</summary>
     private static string? ValidateObject(byte[] content)
     {
-        if (content.Length == 0)
-        {
-            return "unexpected end of JSON input";
-        }
-
         try
         {
             using JsonDocument document = JsonDocument.Parse(content, new() { MaxDepth = JsonObjectReader.DepthMax });
             return document.RootElement.ValueKind is JsonValueKind.Object or JsonValueKind.Null
                 ? null
-                : $"json: cannot unmarshal {Describe(document.RootElement.ValueKind)} into Go value of type "
-                    + "map[string]interface {}";
+                : "must be a JSON object";
         }
         catch (JsonException)
         {
             return "invalid JSON";
         }
     }
-
-    private static string Describe(JsonValueKind kind) => kind switch
-    {
-        JsonValueKind.Array => "array",
-        JsonValueKind.Number => "number",
-        JsonValueKind.String => "string",
-        _ => "bool",
-    };
 }

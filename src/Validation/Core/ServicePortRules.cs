@@ -62,20 +62,8 @@ internal static class ServicePortRules
 
             if (!ports.Add((port.Protocol, port.Port)))
             {
-                errors.Duplicate(
-                    field.At(index),
-                    FieldValue.Of(new ServicePort { Protocol = port.Protocol, Port = port.Port }, WriteAsGo));
+                errors.Duplicate(field.At(index), FieldValue.Of(port, ServicePort.WriteJson));
             }
         }
-    }
-
-    /// <summary>Upstream prints the Go structure, whose field names differ from those in JSON.</summary>
-    private static void WriteAsGo(Objects.Json.JsonWriter json, ServicePort port)
-    {
-        json.Raw("{\"Name\":\"\",\"Protocol\":"u8);
-        json.Text(port.Protocol);
-        json.Raw(",\"AppProtocol\":null,\"Port\":"u8);
-        json.Number(port.Port);
-        json.Raw(",\"TargetPort\":0,\"NodePort\":0}"u8);
     }
 }

@@ -93,7 +93,7 @@ internal sealed class ServiceRules : RulesOf<Service>
             errors.Forbidden(field.Child("ipMode"), "may not be specified when `ip` is not set");
         }
 
-        errors.AllowOnly(field.Child("ipMode"), ingress.Ip.Length > 0 ? ingress.IpMode : null, "Proxy", "VIP");
+        errors.Strict.AllowOnly(field.Child("ipMode"), ingress.Ip.Length > 0 ? ingress.IpMode : null, "Proxy", "VIP");
         IngressRules.CheckHostname(ingress.Hostname, field.Child("hostname"), errors);
     }
 

@@ -17,7 +17,7 @@ internal static class ClaimStatusRules
     public static void Check(ResourceClaim value, ResourceClaim before, FieldFaults errors)
     {
         CheckConsumers(value, before, errors);
-        CheckDevices(value.Status, errors);
+        CheckDevices(value.Status, errors.Strict);
         if (value.Status.Allocation is not { } given)
         {
             return;
@@ -25,7 +25,7 @@ internal static class ClaimStatusRules
 
         if (before.Status.Allocation is null)
         {
-            CheckAllocation(given, DeviceClaimRules.NamesOf(value.Spec.Devices), Status.Child("allocation"), errors);
+            CheckAllocation(given, DeviceClaimRules.NamesOf(value.Spec.Devices), Status.Child("allocation"), errors.Strict);
         }
         else if (!given.DeepEquals(before.Status.Allocation))
         {
@@ -37,11 +37,12 @@ internal static class ClaimStatusRules
     {
         FieldPath field = Status.Child("reservedFor");
         List<ResourceClaimConsumerReference> consumers = value.Status.ReservedFor ?? [];
-        DeviceRules.CheckSet(consumers, new(ConsumersMax, each => each.Uid, "uid"), field, errors, (consumer, path) =>
+        FieldFaults strict = errors.Strict;
+        DeviceRules.CheckSet(consumers, new(ConsumersMax, each => each.Uid, "uid"), field, strict, (consumer, path) =>
         {
-            errors.Require(path.Child("resource"), consumer.Resource);
-            errors.Require(path.Child("name"), consumer.Name);
-            errors.Require(path.Child("uid"), consumer.Uid);
+            strict.Require(path.Child("resource"), consumer.Resource);
+            strict.Require(path.Child("name"), consumer.Name);
+            strict.Require(path.Child("uid"), consumer.Uid);
         });
         if (consumers.Count > 0 && value.Status.Allocation is null)
         {
@@ -50,7 +51,7 @@ internal static class ClaimStatusRules
         else if (value.Metadata.DeletionTimestamp is not null
             && consumers.Select(IdOf).Except((before.Status.ReservedFor ?? []).Select(IdOf)).Any())
         {
-            errors.Forbidden(
+            strict.Forbidden(
                 field, "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set");
         }
     }

@@ -35,11 +35,9 @@ internal static class DeviceClaimRules
 
     private static void CheckConstraint(DeviceConstraint constraint, FieldPath field, FieldFaults errors)
     {
-        if (constraint is { MatchAttribute: null, DistinctAttribute: null } && errors.Version >= KubernetesVersion.V136)
+        if (constraint is { MatchAttribute: null, DistinctAttribute: null } && errors.Features.Has(Feature.DRAConsumableCapacity))
         {
-            // Upstream's words, although none is set.
-            errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but "
-                + "multiple fields are set");
+            errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required");
         }
         else if (constraint.MatchAttribute is not null || constraint.DistinctAttribute is null)
         {

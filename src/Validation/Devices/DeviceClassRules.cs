@@ -17,7 +17,4 @@ internal sealed class DeviceClassRules : RulesOf<DeviceClass>
             errors.Invalid(Spec.Child("extendedResourceName"), name, "must be a valid extended resource name");
         }
     }
-
-    protected override void CheckChange(DeviceClass value, DeviceClass before, FieldFaults errors) =>
-        CheckWholeTwice(value, errors);
 }

@@ -15,7 +15,7 @@ internal static class DeviceRules
     private const int ParametersLengthMax = 10 * 1024;
 
     /// <summary>From 1.35 on these rules give the errors of Kubernetes' declarative validation.</summary>
-    public static bool IsDeclarative(FieldFaults errors) => errors.Version >= KubernetesVersion.V135;
+    public static bool IsDeclarative(FieldFaults errors) => errors.Features.Has(Feature.DeclarativeDeviceErrors);
 
     public static void RefuseEmpty(FieldPath field, string detail, FieldFaults errors)
     {

@@ -15,7 +15,7 @@ internal static class DeviceSelectors
     public static void Check(string expression, FieldPath field, FieldFaults errors)
     {
         CelCompilation compiled = DeviceExpressions.Extend(
-            CelEnvironment.ForNewIn(errors.Version), knowsSharing: errors.Version >= KubernetesVersion.V136)
+            CelEnvironment.ForNewIn(errors.Features), knowsSharing: errors.Features.Has(Feature.DRAConsumableCapacity))
             .Compile(expression);
         if (compiled.Program is not { } program)
         {

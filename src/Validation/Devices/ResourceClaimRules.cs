@@ -19,7 +19,6 @@ internal sealed class ResourceClaimRules : RulesOf<ResourceClaim>
         if (!value.Spec.DeepEquals(before.Spec))
         {
             errors.Immutable(Spec, FieldValue.Of(value.Spec, ResourceClaimSpec.WriteJson));
-            CheckWhole(value, errors);
         }
     }
 

@@ -141,7 +141,8 @@ internal sealed class EndpointSliceRules : RulesOf<EndpointSlice>
             // As upstream, only IPv4 addresses may have another form than the canonical one.
             string? error =
                 type == "IPv6" ? NetworkRules.CheckCanonicalAddress(address) : NetworkRules.ValidateAddress(address);
-            errors.InvalidIf(field.At(index), address, error);
+            FieldFaults target = error is not null && NetworkRules.IsUnambiguous(address) ? errors.Strict : errors;
+            target.InvalidIf(field.At(index), address, error);
             if (error is null && NetworkRules.IsVersion6(address) != (type == "IPv6"))
             {
                 errors.Invalid(field, address, $"must be an {type} address");

@@ -31,22 +31,8 @@ internal sealed class IPAddressRules : RulesOf<IPAddress>
         CheckWhole(value, errors);
         if (!ParentReference.AreEqual(value.Spec.ParentRef, before.Spec.ParentRef))
         {
-            errors.Immutable(Parent, FieldValue.Of(value.Spec.ParentRef, WriteAsGo));
+            errors.Immutable(Parent, FieldValue.Of(value.Spec.ParentRef, ParentReference.WriteJson));
         }
-    }
-
-    /// <summary>Upstream prints the Go structure, whose field names differ from those in JSON.</summary>
-    private static void WriteAsGo(JsonWriter json, ParentReference parent)
-    {
-        json.Raw("{\"Group\":"u8);
-        json.Text(parent.Group);
-        json.Raw(",\"Resource\":"u8);
-        json.Text(parent.Resource);
-        json.Raw(",\"Namespace\":"u8);
-        json.Text(parent.Namespace);
-        json.Raw(",\"Name\":"u8);
-        json.Text(parent.Name);
-        json.Raw("}"u8);
     }
 
     private static void CheckName(string name, FieldPath field, FieldFaults errors)

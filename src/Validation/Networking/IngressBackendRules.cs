@@ -91,7 +91,7 @@ internal static class IngressBackendRules
         else
         {
             errors.InvalidIf(
-                fieldPath.Child("name"), service.Name, ServiceNameRules.RuleOf(errors.Version)(service.Name));
+                fieldPath.Child("name"), service.Name, ServiceNameRules.RuleOf(errors.Features)(service.Name));
         }
 
         ServiceBackendPort port = service.Port;

@@ -43,9 +43,6 @@ internal sealed class NetworkPolicyRules : RulesOf<NetworkPolicy>
         }
     }
 
-    protected override void CheckChange(NetworkPolicy value, NetworkPolicy before, FieldFaults errors) =>
-        CheckWholeTwice(value, errors);
-
     private static void CheckPorts(List<NetworkPolicyPort> ports, FieldPath field, FieldFaults errors)
     {
         for (int index = 0; index < ports.Count; index++)
@@ -76,8 +73,7 @@ internal sealed class NetworkPolicyRules : RulesOf<NetworkPolicy>
         {
             if (end < first.Number)
             {
-                // Upstream shows the first port.
-                errors.Invalid(field, first.Number, "must be greater than or equal to `port`");
+                errors.Invalid(field, end, "must be greater than or equal to `port`");
             }
 
             errors.InvalidIf(field, end, NetworkRules.ValidatePort(end));

@@ -18,7 +18,7 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         }
         else if (ranges.Count > 2)
         {
-            errors.Invalid(Ranges, FieldValue.Of(value.Spec, WriteAsGo), "may only hold up to 2 values");
+            errors.Invalid(Ranges, FieldValue.Of(value.Spec, ServiceCIDRSpec.WriteJson), "may only hold up to 2 values");
             return;
         }
 
@@ -59,13 +59,5 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         {
             CheckWhole(value, errors);
         }
-    }
-
-    /// <summary>Upstream prints the Go structure, whose field names differ from those in JSON.</summary>
-    private static void WriteAsGo(JsonWriter json, ServiceCIDRSpec spec)
-    {
-        json.Raw("{\"CIDRs\":"u8);
-        StringsCodec.WriteJson(json, spec.Cidrs ?? []);
-        json.Raw("}"u8);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class ClusterRoleBindingRules : RulesOf<ClusterRoleBinding>
 
     protected override void CheckChange(ClusterRoleBinding value, ClusterRoleBinding before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         RoleReferenceRules.CheckSame(value.RoleRef, before.RoleRef, errors);
     }
 }

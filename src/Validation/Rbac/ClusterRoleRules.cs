@@ -30,7 +30,4 @@ internal sealed class ClusterRoleRules : RulesOf<ClusterRole>
             }
         }
     }
-
-    protected override void CheckChange(ClusterRole value, ClusterRole before, FieldFaults errors) =>
-        CheckWholeTwice(value, errors);
 }

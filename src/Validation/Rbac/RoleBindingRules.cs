@@ -13,7 +13,7 @@ internal sealed class RoleBindingRules : RulesOf<RoleBinding>
 
     protected override void CheckChange(RoleBinding value, RoleBinding before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         RoleReferenceRules.CheckSame(value.RoleRef, before.RoleRef, errors);
     }
 }

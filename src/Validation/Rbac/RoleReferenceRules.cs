@@ -37,7 +37,7 @@ internal static class RoleReferenceRules
     {
         if (!role.DeepEquals(before))
         {
-            errors.Invalid(Field, FieldValue.Of(role, WriteAsGo), "cannot change roleRef");
+            errors.Invalid(Field, FieldValue.Of(role, RoleRef.WriteJson), "cannot change roleRef");
         }
     }
 
@@ -47,18 +47,6 @@ internal static class RoleReferenceRules
         {
             CheckSubject(subjects![index], isNamespaced, FieldPath.Of("subjects").At(index), errors);
         }
-    }
-
-    /// <summary>Upstream prints the Go structure, whose field names differ from those in JSON.</summary>
-    private static void WriteAsGo(JsonWriter json, RoleRef role)
-    {
-        json.Raw("{\"APIGroup\":"u8);
-        json.Text(role.ApiGroup);
-        json.Raw(",\"Kind\":"u8);
-        json.Text(role.Kind);
-        json.Raw(",\"Name\":"u8);
-        json.Text(role.Name);
-        json.Raw("}"u8);
     }
 
     private static void CheckSubject(Subject subject, bool isNamespaced, FieldPath field, FieldFaults errors)

@@ -7,7 +7,4 @@ internal sealed class RoleRules : RulesOf<Role>
 {
     protected override void Check(Role value, FieldFaults errors) =>
         PolicyRuleRules.Check(value.Rules, true, errors);
-
-    protected override void CheckChange(Role value, Role before, FieldFaults errors) =>
-        CheckWholeTwice(value, errors);
 }

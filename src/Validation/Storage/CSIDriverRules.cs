@@ -47,7 +47,7 @@ internal sealed class CSIDriverRules : RulesOf<CSIDriver>
             }
             else if (tokens[index].ExpirationSeconds > TokenSecondsMax)
             {
-                errors.Invalid(
+                errors.Strict.Invalid(
                     field.Child("expirationSeconds"),
                     tokens[index].ExpirationSeconds,
                     "may not specify a duration larger than 2^32 seconds");

@@ -27,7 +27,7 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
     /// <summary>A driver's entry is immutable; it can only be added or removed.</summary>
     protected override void CheckChange(CSINode value, CSINode before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         Dictionary<string, CSINodeDriver> old = new(StringComparer.Ordinal);
         foreach (CSINodeDriver driver in before.Spec.Drivers ?? [])
         {
@@ -48,7 +48,7 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
     private static CSINodeDriver WithMutableOf(CSINodeDriver before, CSINodeDriver driver, FieldFaults errors)
     {
         CSINodeDriver old = before.Clone();
-        old.Allocatable = errors.Version >= KubernetesVersion.V135 ? driver.Allocatable : old.Allocatable;
+        old.Allocatable = errors.Features.Has(Feature.MutableCSINodeAllocatableCount) ? driver.Allocatable : old.Allocatable;
         return old;
     }
 

@@ -37,7 +37,7 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
         }
         else if (source.InlineVolumeSpec is { } inline)
         {
-            Core.PersistentVolumeRules.CheckInline(inline, field.Child("inlineVolumeSpec"), errors);
+            Core.PersistentVolumeRules.CheckInline(inline, field.Child("inlineVolumeSpec"), errors.Strict);
         }
 
         errors.InvalidIf(Spec.Child("nodeName"), value.Spec.NodeName, Names.FaultsOfSubdomain(value.Spec.NodeName));
@@ -57,7 +57,7 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
 
     protected override void CheckChange(VolumeAttachment value, VolumeAttachment before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         if (!value.Spec.DeepEquals(before.Spec))
         {
             errors.Immutable(Spec, FieldValue.Of(value.Spec, VolumeAttachmentSpec.WriteJson));
@@ -70,7 +70,7 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
             .Sum(static entry => Encoding.UTF8.GetByteCount(entry.Key) + Encoding.UTF8.GetByteCount(entry.Value));
         if (bytes > MetadataBytesMax)
         {
-            errors.TooLong(FieldPath.Of("status", "attachmentMetadata"), MetadataBytesMax);
+            errors.Strict.TooLong(FieldPath.Of("status", "attachmentMetadata"), MetadataBytesMax);
         }
 
         CheckError(value.Status.AttachError, FieldPath.Of("status", "attachError"), errors);
@@ -81,8 +81,7 @@ internal sealed class VolumeAttachmentRules : RulesOf<VolumeAttachment>
     {
         if (error is not null && Encoding.UTF8.GetByteCount(error.Message) > MessageBytesMax)
         {
-            // Upstream's message names the other limit.
-            errors.TooLong(field.Child("message"), MetadataBytesMax);
+            errors.Strict.TooLong(field.Child("message"), MessageBytesMax);
         }
     }
 }

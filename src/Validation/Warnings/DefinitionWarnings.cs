@@ -7,10 +7,10 @@ namespace Keelson.Validation.Warnings;
 internal static class DefinitionWarnings
 {
     /// <summary>Formats that nobody checks.</summary>
-    public static IEnumerable<string> Of(CustomResourceDefinition definition, KubernetesVersion served) =>
+    public static IEnumerable<string> Of(CustomResourceDefinition definition, FeatureSet features) =>
         (definition.Spec.Versions ?? []).Select(static version => version.Schema?.OpenAPIV3Schema)
             .OfType<JSONSchemaProps>().SelectMany(SchemaParts.All)
-            .Where(part => part.Format.Length > 0 && !IsFormatKnown(part, served))
+            .Where(part => part.Format.Length > 0 && !IsFormatKnown(part, features))
             .Select(static part => $"unrecognized format {GoStrings.Quote(part.Format)}").Distinct();
 
     /// <summary>Warns about finalizer names that built-in kinds refuse.</summary>
@@ -22,10 +22,10 @@ internal static class DefinitionWarnings
             + (name.Contains('.', StringComparison.Ordinal) ? "including a path (/) " : "")
             + "to avoid accidental conflicts with other finalizer writers");
 
-    private static bool IsFormatKnown(JSONSchemaProps schema, KubernetesVersion served) => schema.Type switch
+    private static bool IsFormatKnown(JSONSchemaProps schema, FeatureSet features) => schema.Type switch
     {
-        not "string" when served < KubernetesVersion.V136 => true,
-        "string" or "" => StringFormats.Find(schema.Format, served) is not null,
+        not "string" when !features.Has(Feature.NumberFormats) => true,
+        "string" or "" => StringFormats.Find(schema.Format, features) is not null,
         "integer" => schema.Format is "int32" or "int64",
         "number" => schema.Format is "float" or "double",
         _ => false,

@@ -22,7 +22,7 @@ public sealed class BootstrapTests
         Assert.Multiple(() =>
         {
             Assert.That(
-                byName, Has.Count.EqualTo(BootstrapText.Load(KubernetesVersion.Newest).OfType<ClusterRole>().Count()));
+                byName, Has.Count.EqualTo(BootstrapText.Load(FeatureSet.Newest).OfType<ClusterRole>().Count()));
             // A controller fills the other three.
             Assert.That(
                 byName.Where(role => role.Value["rules"] is not JsonArray { Count: > 0 }).Select(role => role.Key),
@@ -33,7 +33,7 @@ public sealed class BootstrapTests
     [Test]
     public void Files_NameEachObjectOnce()
     {
-        IReadOnlyList<KubernetesObject> all = BootstrapText.Load(KubernetesVersion.Newest);
+        IReadOnlyList<KubernetesObject> all = BootstrapText.Load(FeatureSet.Newest);
         Assert.That(all.Select(value => (value.Kind, value.Metadata.Namespace, value.Metadata.Name)), Is.Unique);
     }
 
@@ -41,7 +41,7 @@ public sealed class BootstrapTests
     [Test]
     public void Monitoring_MayReadTheMetricsOfNodes()
     {
-        ClusterRole role = BootstrapText.Load(KubernetesVersion.Newest).OfType<ClusterRole>()
+        ClusterRole role = BootstrapText.Load(FeatureSet.Newest).OfType<ClusterRole>()
             .Single(role => role.Metadata.Name == "system:monitoring");
         Assert.That(role.Rules!.Select(ApiServer.Authorization.Rbac.RuleText.Of), Does.Contain(
             """{APIGroups:[""], Resources:["nodes/metrics"], Verbs:["get"]}"""));

@@ -77,7 +77,7 @@ public sealed class OpenApiDefinitionTests
             json,
             form,
             versions,
-            new(json, form, builtIn) { Custom = new(form), Served = KubernetesVersion.V134 },
+            new(json, form, builtIn) { Custom = new(form), Features = FeatureSet.Oldest },
             DiscoveryPath.Above(versions)));
         return JsonNode.Parse(document.Content.Span)!;
     }

@@ -15,7 +15,7 @@ public sealed class OpenApiPathTests
         new(json, SpecificationVersion.Three, ["v1"])
         {
             Custom = new(SpecificationVersion.Three),
-            Served = KubernetesVersion.V134,
+            Features = FeatureSet.Oldest,
         })).Content.Span)!["paths"]!.AsObject();
 
     /// <summary>Each line of the file has a path, a kind and its operations. It omits discovery and /watch/.</summary>

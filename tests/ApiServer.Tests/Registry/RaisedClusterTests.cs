@@ -7,6 +7,7 @@ namespace Keelson.ApiServer.Tests.Registry;
 /// <summary>Goal: a cluster from Keelson 0.3 only warns of what later versions of Kubernetes refuse.</summary>
 public sealed class RaisedClusterTests
 {
+    private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
     private const string Namespace = """{"kind":"Namespace","apiVersion":"v1","metadata":{"name":"default"}}""";
 
     private static readonly (string Path, string Body, string Warning)[] Steps =
@@ -48,9 +49,47 @@ public sealed class RaisedClusterTests
     }
 
     [Test]
+    public async Task Validation_ChosenAtOneServer_HoldsForAllAndAfterRestarts()
+    {
+        await using StoreNode store = await TestApiServer.StartStoreAsync(_folder.FullName);
+        await PutAsync(store, "/registry/namespaces/default", Namespace);
+        Task<TestApiServer> StartAsync(bool? isStrict) =>
+            TestApiServer.StartAsync(options => options with { ValidatesStrictly = isStrict }, store.KeyValues);
+        await using TestApiServer follower = await StartAsync(null);
+        await follower.ExpectAsync(201, HttpMethod.Post, ConfigMaps, WithBadFinalizer("old"));
+
+        foreach ((bool? isStrict, int code) in new (bool?, int)[] { (true, 422), (null, 422), (false, 201) })
+        {
+            await using TestApiServer started = await StartAsync(isStrict);
+
+            Assert.That(await TryBadFinalizerAsync(started), Is.EqualTo(code));
+            Assert.That(() => TryBadFinalizerAsync(follower), Is.EqualTo(code).After(30_000, 20));
+            await started.ExpectAsync(200, HttpMethod.Put, $"{ConfigMaps}/old", WithBadFinalizer("old"));
+        }
+    }
+
+    [Test]
+    public async Task NewCluster_CannotBecomeLenient()
+    {
+        await using TestApiServer api =
+            await TestApiServer.StartAsync(static options => options with { ValidatesStrictly = false });
+
+        Assert.That(await TryBadFinalizerAsync(api), Is.EqualTo(422));
+    }
+
+    [Test]
     public void StaticPod_StaysValid() => Assert.That(
         static () => ManifestReader.ReadValidPod(Encoding.UTF8.GetBytes(Steps[0].Body.Replace('\'', '"'))),
         Throws.Nothing);
+
+    private static string WithBadFinalizer(string name) =>
+        $$"""{"metadata":{"name":"{{name}}","finalizers":["unqualified"]} }""";
+
+    private static async Task<int> TryBadFinalizerAsync(TestApiServer api)
+    {
+        (int code, _) = await api.SendAsync(HttpMethod.Post, $"{ConfigMaps}?dryRun=All", WithBadFinalizer("new"));
+        return code;
+    }
 
     private static async Task PutAsync(StoreNode store, string key, string value) => await store.KeyValues!.PutAsync(
         new PutCommand(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)), default);

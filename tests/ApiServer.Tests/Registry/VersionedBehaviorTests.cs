@@ -40,13 +40,11 @@ public sealed class VersionedBehaviorTests(int minor)
     }
 
     [Test]
-    public async Task Labels_AreMeasuredInBytes_From135()
+    public async Task Labels_HaveTheSameErrors_InEveryVersion()
     {
         string body = $$"""{"metadata":{"name":"a","labels":{"a/b/c":"{{new string('a', 64)}}"} } }""";
         JsonNode refusal = await _server.ExpectAsync(422, HttpMethod.Post, "/api/v1/namespaces", body);
-        Assert.That(
-            (string?)refusal["message"],
-            Does.Match(minor < 35 ? "a qualified name must.*63 characters" : "a valid label key must.*63 bytes"));
+        Assert.That((string?)refusal["message"], Does.Match("a qualified name must.*63 characters"));
     }
 
     [Test]

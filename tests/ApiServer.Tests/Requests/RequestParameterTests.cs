@@ -21,7 +21,7 @@ public sealed class RequestParameterTests
     [TestCase("GET", $"{ConfigMaps}?timeoutSeconds=-1", 200, null)]
     [TestCase("GET", $"{ConfigMaps}?timeoutSeconds=x", 400, "timeoutSeconds: Invalid value: \"x\"")]
     [TestCase("GET", $"{ConfigMaps}?resourceVersion=-1", 400, "resourceVersion: Invalid value: \"-1\"")]
-    [TestCase("GET", $"{ConfigMaps}/a?resourceVersion=x", 500, "resourceVersion: Invalid value: \"x\"")]
+    [TestCase("GET", $"{ConfigMaps}/a?resourceVersion=x", 400, "resourceVersion: Invalid value: \"x\"")]
     [TestCase("POST", $"{ConfigMaps}?dryRun=", 422, "dryRun: Unsupported value")]
     [TestCase("POST", $"{ConfigMaps}?fieldManager=%01", 422, "fieldManager: Invalid value")]
     [TestCase("HEAD", ConfigMaps, 405, null)]

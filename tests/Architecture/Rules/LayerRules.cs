@@ -82,7 +82,7 @@ internal static class LayerRules
             ["CsiNames.cs", "CustomFieldAttribute.cs", "CustomKindAttribute.cs", "GoStrings.cs", "IntOrString.cs",
                 "Names.cs", "NetworkAddress.cs", "NodeDirectories.cs", "Quantity.cs", "QuantityFormat.cs",
                 "QuantityText.cs", "Seconds.cs", "WellKnown.cs", "KubernetesVersion.cs", "ImageNames.cs",
-                "GroupVersion.cs"],
+                "GroupVersion.cs", "Feature.cs", "FeatureSet.cs"],
             ["Json"], ["Protobuf", "RawJson.cs"], ["Codecs"], ["ApiextensionsV1", "MetricsV1beta1", "Rules", "Tables"],
             ["Patches"], ["Columns", "Defaults", "Schemas"], ["Custom"], [Layers.Top],
             ["AppliedJson.cs", "Credentials", "ManagedFields", "PodResources.cs", "QosClass.cs", "Rules/IKindRules.cs",

@@ -25,7 +25,7 @@ internal static class RuleSample
 
     public static string[] Refusals(string field)
     {
-        var errors = new FieldFaults { Version = KubernetesVersion.V134 };
+        var errors = new FieldFaults { Features = FeatureSet.Oldest };
         SoundParts all = new([]) { IsEmpty = false, HasValidStructureAndDefaults = true };
         ExpressionRules.Check(Compile(field), FieldPath.Of("s"), all, errors);
         return Show(errors);
@@ -34,7 +34,7 @@ internal static class RuleSample
     /// <returns>Errors, and then warnings.</returns>
     public static string[] Failures(string field, string value, string? before = null)
     {
-        var errors = new FieldFaults { Version = KubernetesVersion.V134 };
+        var errors = new FieldFaults { Features = FeatureSet.Oldest };
         IReadOnlyList<string> warnings =
             ExpressionCheck.Check(Object(value), before is null ? null : Object(before), Compile(field), errors);
         return [.. Show(errors), .. warnings.Select(static warning => $"warning {warning}")];

@@ -53,7 +53,7 @@ internal sealed class DescribedKinds
     }
 
     /// <summary>Of the kube-apiserver that can be had.</summary>
-    public static KubernetesVersion Version => KubernetesVersion.V134;
+    public static KubernetesVersion Version => KubernetesVersion.Oldest;
 
     public IReadOnlyList<ComparedKind> All { get; }
 
@@ -138,7 +138,7 @@ internal sealed class DescribedKinds
         return (row.Shape == FieldShape.Single ? single : new(row.Type) { Form = row.Shape, Item = single }) with
         {
             IsRequired = row.IsRequired,
-            IsDisabled = field.IsDisabled || field.ServedSince > Version.Minor,
+            IsDisabled = field.IsDisabled || field.IsNewer,
             IsAlwaysWritten = field.Presence == Presence.Always,
             PatchKey = row.PatchKey,
         };

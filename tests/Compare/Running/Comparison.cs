@@ -21,7 +21,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
 
     public async Task RunAsync(IStepSource generator, string origin)
     {
-        foreach ((Mismatch mismatch, RecordedCase found) in await ExploreAsync(generator))
+        foreach ((Mismatch mismatch, RecordedCase found) in await ExploreAsync(generator, origin))
         {
             if (!findings.IsKnown(origin, mismatch))
             {
@@ -34,7 +34,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
     {
         findings.Requests += steps.Count;
         JsonNode[] responses = await SendAsync(steps);
-        foreach (Mismatch mismatch in Find(steps[^1], responses))
+        foreach (Mismatch mismatch in Find(steps[^1], responses, origin))
         {
             await ShrinkAsync(steps, mismatch, origin);
         }
@@ -42,12 +42,21 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
 
     private static bool IsSuccess(JsonNode response) => (int)response["code"]! is >= 200 and < 300;
 
-    private List<Mismatch> Find(Step step, JsonNode[] responses) =>
-        !FindsOnlyRefusals || (IsSuccess(responses[0]) && (int)responses[1]["code"]! is 0 or (>= 400 and not 409))
-            ? Mismatch.Find(step, responses[0], responses[1])
-            : [];
+    /// <summary>The differences that count. Differences in wording are only logged.</summary>
+    private List<Mismatch> Find(Step step, JsonNode[] responses, string origin)
+    {
+        bool isNewRefusal = IsSuccess(responses[0]) && (int)responses[1]["code"]! is 0 or (>= 400 and not 409);
+        if (FindsOnlyRefusals && !isNewRefusal)
+        {
+            return [];
+        }
 
-    private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(IStepSource generator)
+        List<Mismatch> found = Mismatch.Find(step, responses[0], responses[1]);
+        findings.AddWording(origin, found);
+        return found.FindAll(static mismatch => !mismatch.IsWording);
+    }
+
+    private async Task<List<(Mismatch Mismatch, RecordedCase Case)>> ExploreAsync(IStepSource generator, string origin)
     {
         await using CaseRun left = new(upstream), right = new(keelson);
         List<(Mismatch, RecordedCase)> found = [];
@@ -57,7 +66,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
             JsonNode[] responses = await Task.WhenAll(left.SendAsync(step), right.SendAsync(step));
             generator.Observe(step, responses[0]);
             findings.Requests++;
-            List<Mismatch> mismatches = Find(step, responses);
+            List<Mismatch> mismatches = Find(step, responses, origin);
             found.AddRange(mismatches.Select(each => (each, new RecordedCase([.. history, step], responses[0]))));
             bool[] succeeded = [.. responses.Select(IsSuccess)];
             findings.Successes += succeeded[0] ? 1 : 0;
@@ -87,7 +96,7 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         async Task<bool> DiffersAsync(IReadOnlyList<Step> tried)
         {
             JsonNode[] responses = await SendAsync(tried);
-            Mismatch? same = Find(tried[^1], responses).Find(each => each.Signature == first.Signature);
+            Mismatch? same = Find(tried[^1], responses, origin).Find(each => each.Signature == first.Signature);
             last = same is null ? last : (same, new RecordedCase(tried, responses[0]));
             return same is not null;
         }

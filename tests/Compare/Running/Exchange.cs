@@ -20,6 +20,9 @@ internal sealed record Exchange(Step Step, JsonNode Expected, JsonNode Actual)
 
     public string RequestText => Step.Body.Text();
 
+    /// <summary>Whether the response is an internal error or a broken stream.</summary>
+    public static bool IsFailure(JsonNode response) => (int)response["code"]! is 0 or 500;
+
     public bool IsMissing(string error) => ExpectedMessage.Contains(error) && !ActualMessage.Contains(error);
 
     public bool IsExtra(string error) => ActualMessage.Contains(error) && !ExpectedMessage.Contains(error);

@@ -11,6 +11,7 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
 
     private readonly HashSet<(string Origin, string Signature)> _signatures = [];
     private readonly Dictionary<string, int> _defects = [];
+    private readonly HashSet<string> _wordings = [];
     private int _repeated;
     private int _unstable;
 
@@ -39,6 +40,18 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
         cases.Flush();
     }
 
+    /// <summary>Logs each difference in wording once. Such differences do not count.</summary>
+    public void AddWording(string origin, IEnumerable<Mismatch> mismatches)
+    {
+        foreach (Mismatch mismatch in mismatches)
+        {
+            if (mismatch.IsWording && _wordings.Add(mismatch.Signature))
+            {
+                log.WriteLine(Summarize($"{origin}: wording only", mismatch));
+            }
+        }
+    }
+
     /// <summary>A difference that did not show each time, because it depends on chance or on the clock.</summary>
     public void AddUnstable(string origin, Mismatch mismatch)
     {
@@ -65,7 +78,7 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     }
 
     public override string ToString() => $"{Requests:N0} requests ({Successes:N0} successful), "
-        + $"{Count} differences (seen again {_repeated} times), {_unstable} not repeatable";
+        + $"{Count} differences (seen again {_repeated} times), {_wordings.Count} in wording, {_unstable} not repeatable";
 
     private (string, string) KeyOf(string origin, Mismatch mismatch) =>
         (SeparatesOrigins ? origin : "", mismatch.Signature);

@@ -10,8 +10,14 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
 {
     private const int SignatureLengthMax = 130;
 
+    /// <summary>The difference is outside the contract of CONTRIBUTING.md, so it fails no comparison.</summary>
+    public bool IsWording { get; private init; }
+
+    /// <summary>The difference is in a time, or in what shows whether a write has changed a time.</summary>
+    public bool IsAboutTimes { get; private init; }
+
     /// <param name="expected">The response of kube-apiserver.</param>
-    /// <param name="actual">That of Keelson.</param>
+    /// <param name="actual">The response of Keelson.</param>
     public static List<Mismatch> Find(Step step, JsonNode expected, JsonNode actual)
     {
         if (JsonNode.DeepEquals(expected, actual) || UpstreamDefects.Find(new(step, expected, actual)) is not null)
@@ -24,18 +30,31 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
         AcceptedDifferences.Remove(step, actual);
 
         string codes = $"{expected["code"]}/{actual["code"]}";
-        List<Mismatch> found = CompareSets($"{codes} error", TakeErrors(expected), TakeErrors(actual));
-        if (found.Count > 0)
+        bool keepsContract = ContractOf(expected).SetEquals(ContractOf(actual));
+        List<Mismatch> texts =
+        [
+            .. CompareSets($"{codes} error", TakeErrors(expected), TakeErrors(actual)),
+            .. CompareSets($"{codes} warning", TakeWarnings(expected), TakeWarnings(actual)),
+        ];
+        if (texts.Count > 0 && (!keepsContract || Exchange.IsFailure(actual)))
         {
-            return found;
+            return [texts[0]];
         }
 
         return
         [
-            .. CompareSets($"{codes} warning", TakeWarnings(expected), TakeWarnings(actual)),
+            .. texts.Select(static text => text with { IsWording = true }),
             .. Compare($"{step.Method} {expected.At("body.kind")}", expected, actual).Take(1),
         ];
     }
+
+    /// <summary>What clients rely on in the errors and warnings of a response.</summary>
+    private static HashSet<string> ContractOf(JsonNode response) =>
+    [
+        $"{response["code"]}",
+        .. response.At("body.details.causes").Children().Select(static cause => $"{cause["field"]} {cause["reason"]}"),
+        .. MatchedTexts.In($"{response.TextAt("body.message")} {response["warnings"].Text()}"),
+    ];
 
     /// <summary>Kubernetes finds many errors and warnings in the random order of a Go map, so they are sets.</summary>
     private static List<Mismatch> CompareSets(string what, string[] expected, string[] actual)
@@ -98,7 +117,7 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
         };
 
     private static Mismatch At(string path, string expected, string actual) =>
-        new(Values().Replace(path, "_"), expected, actual);
+        new(Values().Replace(path, "_"), expected, actual) { IsAboutTimes = TimePaths().IsMatch(path) };
 
     private static string Show(JsonObject parent, string name) => parent.ContainsKey(name) ? parent[name].Text() : "";
 
@@ -115,6 +134,9 @@ internal sealed partial record Mismatch(string Signature, string Expected, strin
         "(\\.|[^"\\])*"|\[[^\]]*\]|\{.*\}|\(.*Kind=\w+\)|-?\d+|\b(f:)?(a+|[b-d]|web)\b(?! [a-z])
         """)]
     private static partial Regex Values();
+
+    [GeneratedRegex(@"(resourceVersion|[tT]ime|Timestamp)$")]
+    private static partial Regex TimePaths();
 
     [GeneratedRegex(@"(\w+\.)+(?=\w+\.\w+)|^[\w.]+(?= _ )")]
     private static partial Regex Parents();

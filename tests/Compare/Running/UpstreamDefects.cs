@@ -28,7 +28,6 @@ internal static partial class UpstreamDefects
         ("tests a string by its escapes", TestsEscapes),
         ("takes any kind for a custom status", static x => x.Step is { IsCustom: true, Method: "PUT" }
             && x.Step.Resource.EndsWith("/status", StringComparison.Ordinal) && x.IsExtra("invalid: kind: Invalid")),
-        ("stops at an applied field that is unknown", StopsAtUnknownField),
         ("blames its scheme for a custom Scale", static x => x is { ExpectedCode: 400, ActualCode: 400 }
             && x.ExpectedMessage.StartsWith("no kind is registered for the type v1.Scale", StringComparison.Ordinal)),
         ("takes empty data for a change of an immutable object", RefusesEmptyData),
@@ -74,9 +73,14 @@ internal static partial class UpstreamDefects
             && x.IsExtra("Unsupported value: \"MountOption\"")),
     ];
 
-    /// <summary>The name of the first that explains why the responses differ; null if none does.</summary>
-    public static string? Find(Exchange exchange) => JsonNode.DeepEquals(exchange.Expected, exchange.Actual)
-        ? null
+    /// <summary>
+    /// The name of the first defect that explains why the responses differ; null if none does. No defect excuses a
+    /// failure of Keelson. An apply with an unknown field is no failure: both servers refuse it with status 500.
+    /// </summary>
+    public static string? Find(Exchange exchange) =>
+        JsonNode.DeepEquals(exchange.Expected, exchange.Actual) ? null
+        : StopsAtUnknownField(exchange) ? "stops at an applied field that is unknown"
+        : Exchange.IsFailure(exchange.Actual) ? null
         : Array.Find(All, defect => defect.IsShown(exchange)).Name;
 
     /// <summary>Whether the servers may hold different objects after equal responses.</summary>

@@ -113,7 +113,7 @@ public sealed class JobPlanTests
         Job job = JobSamples.Job(2, 2);
         (job.Spec.Suspend, job.Status.StartTime) = (true, Samples.Now);
         Plan asking = JobPlan.Of(job, JobSamples.Pods(job, "Running"), Samples.Now);
-        Plan plan = ((ServerQuery.Version)asking.Query!).Then(KubernetesVersion.V136);
+        Plan plan = ((ServerQuery.Features)asking.Query!).Then(FeatureSet.Newest);
         Plan refused = asking.WhenRefused!(new ApiException(new() { Code = 403 }));
         Assert.That(new[] { plan, refused }.Select(JobSamples.Changes), Is.All.EqualTo("delete pod a"));
         Assert.That(

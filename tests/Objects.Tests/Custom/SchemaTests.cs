@@ -137,7 +137,7 @@ public sealed class SchemaTests
     [TestCase("k8s-short-name", "a-b", "a.b")]
     public void Format_TellsGoodFromBad(string format, string good, string bad)
     {
-        Func<string, bool> isValid = StringFormats.Find(format, KubernetesVersion.Newest)!;
+        Func<string, bool> isValid = StringFormats.Find(format, FeatureSet.Newest)!;
         Assert.That((isValid(good), isValid(bad)), Is.EqualTo((true, false)));
     }
 

@@ -22,7 +22,7 @@ internal sealed record RuleExample(
         KubernetesObject? before = Before is null ? null : Read(Before);
         IReadOnlyList<FieldFault> errors = Part switch
         {
-            "status" => KindRules.CheckStatus(value, before!, Version),
+            "status" => KindRules.CheckStatus(value, before!, new FeatureSet(Version)),
             "ephemeralcontainers" => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before!),
             _ => KindRules.Check(value, before, Names.FaultsOfSubdomain, Version),
         };

@@ -68,7 +68,7 @@ internal sealed class Inspection(AdmissionAttributes attributes, MatchServices s
             : await form.ConvertAsync(sent, write.Kind, write.Cancellation);
         if (taken.IsOK)
         {
-            ObjectDefaults.Apply(taken.Value, write.Version);
+            ObjectDefaults.Apply(taken.Value, write.Features);
             attributes.Value = attempt.Value = taken.Value;
         }
 

@@ -24,7 +24,7 @@ internal sealed class PodTopologyLabels(ObjectStorage storage) : IAdmissionPlugi
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
         if (request is { Value: Pod pod } and ({ IsCreate: true } or { Write.Subresource: PodBinding.Subresource })
-            && request.Write.Version >= KubernetesVersion.V135)
+            && request.Write.Features.Has(Feature.PodTopologyLabelsAdmission))
         {
             foreach ((string key, string value) in _nodes.GetValueOrDefault(pod.Spec.NodeName, []))
             {

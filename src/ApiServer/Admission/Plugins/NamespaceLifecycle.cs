@@ -23,7 +23,8 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request.IsDelete ? new(CheckDeletion(request.Value))
         : request.IsCreate && request.Write.Namespace.Length > 0 ? EnterAsync(request)
-        : request.Write is { Subresource: "binding", IsLenient: false } ? EnterAsync(request)
+        : request.Write.Subresource == "binding" && request.Write.Features.Has(Feature.StrictTerminatingNamespaces)
+            ? EnterAsync(request)
         : default;
 
     /// <summary>
@@ -32,7 +33,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     /// </summary>
     public async ValueTask<StatusError?> EnterAsync(AdmissionAttributes sent)
     {
-        if (sent.Write.IsLenient || sent.Path.Subresource == "binding")
+        if (!sent.Write.Features.Has(Feature.StrictTerminatingNamespaces) || sent.Path.Subresource == "binding")
         {
             return null;
         }

@@ -9,7 +9,8 @@ namespace Keelson.ApiServer.Admission.Plugins;
 /// plugin/pkg/admission/nodedeclaredfeatures). No other update of a pod needs one. Upgraded clusters get no leniency:
 /// they never had such resizes, and their older nodes would ignore them.
 /// </summary>
-internal sealed class NodeDeclaredFeatureValidator(ObjectStorage storage) : ResizePlugin(storage)
+internal sealed class NodeDeclaredFeatureValidator(ObjectStorage storage)
+    : ResizePlugin(storage, Feature.NodeDeclaredFeatures)
 {
     protected override async ValueTask<StatusError?> CheckAsync(AdmissionRequest request, PodSpec spec, PodSpec before)
     {

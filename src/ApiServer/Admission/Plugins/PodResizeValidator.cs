@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission.Plugins;
 
 /// <summary>Refuses a resize that the node could never grant (kubernetes, plugin/pkg/admission/podresize).</summary>
-internal sealed class PodResizeValidator(ObjectStorage storage) : ResizePlugin(storage)
+internal sealed class PodResizeValidator(ObjectStorage storage) : ResizePlugin(storage, Feature.ResizeAdmission)
 {
     private static readonly string[] Resizable = ["cpu", "memory"];
 
@@ -14,7 +14,7 @@ internal sealed class PodResizeValidator(ObjectStorage storage) : ResizePlugin(s
         ApiResult<Node> node = await ReadNodeAsync(request, spec.NodeName);
         StatusError? error =
             node.IsOK ? CheckSystem(request, node.Value) ?? CheckRoom(request, spec, node.Value) : node.Error;
-        if (error is { Code: 403 } && request.Write.IsLenient)
+        if (error is { Code: 403 } && !request.Write.Features.Has(Feature.StrictResizeAdmission))
         {
             request.Warn($"{error.Message} (a new cluster refuses this)");
             return null;

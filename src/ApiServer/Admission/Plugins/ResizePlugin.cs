@@ -5,14 +5,15 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Admission.Plugins;
 
-/// <summary>Base of the plugins that compare the resize of a bound pod with its node, from 1.36 on.</summary>
-internal abstract class ResizePlugin(ObjectStorage storage) : IAdmissionPlugin
+/// <summary>Base of the plugins that compare the resize of a bound pod with its node.</summary>
+/// <param name="feature">Turns the plugin on.</param>
+internal abstract class ResizePlugin(ObjectStorage storage, Feature feature) : IAdmissionPlugin
 {
     private readonly ObjectReader _objects = new(storage);
 
     public ValueTask<StatusError?> ValidateAsync(AdmissionRequest request) =>
         request is { Write.Subresource: "resize", Value: Pod { Spec.NodeName.Length: > 0 } pod, Before: Pod before }
-        && request.Write.Version >= KubernetesVersion.V136 && pod.Metadata.Generation != before.Metadata.Generation
+        && request.Write.Features.Has(feature) && pod.Metadata.Generation != before.Metadata.Generation
             ? CheckAsync(request, pod.Spec, before.Spec)
             : default;
 

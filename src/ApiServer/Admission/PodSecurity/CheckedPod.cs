@@ -4,7 +4,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.ApiServer.Admission.PodSecurity;
 
 /// <summary>A pod or a template, and the wording of what is found in it.</summary>
-internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec, KubernetesVersion served)
+internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec, FeatureSet features)
 {
     public PodSpec Spec => spec;
 
@@ -34,10 +34,11 @@ internal sealed class CheckedPod(ObjectMeta metadata, PodSpec spec, KubernetesVe
     public static string[] Sorted(IEnumerable<string?> texts) =>
         [.. texts.OfType<string>().Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>From 1.35 on, root in a pod's own user namespace is not taken for the node's.</summary>
+    /// <summary>Whether root in the pod's own user namespace is allowed, unlike the node's root.</summary>
     /// <param name="minor">The version of the policy.</param>
     public bool IsRelaxed(int minor) =>
-        spec.HostUsers == false && Math.Min(minor, served.Minor) >= KubernetesVersion.V135.Minor;
+        spec.HostUsers == false && features.Has(Feature.RelaxedUserNamespacePolicy)
+        && minor >= Feature.RelaxedUserNamespacePolicy.Since.Minor;
 
     /// <summary>The names of the containers that have what is forbidden.</summary>
     public string[] Where(Func<Container, bool> isBad) =>

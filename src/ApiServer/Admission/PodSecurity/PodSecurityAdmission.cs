@@ -48,7 +48,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage, PodSecurityCon
 
     private Findings Judge(ObjectMeta metadata, PodSpec spec, Namespace? ns, AdmissionRequest request)
     {
-        var pod = new CheckedPod(metadata, spec, request.Write.Version);
+        var pod = new CheckedPod(metadata, spec, request.Write.Features);
         (SecurityLevel enforce, SecurityLevel audit, SecurityLevel warn) = _defaults.With(ns?.Metadata.Labels, null);
         bool isPod = request.Value is Pod;
         return new Findings(
@@ -164,7 +164,7 @@ internal sealed class PodSecurityAdmission(ObjectStorage storage, PodSecurityCon
             all.AddRange(
                 from pod in Pods.DecodeReadable<Pod>(page.Values)
                 where !HasExemptRuntime(pod.Spec)
-                let found = Violation.Of(new(pod.Metadata, pod.Spec, request.Write.Version), level)
+                let found = Violation.Of(new(pod.Metadata, pod.Spec, request.Write.Features), level)
                 select (string.Join(", ", found.Select(static violation => violation.Control)), pod.Metadata.Name));
         }
 

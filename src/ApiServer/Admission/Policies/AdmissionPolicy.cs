@@ -75,11 +75,12 @@ internal sealed class AdmissionPolicy
         }
 
         Annotate(audit, notes);
-        // Upstream composes all messages, and fails every validation if they exceed the budget. 0.3 did neither.
-        bool isLenient = input.Versioned.Attributes.Write.IsLenient;
+        // Upstream composes all messages, and fails every validation if they exceed the budget.
+        bool composesAll = input.Versioned.Attributes.Write.Features.Has(Feature.StrictPolicyMessages);
         CelValue[]? messages = await input.EvaluateAsync(
-            [.. _messages.Select((one, index) => !isLenient || results[index] == CelBool.False ? one : null)], budget);
-        bool failsAll = messages is null && !isLenient;
+            [.. _messages.Select((message, index) => composesAll || results[index] == CelBool.False ? message : null)],
+            budget);
+        bool failsAll = messages is null && composesAll;
         return
         [
             .. results.Index().Where(entry => failsAll || entry.Item != CelBool.True).Select(entry =>

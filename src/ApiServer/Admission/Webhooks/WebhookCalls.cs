@@ -57,7 +57,7 @@ internal sealed class WebhookCalls(
     private async Task<WebhookVerdict> DecideAsync(
         Webhook hook, AdmissionAttributes attributes, string uid, byte[] review)
     {
-        using WaitTime.OpenWait forMetrics = WebhookTime.Measure(attributes.Write.Features, services.Time);
+        using WaitTime.OpenWait forMetrics = WebhookTime.Measure(attributes.Write.HttpFeatures, services.Time);
         using WaitTime.OpenWait forAudit =
             RequestLatency.Measure(hook.IsMutating ? "mutating-webhook" : "validating-webhook");
         long start = services.Time.GetTimestamp();

@@ -17,7 +17,7 @@ internal sealed class BootstrapRoles(ObjectWriter writer, ServedKinds kinds, Tim
     private const string Exists = "AlreadyExists";
     private const string Missing = "NotFound";
 
-    private IReadOnlyList<KubernetesObject> _remaining = BootstrapText.Load(writer.Version.Current);
+    private IReadOnlyList<KubernetesObject> _remaining = BootstrapText.Load(writer.Features.Current);
 
     /// <summary>Writes all missing objects once; <see cref="RunAsync"/> retries those that failed.</summary>
     /// <param name="isNewCluster">Saves looking for each object before it is created.</param>

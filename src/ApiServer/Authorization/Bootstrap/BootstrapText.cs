@@ -27,11 +27,11 @@ internal sealed class BootstrapText
     }
 
     /// <summary>Each role is followed by its binding, if it has one.</summary>
-    public static IReadOnlyList<KubernetesObject> Load(KubernetesVersion version) => Parse(
+    public static IReadOnlyList<KubernetesObject> Load(FeatureSet features) => Parse(
         from line in Files.SelectMany(LinesOf)
         let words = line.TrimStart().Split(' ', 2)
-        select !KubernetesVersion.TryParse(words[0], out KubernetesVersion since) ? line
-            : since <= version ? words[1]
+        select Feature.Find(words[0]) is not { } feature ? line
+            : features.Has(feature) ? words[1]
             : "");
 
     /// <exception cref="FormatException">A line is invalid.</exception>

@@ -20,7 +20,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     /// <summary>
     /// Rules that are the same for all nodes. The role has no binding, which could not tell one node from another.
     /// </summary>
-    private readonly List<PolicyRule> _common = BootstrapText.Load(KubernetesVersion.Newest)
+    private readonly List<PolicyRule> _common = BootstrapText.Load(FeatureSet.Newest)
         .OfType<ClusterRole>().First(static role => role.Metadata.Name == "system:node").Rules!;
 
     /// <summary>

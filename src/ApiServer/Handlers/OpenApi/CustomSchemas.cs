@@ -22,7 +22,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
 
     private readonly Dictionary<KindDescription, byte[]> _written = [];
 
-    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
+    public FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     private bool IsV2 => version == SpecificationVersion.Two;
 
@@ -130,7 +130,7 @@ internal sealed class CustomSchemas(SpecificationVersion version)
 
     private void Prepare(DocumentObject schema)
     {
-        if (Served < KubernetesVersion.V136)
+        if (!Features.Has(Feature.SchemaExamples))
         {
             schema.Members.Remove("example");
             schema.Members.Remove("externalDocs");

@@ -21,7 +21,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     /// <summary>Of the custom kinds in the document.</summary>
     public required CustomSchemas Custom { get; init; }
 
-    public required KubernetesVersion Served { get; init; }
+    public required FeatureSet Features { get; init; }
 
     /// <summary>What stands before a schema's name in a reference.</summary>
     public static string PrefixOf(SpecificationVersion version) =>
@@ -94,7 +94,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
             json.Object("properties", () =>
             {
                 WriteTypeMeta(kind);
-                foreach (FieldRow field in table.Fields.Where(field => field.KnownSince <= Served))
+                foreach (FieldRow field in table.Fields.Where(field => field.KnownSince <= Features.Version))
                 {
                     json.Object(field.Name, () => WriteField(table, field));
                 }
@@ -121,7 +121,8 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     }
 
     private bool IsRequired(TypeTable owner, FieldRow field) => field.IsRequired
-        && (Served < KubernetesVersion.V136 || (owner.Name, field.Name) is not ("EndpointSlice", "endpoints"));
+        && (!Features.Has(Feature.OptionalSliceEndpoints)
+            || (owner.Name, field.Name) is not ("EndpointSlice", "endpoints"));
 
     private void WriteList(KindDescription kind)
     {
@@ -254,7 +255,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     {
         ScalarForm.Of(field.Type).Write(json);
         WriteDefault(field.PublishedDefault);
-        json.Texts("enum", FieldEnums.Of(owner, field, Served));
+        json.Texts("enum", FieldEnums.Of(owner, field, Features));
     }
 
     private void WriteElement(Definition definition, string? defaultValue)

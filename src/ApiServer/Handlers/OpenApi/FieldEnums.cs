@@ -16,10 +16,10 @@ internal static class FieldEnums
         .Order(StringComparer.Ordinal);
 
     /// <summary>Empty if any value will do. Some lists are too long for a line of a description.</summary>
-    public static string[] Of(TypeTable type, FieldRow row, KubernetesVersion served) => (type.Name, row.Name) switch
+    public static string[] Of(TypeTable type, FieldRow row, FeatureSet features) => (type.Name, row.Name) switch
     {
         ("CertificateSigningRequestSpec", "usages") => CertificateSigningRequestRules.Usages,
-        ("DeviceTaint" or "DeviceToleration", "effect") when served == KubernetesVersion.V134 =>
+        ("DeviceTaint" or "DeviceToleration", "effect") when !features.Has(Feature.DeviceTaintEffectNone) =>
             ["NoExecute", "NoSchedule"],
         ("Lifecycle" or "ContainerStatus", "stopSignal") => [.. Signals],
         ("ResourceQuotaSpec", "scopes") or ("ScopedResourceSelectorRequirement", "scopeName") =>

@@ -27,7 +27,7 @@ internal static class OpenApiDocument
             json.Object("info", () =>
             {
                 json.Text("title", isCustom ? "Kubernetes CRD Swagger" : "Kubernetes");
-                json.Text("version", isCustom ? "v0.1.0" : definitions.Served.ToGitVersion());
+                json.Text("version", isCustom ? "v0.1.0" : definitions.Features.Version.ToGitVersion());
             });
             json.Object("paths", () =>
             {

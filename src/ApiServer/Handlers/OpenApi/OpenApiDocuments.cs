@@ -31,7 +31,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     private volatile V2Cache? _v2;
 
     /// <summary>Fields that only later versions have are left out.</summary>
-    public KubernetesVersion Served { get; init; } = KubernetesVersion.Newest;
+    public FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     private IEnumerable<DiscoveryPath> Others => DiscoveryPath.Above(groups.Versions());
 
@@ -81,7 +81,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         string hashes = string.Concat(parts.Select(static part => part.Hash));
         DocumentCache cache = (_v2 is { } known && known.PartHashes == hashes ? known : _v2 = new(hashes, new())).Forms;
         string name = isJson ? V2Path : SwaggerProtobuf.ContentType;
-        var custom = new CustomSchemas(SpecificationVersion.Two) { Served = Served };
+        var custom = new CustomSchemas(SpecificationVersion.Two) { Features = Features };
         if (!cache.Has(name)
             && await custom.ReadAsync(storage, groups.Versions().SelectMany(KindsOf), cancellation) is { } error)
         {
@@ -104,7 +104,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
         CustomSchemas custom,
         params IEnumerable<DiscoveryPath> others)
     {
-        var definitions = new DefinitionWriter(json, version, _builtIn) { Custom = custom, Served = Served };
+        var definitions = new DefinitionWriter(json, version, _builtIn) { Custom = custom, Features = Features };
         OpenApiDocument.Write(json, version, described, definitions, others);
     }
 
@@ -159,7 +159,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
             return new RedirectResponse(UrlOf(version));
         }
 
-        var custom = new CustomSchemas(SpecificationVersion.Three) { Served = Served };
+        var custom = new CustomSchemas(SpecificationVersion.Three) { Features = Features };
         if (await custom.ReadAsync(storage, KindsOf(version), cancellation) is { } error)
         {
             return error;
@@ -189,7 +189,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
     {
         IEnumerable<string?> sources =
         [
-            .. content, $"{Served}",
+            .. content, $"{Features.Version}",
             $"{typeof(TypeTable).Module.ModuleVersionId}", $"{typeof(OpenApiDocument).Module.ModuleVersionId}",
         ];
         return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', sources))));

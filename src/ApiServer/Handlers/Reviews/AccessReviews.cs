@@ -123,12 +123,9 @@ internal static class AccessReviews
     private static IEnumerable<StatusCause> ErrorsOf(
         ResourceAttributes? resource, NonResourceAttributes? path, ApiCall call)
     {
-        IReadOnlyList<FieldFault> errors = [.. Validation.Cluster.ReviewSelectorRules.Check(resource)];
-        if (call.IsLenient)
-        {
-            errors = Leniency.Apply(SubjectAccessReview.Definition, errors, new ResponseWarnings(call.Http));
-        }
-
+        IReadOnlyList<FieldFault> errors = Leniency.Apply(
+            [.. Validation.Cluster.ReviewSelectorRules.Check(resource, call.Features)],
+            new ResponseWarnings(call.Http));
         return ErrorsOfChoice(resource, path).Concat(errors.Select(StatusErrors.CauseOf));
     }
 

@@ -59,7 +59,7 @@ internal sealed class AdmissionStage : IDisposable
         ]);
         Writer = new ObjectWriter(objects, new ObjectLifecycle(time, names), chain)
         {
-            Version = context.Version,
+            Features = context.Features,
             DropsUnsupportedFields = options.DropsUnsupportedFields,
             Recorder = storage.History is { } history ? new ChangeRecorder(storage.Store, objects, history) : null,
             Claims = options.Admission.Runs("ResourceQuota") ? Quotas.Before(Addresses.Writer) : Addresses.Writer,

@@ -26,7 +26,7 @@ internal sealed class FilterStage : IAsyncDisposable
         Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
         Signer.Use(keys);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
-        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Version, time)
+        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Features, time)
         {
             DefaultRoles = () => new(writer, storage.BuiltIn, time, logger),
         };

@@ -10,7 +10,7 @@ internal sealed record ServerContext(ApiServerOptions Options, TimeProvider Time
     public Meter Meter { get; } = new("Keelson.ApiServer");
 
     /// <summary>The oldest, until the store has been read.</summary>
-    public EffectiveVersion Version { get; } = new(KubernetesVersion.Oldest);
+    public ServedFeatures Features { get; } = new(FeatureSet.Oldest);
 
     public RandomNames Names { get; } = new(Options.Random);
 

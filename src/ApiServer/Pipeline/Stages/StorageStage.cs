@@ -19,12 +19,12 @@ internal sealed class StorageStage
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
         Store = store;
         BuiltIn = KindTable.Create(time, options.EventLife, options.ServesBetaDevices);
-        Kinds = new KindCatalog(new ServedKinds(BuiltIn.Of(context.Version.Current)));
+        Kinds = new KindCatalog(new ServedKinds(BuiltIn.Of(context.Features.Current.Version)));
         Encryption = new ResourceEncryption(options.Encryption, BuiltIn, context.Meter, time, logger);
         Objects = new ObjectStorage(store, time) { Transformer = Encryption, Space = options.StoreSpace };
         Version = new ClusterVersion(new VersionStore(store), options, logger)
         {
-            Served = context.Version,
+            Served = context.Features,
             Kinds = Kinds,
             BuiltIn = BuiltIn,
             Takeover = new TakeoverCheck(Objects, BuiltIn, options.DropsUnsupportedFields, logger),

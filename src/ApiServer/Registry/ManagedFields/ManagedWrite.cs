@@ -14,7 +14,7 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public DateTimeOffset Now => now;
 
-    public bool IsLenient => request.IsLenient;
+    public FeatureSet Features => request.Features;
 
     public KindDescription Kind => request.BodyKind;
 
@@ -24,7 +24,7 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public string Subresource => request.View is ScaleView ? "scale" : request.Subresource;
 
-    public FieldFilter Filter => ResetFields.Of(Kind, request.Subresource, request.Version);
+    public FieldFilter Filter => ResetFields.Of(Kind, request.Subresource, request.Features);
 
     /// <summary>The empty object that a creation is compared with.</summary>
     public KubernetesObject Blank() => (KubernetesObject)ObjectJson.Read(Kind, "{}"u8);

@@ -31,13 +31,13 @@ internal static class ResetFields
         [("VolumeAttachment", "status")] = NoSpecOrMetadata,
     };
 
-    public static FieldFilter Of(KindDescription kind, string subresource, KubernetesVersion version) =>
+    public static FieldFilter Of(KindDescription kind, string subresource, FeatureSet features) =>
         (kind, subresource) switch
         {
-            _ when version < KubernetesVersion.V136 => Of(kind, subresource),
-            ({ Custom: not null }, "status") => NoSpecOrMetadata,
-            ({ Name: "CustomResourceDefinition" }, "status") => NoSpec,
-            ({ Custom: null, Name: "ServiceCIDR" }, "") => NoStatus,
+            ({ Custom: not null }, "status") when features.Has(Feature.CustomStatusOwnership) => NoSpecOrMetadata,
+            ({ Name: "CustomResourceDefinition" }, "status") when features.Has(Feature.CustomStatusOwnership) => NoSpec,
+            ({ Custom: null, Name: "ServiceCIDR" }, "") when features.Has(Feature.ServiceCIDRStatusFieldWiping) =>
+                NoStatus,
             _ => Of(kind, subresource),
         };
 

@@ -96,7 +96,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
     private KubernetesObject Decode(JsonElement merged)
     {
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(merged));
-        if (value is CustomObject custom && !write.IsLenient)
+        if (value is CustomObject custom && write.Features.Has(Feature.StrictAppliedNulls))
         {
             RestoreNulls(custom.Content, merged, write.Kind.Schema);
         }

@@ -94,11 +94,11 @@ internal class ObjectStrategy
     {
         if (before is null || request.Subresource.Length == 0)
         {
-            return KindRules.Check(value, before, NameRuleOf(request.Version), request.Version);
+            return KindRules.Check(value, before, NameRuleOf(request.Features), request.Features);
         }
 
         return request.Subresource == "status"
-            && KindRules.CheckStatus(value, before, request.Version) is { Count: > 0 } errors
+            && KindRules.CheckStatus(value, before, request.Features) is { Count: > 0 } errors
             ? [.. errors, .. CheckSubresource(request, value, before)]
             : CheckSubresource(request, value, before);
     }
@@ -137,7 +137,7 @@ internal class ObjectStrategy
     }
 
     /// <summary>Warnings for the user who stored this object.</summary>
-    public virtual IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version) => [];
+    public virtual IEnumerable<string> Warn(KubernetesObject value, FeatureSet features) => [];
 
     /// <summary>Warnings for the user who created this object.</summary>
     public virtual IEnumerable<string> WarnOnCreate(KubernetesObject value) =>
@@ -152,5 +152,5 @@ internal class ObjectStrategy
     /// <summary>Warnings about a deletion's options.</summary>
     public virtual IEnumerable<string> WarnOnDelete(Objects.MetaV1.DeleteOptions options) => [];
 
-    protected virtual Func<string, IReadOnlyList<string>> NameRuleOf(KubernetesVersion version) => ErrorsOfName;
+    protected virtual Func<string, IReadOnlyList<string>> NameRuleOf(FeatureSet features) => ErrorsOfName;
 }

@@ -29,11 +29,8 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// </summary>
     public RequestedPath? Path { get; init; }
 
-    /// <summary>Whose fields and rules apply. The writer sets it.</summary>
-    public KubernetesVersion Version { get; init; } = KubernetesVersion.Newest;
-
-    /// <summary>What Keelson 0.3 accepted is accepted. The writer sets it.</summary>
-    public bool IsLenient { get; init; }
+    /// <summary>Decides which fields and rules apply.</summary>
+    public FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     public UserInfo User { get; init; } = UserInfo.Anonymous;
 
@@ -55,8 +52,8 @@ internal sealed record WriteRequest(ServedKind Kind, string Namespace, string Na
     /// <summary>Takes warnings for the client; null if there is none.</summary>
     public ResponseWarnings? Warnings { get; init; }
 
-    /// <summary>Of the client's request; null if there is none.</summary>
-    public IFeatureCollection? Features { get; init; }
+    /// <summary>The context of the client's request; null if the server writes by itself.</summary>
+    public IFeatureCollection? HttpFeatures { get; init; }
 
     /// <summary>Takes annotations for the audit log; null if the request is not recorded.</summary>
     public AuditNotes? Audit { get; init; }

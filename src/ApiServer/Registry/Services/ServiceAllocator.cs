@@ -44,7 +44,7 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
 
         ServiceFields.Align(service.Spec, before ?? new ServiceSpec());
         var errors = new FieldFaults();
-        var families = new ServiceFamilies(known.Value.Families) { IsLenient = request.Write.IsLenient };
+        var families = new ServiceFamilies(known.Value.Families, request.Write.Features);
         families.Decide(service.Spec, before, errors);
         return AllocationErrors.Invalid(service, errors)
             ?? await AssignAddressesAsync(service, before, known.Value, request)

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Registry.Services;
 /// initIPFamilyFields). Lists are replaced, never changed: the stored object may share them.
 /// </summary>
 /// <param name="configured">The families of the cluster, the primary one first.</param>
-internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
+internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureSet features)
 {
     private const string Single = "SingleStack";
     private const string Prefer = "PreferDualStack";
@@ -21,7 +21,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private static readonly FieldPath Addresses = FieldPath.Of("spec", "clusterIPs");
 
     /// <summary>A headless service keeps its families if it omits them or gets a selector, as in 0.3.</summary>
-    public bool IsLenient { get; init; }
+    private bool KeepsFamilies => !features.Has(Feature.StrictServiceFamilies);
 
     /// <param name="spec">Of a type that has addresses.</param>
     /// <param name="before">Null for a new service.</param>
@@ -62,7 +62,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
     private bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
-        && (IsLenient || (spec.IpFamilyPolicy == Prefer && spec.Type == before.Type)
+        && (KeepsFamilies || (spec.IpFamilyPolicy == Prefer && spec.Type == before.Type)
             || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
@@ -71,7 +71,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
 
     /// <summary>Without addresses that fix them, omitted families get the default again.</summary>
     private bool InheritsFamilies(ServiceSpec spec) =>
-        spec.IpFamilies is not { Count: > 0 } && (IsLenient || spec.ClusterIP != "None");
+        spec.IpFamilies is not { Count: > 0 } && (KeepsFamilies || spec.ClusterIP != "None");
 
     private static void CheckForm(ServiceSpec spec, FieldFaults errors)
     {

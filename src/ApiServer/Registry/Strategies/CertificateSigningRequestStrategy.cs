@@ -78,12 +78,12 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
     public override IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, WriteRequest request)
     {
-        var errors = new FieldFaults();
+        var errors = new FieldFaults { Features = request.Features };
         byte[] pem = ((CertificateSigningRequest)value).Spec.Request ?? [];
         if (before is null && SigningRequest.Read(pem) is { IsEd25519: true } signed
             && signed.FindSignatureError(VerifyEd25519) is not null)
         {
-            errors.Invalid(
+            errors.Strict.Invalid(
                 FieldPath.Of("spec", "request"), Convert.ToBase64String(pem), "x509: Ed25519 verification failure");
         }
 
@@ -96,7 +96,7 @@ internal sealed class CertificateSigningRequestStrategy : StatusStrategy<Certifi
     {
         if (request.Subresource != "status")
         {
-            return KindRules.CheckStatus(value, before);
+            return KindRules.CheckStatus(value, before, request.Features);
         }
 
         var errors = new FieldFaults();

@@ -58,7 +58,7 @@ internal sealed class CustomObjectStrategy : ObjectStrategy
         (CustomObject)value,
         (CustomObject?)before,
         request.Subresource == Status,
-        request.Version,
+        request.Features,
         text => request.Warnings?.Add(text));
 
     public override IEnumerable<string> WarnOnCreate(KubernetesObject value) =>

@@ -78,7 +78,7 @@ internal sealed class NamespaceStrategy : StatusStrategy<Namespace>
 
     public override IReadOnlyList<FieldFault> CheckSubresource(
         WriteRequest request, KubernetesObject value, KubernetesObject before) =>
-        request.Subresource == "status" ? [] : KindRules.CheckFinalize((Namespace)value, before);
+        request.Subresource == "status" ? [] : KindRules.CheckFinalize((Namespace)value, before, request.Features);
 
     private static void WriteName(KubernetesObject value) =>
         (value.Metadata.Labels ??= [])[NameLabel] = value.Metadata.Name;

@@ -43,10 +43,10 @@ internal static class PodResize
         });
     }
 
-    public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before, KubernetesVersion version)
+    public static IReadOnlyList<FieldFault> Check(Pod pod, Pod before, FeatureSet features)
     {
-        var errors = new FieldFaults { Version = version };
-        if (Validate(pod, before, version) is { } error)
+        var errors = new FieldFaults { Features = features };
+        if (Validate(pod, before, features) is { } error)
         {
             errors.Forbidden(FieldPath.Of("[]"), error);
             return errors.All;
@@ -75,11 +75,11 @@ internal static class PodResize
             CheckAll(pod.Spec.Containers ?? [], before.Spec.Containers ?? [], "containers", errors);
         }
 
-        return [.. KindRules.CheckResources(pod, before, errors.Version), .. errors.All];
+        return [.. KindRules.CheckResources(pod, before, errors.Features), .. errors.All];
     }
 
-    private static string? Validate(Pod pod, Pod before, KubernetesVersion version) =>
-        version < KubernetesVersion.V136 && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
+    private static string? Validate(Pod pod, Pod before, FeatureSet features) =>
+        !features.Has(Feature.InPlacePodLevelResourcesVerticalScaling) && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
             ? "pods with pod-level resources cannot be resized"
         : PodStrategy.IsStatic(before) ? "static pods cannot be resized"
         : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
@@ -119,7 +119,7 @@ internal static class PodResize
             Container container = containers[index];
             Container old = before[index];
             bool isInitial = name == "initContainers";
-            if (isInitial && container.RestartPolicy != Sidecar && errors.Version < KubernetesVersion.V136)
+            if (isInitial && container.RestartPolicy != Sidecar && !errors.Features.Has(Feature.InPlacePodVerticalScalingInitContainers))
             {
                 if (!container.DeepEquals(old))
                 {
@@ -131,7 +131,7 @@ internal static class PodResize
 
             FieldPath field = Spec.Child(name).At(index);
             CheckKept(container.Resources, old.Resources, field.Child("resources"), "resource", errors);
-            if (isInitial && errors.Version >= KubernetesVersion.V136)
+            if (isInitial && errors.Features.Has(Feature.InPlacePodVerticalScalingInitContainers))
             {
                 CheckInit(container, old, field, errors);
             }

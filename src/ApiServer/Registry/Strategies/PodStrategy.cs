@@ -90,8 +90,10 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         {
             after.Spec.Containers = PodResize.Merge(pod.Spec.Containers, after.Spec.Containers);
             after.Spec.InitContainers = PodResize.Merge(pod.Spec.InitContainers, after.Spec.InitContainers);
-            after.Spec.Resources =
-                request.Version >= KubernetesVersion.V136 ? pod.Spec.Resources : after.Spec.Resources;
+            if (request.Features.Has(Feature.InPlacePodLevelResourcesVerticalScaling))
+            {
+                after.Spec.Resources = pod.Spec.Resources;
+            }
         }
 
         after.Metadata.Generation += HasSpecChanged(after, before) ? 1 : 0;
@@ -106,17 +108,17 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     public override IReadOnlyList<FieldFault> CheckSubresource(
         WriteRequest request, KubernetesObject value, KubernetesObject before) => request.Subresource switch
         {
-            EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before, request.Version),
-            PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before, request.Version),
-            "status" when value.Metadata.Annotations is not null && !request.IsLenient =>
-                KindRules.CheckAnnotations((Pod)value),
+            EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before, request.Features),
+            PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before, request.Features),
+            "status" when value.Metadata.Annotations is not null
+                && request.Features.Has(Feature.StrictStatusAnnotations) => KindRules.CheckAnnotations((Pod)value),
             _ => [],
         };
 
     /// <summary>That a pod's node cannot resize it is no error of the pod.</summary>
     public override IReadOnlyList<FieldFault> CheckStored(KubernetesObject stored, WriteRequest request) =>
         request.Subresource == PodResize.Subresource
-            ? KindRules.CheckResources((Pod)stored, (Pod)stored, request.Version)
+            ? KindRules.CheckResources((Pod)stored, (Pod)stored, request.Features)
             : base.CheckStored(stored, request);
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class SecretStrategy : ObjectStrategy
         }
     }
 
-    public override IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version)
+    public override IEnumerable<string> Warn(KubernetesObject value, FeatureSet features)
     {
         if (value is Secret { Type: "kubernetes.io/tls", Data: { } data }
             && data.TryGetValue("tls.crt", out byte[]? certificate) && data.TryGetValue("tls.key", out byte[]? key)

@@ -19,7 +19,7 @@ internal sealed class ServiceCIDRStrategy : StatusStrategy<ServiceCIDR>
 
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before, WriteRequest request)
     {
-        if (request.Version >= KubernetesVersion.V136)
+        if (request.Features.Has(Feature.ServiceCIDRStatusFieldWiping))
         {
             PrepareUpdate(value, before);
         }

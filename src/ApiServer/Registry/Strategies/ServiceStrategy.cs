@@ -28,21 +28,21 @@ internal sealed class ServiceStrategy : StatusStrategy<Service>
         ServiceFields.Drop((Service)value, (Service)before);
     }
 
-    public override IEnumerable<string> Warn(KubernetesObject value, KubernetesVersion version)
+    public override IEnumerable<string> Warn(KubernetesObject value, FeatureSet features)
     {
         ServiceSpec spec = ((Service)value).Spec;
-        if (version >= KubernetesVersion.V135 && spec.TrafficDistribution == "PreferClose")
+        if (features.Has(Feature.PreferCloseWarning) && spec.TrafficDistribution == "PreferClose")
         {
             yield return "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"";
         }
 
-        if (version >= KubernetesVersion.V136
+        if (features.Has(Feature.ExternalIPsWarning)
             && spec is { ExternalIPs.Count: > 0, ClusterIP: not "None", Type: not "ExternalName" })
         {
             yield return "spec.externalIPs is deprecated and may no longer be implemented in some clusters";
         }
     }
 
-    protected override Func<string, IReadOnlyList<string>> NameRuleOf(KubernetesVersion version) =>
-        Validation.Networking.ServiceNameRules.RuleOf(version);
+    protected override Func<string, IReadOnlyList<string>> NameRuleOf(FeatureSet features) =>
+        Validation.Networking.ServiceNameRules.RuleOf(features);
 }

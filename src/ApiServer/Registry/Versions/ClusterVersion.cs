@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer.Registry.Versions;
 
 /// <summary>
-/// Makes a server serve its cluster's version, and raises that if the server was asked for a higher one. A request that
-/// cannot be met keeps no master from starting: the master serves the cluster's version, and says why.
+/// Makes a server serve its cluster's version and validation, and changes them as the server's options ask. A change
+/// that cannot be made keeps no master from starting: the master serves what the cluster has, and says why.
 /// </summary>
 internal sealed class ClusterVersion(VersionStore store, ApiServerOptions options, ILogger logger)
 {
@@ -17,22 +17,28 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _refusal = "";
 
+    /// <summary>The cluster began under Keelson 0.3 or kube-apiserver, so its validation can be chosen.</summary>
+    private bool _isUpgraded;
+
+    /// <summary>A choice that is not stored yet. Each start stores it once, so servers do not contend.</summary>
+    private ValidationMode? _pendingValidation;
+
     /// <summary>
     /// Completes when the cluster's version has risen above what this program can serve. That happens if the server was
     /// paused or cut off for so long that the others took it for gone.
     /// </summary>
     public Task Outdated => _outdated.Task;
 
-    public required EffectiveVersion Served { get; init; }
+    public required ServedFeatures Served { get; init; }
 
     public required KindCatalog Kinds { get; init; }
 
-    /// <summary>Of all versions.</summary>
+    /// <summary>The built-in kinds of all versions.</summary>
     public required ServedKinds BuiltIn { get; init; }
 
     public required TakeoverCheck Takeover { get; init; }
 
-    private bool IsRaiseWanted => options.EmulatedVersion > Served.Current;
+    private bool IsRaiseWanted => options.EmulatedVersion > Served.Current.Version;
 
     /// <summary>Must come before the first object is written: an empty store is a new cluster.</summary>
     /// <exception cref="IOException">
@@ -65,9 +71,19 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
 
         // Only a cluster whose objects are older than its version can be kube-apiserver's. The check comes before the
         // raise, which cannot be undone.
-        if (Served.IsLenient)
+        if (_isUpgraded)
         {
             await Takeover.RunAsync(IsRaiseWanted ? options.EmulatedVersion!.Value : version, stopping);
+        }
+
+        if (_isUpgraded && options.ValidatesStrictly is { } isStrict)
+        {
+            _pendingValidation = isStrict ? ValidationMode.Strict : ValidationMode.Lenient;
+            await TryAsync(() => SyncValidationAsync(stopping));
+        }
+        else if (options.ValidatesStrictly == false)
+        {
+            logger.ValidationNotRelaxed();
         }
 
         await TryAsync(() => RaiseAsync(stopping));
@@ -84,15 +100,21 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
 
         while (!Outdated.IsCompleted)
         {
-            KubernetesVersion before = Served.Current;
+            KubernetesVersion before = Served.Current.Version;
             await TryAsync(() => IsRaiseWanted ? RaiseAsync(stop) : FollowAsync(stop));
-            await (Served.Current > before
-                ? onRaised(stop)
-                : Task.Delay(IsRaiseWanted ? RaiseInterval : RetryDelays.AfterFailure, options.Time, stop));
+            await TryAsync(() => SyncValidationAsync(stop));
+            if (Served.Current.Version > before)
+            {
+                await onRaised(stop);
+            }
+            else
+            {
+                await Task.Delay(IsRaiseWanted ? RaiseInterval : RetryDelays.AfterFailure, options.Time, stop);
+            }
         }
     }
 
-    /// <summary>False if the store has refused, or has not responded. Others report that.</summary>
+    /// <summary>False if the store has refused, or has not responded. Health checks report that.</summary>
     private static async Task<bool> TryAsync(Func<Task> work)
     {
         try
@@ -114,20 +136,41 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
             await store.ChooseAsync(options.EmulatedVersion ?? KubernetesVersion.Newest, stop);
         }
 
-        Served.IsLenient = await store.IsUpgradedAsync(stop);
+        _isUpgraded = await store.IsUpgradedAsync(stop);
+        Served.Current = Served.Current with { Validation = await ReadValidationAsync(stop) };
         return (await store.ReadAsync(stop)).Version;
     }
 
     private async Task FollowAsync(CancellationToken stop)
     {
         StoredVersion read = await store.ReadAsync(stop);
-        if (read.Version <= Served.Current)
+        if (read.Version <= Served.Current.Version && _pendingValidation is null
+            && await ReadValidationAsync(stop) == Served.Current.Validation)
         {
             await store.WaitForChangeAsync(read, stop);
             read = await store.ReadAsync(stop);
         }
 
         Rise(read.Version);
+    }
+
+    private async Task<ValidationMode> ReadValidationAsync(CancellationToken stop) =>
+        _isUpgraded ? await store.ReadValidationAsync(stop) : ValidationMode.Strict;
+
+    private async Task SyncValidationAsync(CancellationToken stop)
+    {
+        if (_pendingValidation is { } wanted)
+        {
+            await store.ChooseValidationAsync(wanted, stop);
+            _pendingValidation = null;
+        }
+
+        ValidationMode stored = await ReadValidationAsync(stop);
+        if (stored != Served.Current.Validation)
+        {
+            Served.Current = Served.Current with { Validation = stored };
+            logger.ValidationChanged($"{stored}");
+        }
     }
 
     private async Task RaiseAsync(CancellationToken stop)
@@ -159,7 +202,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
             logger.VersionTooNew($"{version}", $"{KubernetesVersion.Newest}");
             _outdated.TrySetResult();
         }
-        else if (version > Served.Current)
+        else if (version > Served.Current.Version)
         {
             Serve(version);
             logger.VersionRaised($"{version}");
@@ -173,7 +216,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
 
     private void Serve(KubernetesVersion version)
     {
-        Served.Current = version;
+        Served.Current = Served.Current with { Version = version };
         Kinds.Change(kinds => new ServedKinds(kinds.All.Union(BuiltIn.Of(version))));
     }
 }

@@ -8,14 +8,15 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Registry.Versions;
 
 /// <summary>
-/// The cluster's version in the store, and the newest that each master can serve (docs/formats/keys.md). All methods
-/// throw an <see cref="IOException"/> if the store does not respond.
+/// The cluster's version and validation in the store, and the newest version that each master can serve
+/// (docs/formats/keys.md). All methods throw an <see cref="IOException"/> if the store does not respond.
 /// </summary>
 internal sealed class VersionStore(IKeyValueStore store)
 {
     private const string MasterPrefix = "/registry/masterversions/";
 
     private static readonly byte[] Key = "/registry/clusterversion"u8.ToArray();
+    private static readonly byte[] ValidationKey = [.. Key, .. "/validation"u8];
     private static readonly byte[] FirstObject = ObjectKeys.Of(Namespace.Definition, "", "default");
 
     /// <summary>A cluster without the key has the oldest version.</summary>
@@ -25,6 +26,24 @@ internal sealed class VersionStore(IKeyValueStore store)
         return read.Values is [var stored]
             ? new(Parse(stored.Value), stored.ModRevision, read.Header.Revision)
             : new(KubernetesVersion.Oldest, default, read.Header.Revision);
+    }
+
+    /// <summary>The choice of an upgraded cluster, which is lenient until its owner chooses.</summary>
+    public async Task<ValidationMode> ReadValidationAsync(CancellationToken stop)
+    {
+        using RangeReply read = Need(await store.RangeAsync(new RangeCommand(KeyBounds.Single(ValidationKey)), stop));
+        return read.Values is [var stored] && stored.Value.Span.SequenceEqual("strict"u8)
+            ? ValidationMode.Strict
+            : ValidationMode.Lenient;
+    }
+
+    public async Task ChooseValidationAsync(ValidationMode mode, CancellationToken stop)
+    {
+        if (await ReadValidationAsync(stop) != mode)
+        {
+            byte[] text = Encoding.UTF8.GetBytes(mode == ValidationMode.Strict ? "strict" : "lenient");
+            Need(await store.PutAsync(new PutCommand(ValidationKey, text), stop));
+        }
     }
 
     /// <summary>Whether any server has stored objects here.</summary>
@@ -64,10 +83,10 @@ internal sealed class VersionStore(IKeyValueStore store)
         ];
     }
 
-    /// <summary>Also returns if the watch ends.</summary>
+    /// <summary>Returns when the version or the validation changes, or the watch ends.</summary>
     public async Task WaitForChangeAsync(StoredVersion read, CancellationToken stop)
     {
-        var watch = new WatchCommand(KeyBounds.Single(Key)) { Start = new Revision(read.ReadAt.Value + 1) };
+        var watch = new WatchCommand(KeyBounds.Prefix(Key)) { Start = new Revision(read.ReadAt.Value + 1) };
         await foreach (WatchReply reply in store.WatchAsync(watch, stop))
         {
             if (reply.Events.Count > 0 || reply.End is not null)

@@ -194,7 +194,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
             message = rule.Source.Message.Length > 0 ? rule.Title : $"failed rule: {rule.Title}";
         }
 
-        FieldValue shown = errors.Version < KubernetesVersion.V135 ? location.View.TypeName
+        FieldValue shown = !errors.Features.Has(Feature.ValuesInRuleErrors) ? location.View.TypeName
             : target.IsFull || location.View.TypeName is "object" or "array" ? FieldValue.Omitted
             : Documents.ToFieldValue(location.Value);
         Report(rule, field, shown, message, target);

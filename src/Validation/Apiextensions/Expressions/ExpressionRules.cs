@@ -151,35 +151,7 @@ internal sealed class ExpressionRules
         errors.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
     }
 
-    /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
-    private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(
-        FieldValue.Of(rule, Write).Text,
-        static (json, text) => json.Raw(Encoding.UTF8.GetBytes(GoText.EscapeHtml(text))));
-
-    private static void Write(JsonWriter json, ValidationRule rule)
-    {
-        json.BeginObject();
-        foreach ((string name, string? text) in (ReadOnlySpan<(string, string?)>)
-        [
-            ("Rule", rule.Rule), ("Message", rule.Message), ("MessageExpression", rule.MessageExpression),
-            ("Reason", rule.Reason), ("FieldPath", rule.FieldPath),
-        ])
-        {
-            json.Property(name);
-            if (text is null)
-            {
-                json.Raw("null"u8);
-            }
-            else
-            {
-                json.Text(text);
-            }
-        }
-
-        json.Property("OptionalOldSelf");
-        json.Raw(rule.OptionalOldSelf is not { } isOptional ? "null"u8 : isOptional ? "true"u8 : "false"u8);
-        json.EndObject();
-    }
+    private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(rule, ValidationRule.WriteJson);
 
     private static string Excess(string what, ulong cost, ulong costMax)
     {
@@ -206,7 +178,7 @@ internal sealed class ExpressionRules
         for (int index = 0; index < location.View.Schema.Rules.Count && _steps <= StepsMax; index++)
         {
             var rule = new CompiledRule(
-                location.View.Schema.Rules[index], location.View, CelEnvironment.ForNewIn(_errors.Version));
+                location.View.Schema.Rules[index], location.View, CelEnvironment.ForNewIn(_errors.Features));
             _steps += rule.Steps;
             CheckCompiled(rule, location, field.At(index));
         }
