@@ -10,7 +10,7 @@ public sealed record AccessOptions
     /// <summary>An AuthenticationConfiguration, which is reloaded while the server runs; null for none.</summary>
     public string? AuthenticationFile { get; init; }
 
-    /// <summary>One issuer, instead of that file.</summary>
+    /// <summary>A single issuer, in place of an authentication configuration file.</summary>
     public OidcOptions? Oidc { get; init; }
 
     /// <summary>

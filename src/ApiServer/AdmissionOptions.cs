@@ -19,7 +19,7 @@ public sealed record AdmissionOptions
         "PodTopologyLabels",
     ];
 
-    /// <summary>Off unless they are enabled.</summary>
+    /// <summary>Plugins that are off unless they are enabled.</summary>
     public static IReadOnlyList<string> OptionalPlugins { get; } =
     [
         "AlwaysAdmit", "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit",
@@ -40,7 +40,7 @@ public sealed record AdmissionOptions
     /// <summary>How long a pod stays on a node that is not ready, unless it says otherwise.</summary>
     public long NotReadySeconds { get; init; } = DefaultTolerationSeconds;
 
-    /// <summary>The same for a node that does not respond.</summary>
+    /// <summary>The default toleration for a node that does not respond.</summary>
     public long UnreachableSeconds { get; init; } = DefaultTolerationSeconds;
 
     /// <summary>

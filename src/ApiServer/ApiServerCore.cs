@@ -17,7 +17,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <summary>How long a start with an unhealthy KMS plugin waits before it listens all the same.</summary>
     private static readonly TimeSpan DegradedStartDelay = TimeSpan.FromSeconds(3);
 
-    /// <summary>How much longer it waits if no object has needed the plugin, so that it is only slow.</summary>
+    /// <summary>How much longer the start waits if no object has needed the plugin, which is then only slow.</summary>
     private static readonly TimeSpan SlowStartDelay = TimeSpan.FromSeconds(20);
 
     private readonly CancellationTokenSource _stop = new();
@@ -72,7 +72,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
     /// <summary>Handles requests, whichever way they come.</summary>
     public ApiApplication Application { get; }
 
-    /// <param name="options">Those about sockets are ignored.</param>
+    /// <param name="options">The options about sockets are ignored.</param>
     /// <param name="store">Holds all of the server's state.</param>
     /// <param name="server">Says when to stop, and how much memory responses may take.</param>
     /// <exception cref="IOException">The store does not respond.</exception>
@@ -185,15 +185,21 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _loops.RunAsync(stop => _filters.Limits.RunAsync(_context.Time, stop)),
             _loops.RunAsync(stop => _storage.Counts.RunAsync(_context.Time, stop)),
             _loops.RunAsync(_storage.Compactor.RunAsync),
-            _loops.RunAsync(KeepHistoryAsync),
+            _loops.RunAsync(KeepChangeLogAsync),
             _loops.RunAsync(stop => _filters.Trust.RunAsync(_context.Time, stop)),
             _admission.Dynamic.RunAsync(Writer, _loops),
             _filters.Audit is null ? Task.CompletedTask : _loops.RunAsync(_filters.Audit.RunAsync));
     }
 
-    private Task KeepHistoryAsync(CancellationToken stopping) =>
-        _storage.History?.RunAsync(stopping)
-        ?? (_context.Options.History is not { } turnedOff
-            ? Task.CompletedTask
-            : History.HistoryTrimmer.ClearAsync(_storage.Store, turnedOff, _context.Time, stopping));
+    private async Task KeepChangeLogAsync(CancellationToken stopping)
+    {
+        if (_storage.ChangeLog is { } trimmer)
+        {
+            await trimmer.RunAsync(stopping);
+        }
+        else if (_context.Options.History is { } turnedOff)
+        {
+            await ChangeLog.ChangeLogTrimmer.ClearAsync(_storage.Store, turnedOff, _context.Time, stopping);
+        }
+    }
 }

@@ -83,7 +83,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The served kinds; they can change while the server runs.</summary>
     internal KindCatalog Kinds => _core!.Kinds;
 
-    /// <summary>Of its page /metrics.</summary>
+    /// <summary>The meter behind the server's page /metrics.</summary>
     internal System.Diagnostics.Metrics.Meter Meter => _core!.Meter;
 
     internal WatchCache.Cacher Cacher => _core!.Cacher;

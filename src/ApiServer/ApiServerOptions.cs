@@ -51,7 +51,7 @@ public sealed record ApiServerOptions
     /// <summary>The versions of TLS that clients may use; by default those of the platform.</summary>
     public SslProtocols TlsVersions { get; init; }
 
-    /// <summary>Null for those of the platform.</summary>
+    /// <summary>Null for the cipher suites of the platform.</summary>
     public CipherSuitesPolicy? CipherSuites { get; init; }
 
     /// <summary>Where <c>admin.kubeconfig</c> is written, if the server has its own CAs for it.</summary>
@@ -64,12 +64,12 @@ public sealed record ApiServerOptions
     /// <summary>The TTL of events after their last change, in whole seconds. The default is kube-apiserver's.</summary>
     public TimeSpan EventLife { get; init; } = TimeSpan.FromHours(1);
 
-    /// <summary>How much history the store keeps; with zero the API server does not compact.</summary>
+    /// <summary>How much revision history the store keeps; with zero the API server does not compact.</summary>
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromMinutes(5);
 
     /// <summary>
-    /// If more history than this is written, it is compacted earlier, but never the last two minutes. Zero for no
-    /// limit.
+    /// If more revision history than this is written, it is compacted earlier, but never the last two minutes. Zero for
+    /// no limit.
     /// </summary>
     public long HistoryBytesMax { get; init; } = 512 << 20;
 

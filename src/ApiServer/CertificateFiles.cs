@@ -244,7 +244,7 @@ public sealed class CertificateFiles : IDisposable
 
     public void Dispose() => _authorities.Values.ToList().ForEach(static bundle => bundle.Signer.Dispose());
 
-    /// <summary>One that is not valid yet was made while the clock was wrong.</summary>
+    /// <summary>A certificate that is not valid yet was made while the clock was wrong.</summary>
     private bool HasTimeLeft(X509Certificate2 certificate) =>
         certificate.NotAfter - Now.LocalDateTime > RenewBefore && new DateTimeOffset(certificate.NotBefore) <= Now;
 
@@ -260,7 +260,7 @@ public sealed class CertificateFiles : IDisposable
 
         if (File.Exists(PathOf(file, "crt")))
         {
-            // Its key may only be mislaid or kept elsewhere, and the certificate cannot be made again.
+            // The certificate's key may only be mislaid or kept elsewhere, and the certificate cannot be made again.
             string hash = Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(PathOf(file, "crt"))), 0, 4);
             File.Move(PathOf(file, "crt"), PathOf(file, $"crt.without-key-{hash}"), overwrite: true);
         }

@@ -43,7 +43,9 @@ public static class KubernetesGates
         WorkloadWithJob
         """;
 
-    /// <summary>These only tune kube-apiserver, belong to other components, or need a flag that is refused.</summary>
+    /// <summary>
+    /// These gates only tune kube-apiserver, belong to other components, or need a flag that is refused.
+    /// </summary>
     private const string WithoutEffect = """
         APIResponseCompression APIServerTracing APIServingWithRoutine AllowDNSOnlyNodeCSR
         AllowOverwriteTerminationGracePeriodSeconds AllowServiceExternalIPs BtreeWatchCache CPUManagerPolicyAlphaOptions

@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer;
 
-/// <summary>How much of the history of objects the API server keeps in its store.</summary>
+/// <summary>How much of the change log the API server keeps in its store.</summary>
 public sealed record ObjectHistoryOptions
 {
     /// <summary>Zero records nothing, and deletes what was recorded.</summary>
@@ -11,6 +11,6 @@ public sealed record ObjectHistoryOptions
     /// </summary>
     public long? BytesMax { get; init; }
 
-    /// <summary>Is told again and again what is wrong with the history, or null if nothing is.</summary>
+    /// <summary>Is told again and again what is wrong with the change log, or null if nothing is.</summary>
     public Action<HistoryTrouble?>? Report { get; init; }
 }

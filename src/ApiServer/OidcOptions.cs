@@ -1,8 +1,8 @@
 namespace Keelson.ApiServer.Access.Options;
 
 /// <summary>One issuer of ID tokens, with the meanings and defaults of kube-apiserver's flags --oidc-*.</summary>
-/// <param name="Issuer">Its URL, letter for letter as the tokens have it.</param>
-/// <param name="ClientId">The audience that they must have.</param>
+/// <param name="Issuer">The issuer's URL, letter for letter as the tokens have it.</param>
+/// <param name="ClientId">The audience that the tokens must have.</param>
 public sealed record OidcOptions(string Issuer, string ClientId)
 {
     /// <summary>The CAs of the issuer's certificate; null for the machine's.</summary>

@@ -73,7 +73,11 @@ internal sealed class CelEnvironment
     private Expr? Check(string source, Checker checker, SourceErrors errors)
     {
         Expr root = Parser.Parse(source, errors, _macros);
-        root = errors.Count == 0 ? checker.CheckAll(root) : root;
+        if (errors.Count == 0)
+        {
+            root = checker.CheckAll(root);
+        }
+
         if (errors.Count == 0)
         {
             LiteralRules.Check(root, errors);

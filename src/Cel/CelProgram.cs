@@ -18,7 +18,7 @@ internal sealed class CelProgram(Expr root, int slotCount, string[] variables)
 
     public bool Uses(string variable) => variables.Contains(variable);
 
-    /// <summary>Whether it has variable.field or variable.?field anywhere.</summary>
+    /// <summary>Whether the expression has variable.field or variable.?field anywhere.</summary>
     public bool Selects(string variable, string field)
     {
         // Macros use a node twice.

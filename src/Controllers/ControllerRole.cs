@@ -4,7 +4,7 @@ namespace Keelson.Controllers;
 
 /// <summary>How a controller is started.</summary>
 /// <param name="Account">The service account in kube-system that it works as.</param>
-/// <param name="Create">Creates it, with what it watches.</param>
+/// <param name="Create">Creates the controller, with what it watches.</param>
 internal sealed record ControllerRole(
     string Account, Func<Watches, ControllerHostOptions, IController> Create)
 {

@@ -16,7 +16,7 @@ internal static class ContainerRestarts
 
     public static string PolicyOf(PodSpec spec, Container container) => container.RestartPolicy ?? spec.RestartPolicy;
 
-    /// <summary>Of the first rule for this exit code; null if there is none.</summary>
+    /// <summary>The action of the first rule for this exit code; null if there is none.</summary>
     public static string? ActionAfter(Container container, int exitCode) => container.RestartPolicyRules?.Find(rule =>
         rule.ExitCodes is { } codes && (codes.Values?.Contains(exitCode) == true) == (codes.Operator == "In"))?.Action;
 

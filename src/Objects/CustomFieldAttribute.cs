@@ -10,13 +10,13 @@ public sealed class CustomFieldAttribute : Attribute
     /// <summary>The heading under which kubectl get shows the field; empty for none.</summary>
     public string Column { get; init; } = "";
 
-    /// <summary>Of a number.</summary>
+    /// <summary>The lower bound of a number.</summary>
     public double Minimum { get; init; } = double.NegativeInfinity;
 
-    /// <summary>Of a number.</summary>
+    /// <summary>The upper bound of a number.</summary>
     public double Maximum { get; init; } = double.PositiveInfinity;
 
-    /// <summary>Of a text, a list or a map; 0 for no limit.</summary>
+    /// <summary>The greatest length of a text, a list or a map; 0 for no limit.</summary>
     public int MaxLength { get; init; }
 
     /// <summary>A regular expression for a text.</summary>

@@ -11,8 +11,8 @@ namespace Keelson.Objects;
 internal static class CustomKinds
 {
     /// <summary>Keeps nothing of the definition that is large.</summary>
-    /// <param name="definition">Its accepted names count, if it has any.</param>
-    /// <param name="version">One of its versions.</param>
+    /// <param name="definition">The definition's accepted names count, if it has any.</param>
+    /// <param name="version">One of the definition's versions.</param>
     /// <param name="compiler">Shares parts of schemas with other kinds.</param>
     public static KindDescription Describe(
         CustomResourceDefinition definition, CustomResourceDefinitionVersion version, SchemaCompiler compiler)

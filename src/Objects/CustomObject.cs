@@ -58,7 +58,7 @@ internal sealed class CustomObject(KindDescription kind) : KubernetesObject
         return ToDocument(Documents.Of(metadata));
     }
 
-    /// <summary>The same with other metadata.</summary>
+    /// <summary>The object as a document with other metadata.</summary>
     public DocumentObject ToDocument(DocumentNode metadata)
     {
         var whole = new DocumentObject();

@@ -34,7 +34,7 @@ internal static class DeviceClaims
     public static bool HasAny(Pod pod) =>
         pod.Spec.ResourceClaims is { Count: > 0 } || pod.Status.ExtendedResourceClaimStatus is not null;
 
-    /// <summary>Of the claims that the pod names, or that were made for it so far.</summary>
+    /// <summary>The names of the claims that the pod names, or that were made for it so far.</summary>
     public static IEnumerable<string> NamesOf(Pod pod) => !HasAny(pod) ? [] : (pod.Spec.ResourceClaims ?? [])
         .Select(entry => FindName(pod, entry))
         .Append(pod.Status.ExtendedResourceClaimStatus?.ResourceClaimName).OfType<string>().Distinct();

@@ -10,7 +10,7 @@ internal static class HeldResources
 {
     /// <summary>The requests and limits by which the scheduler and quotas account for a container.</summary>
     /// <param name="container">Not changed; outside a resize its own resources are returned.</param>
-    /// <param name="statuses">Of its sort of containers; null if that cannot be resized.</param>
+    /// <param name="statuses">The statuses of this sort of containers; null if the sort cannot be resized.</param>
     public static ResourceRequirements Of(Container container, List<ContainerStatus>? statuses, Pod pod)
     {
         ResourceRequirements own = container.Resources;

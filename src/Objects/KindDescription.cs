@@ -66,7 +66,7 @@ public sealed class KindDescription
     /// <summary>"configmap".</summary>
     public string Singular => SingularName ?? Name.ToLowerInvariant();
 
-    /// <summary>Set if it is not the name in lower case.</summary>
+    /// <summary>Set if the singular is not the name in lower case.</summary>
     internal string? SingularName { get; init; }
 
     /// <summary>The kind of its lists: "ConfigMapList".</summary>
@@ -89,7 +89,7 @@ public sealed class KindDescription
     /// <summary>"apps/v1", or "v1" for the core group.</summary>
     public string ApiVersion => field ??= Group.Length == 0 ? Version : $"{Group}/{Version}";
 
-    /// <summary>Some type in it has custom JSON code, which the tables do not describe.</summary>
+    /// <summary>Some type in the kind has custom JSON code, which the tables do not describe.</summary>
     internal bool HasJsonByHand { get; init; }
 
     /// <summary>Fields for field selectors, in addition to name and namespace.</summary>

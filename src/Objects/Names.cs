@@ -145,7 +145,11 @@ public static partial class Names
         foreach (Range part in name.AsSpan().Split('.'))
         {
             ReadOnlySpan<char> label = name.AsSpan()[part];
-            label = label.StartsWith('_') ? label[1..] : label;
+            if (label.StartsWith('_'))
+            {
+                label = label[1..];
+            }
+
             if (label.IsEmpty || label.ContainsAnyExcept(SearchLabel)
                 || !LowerAlphanumeric.Contains(label[0]) || !LowerAlphanumeric.Contains(label[^1]))
             {

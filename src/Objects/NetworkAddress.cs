@@ -39,7 +39,11 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
     {
         // The groups of an IPv6 address are not decimal.
         text = text[(text.LastIndexOf(':') + 1)..];
-        text = text.Contains('.') ? text : text.Contains('/') ? text[text.IndexOf('/')..] : [];
+        if (!text.Contains('.'))
+        {
+            text = text.Contains('/') ? text[text.IndexOf('/')..] : [];
+        }
+
         foreach (Range part in text.SplitAny('.', '/'))
         {
             if (text[part] is ['0', _, ..])
@@ -108,7 +112,10 @@ internal readonly record struct NetworkAddress(UInt128 Value, bool IsVersion6)
         for (int index = 0, length = 0; index < GroupCount; index++)
         {
             length = GroupAt(index) == 0 ? length + 1 : 0;
-            best = length > best.Length ? (index + 1 - length, length) : best;
+            if (length > best.Length)
+            {
+                best = (index + 1 - length, length);
+            }
         }
 
         return best;

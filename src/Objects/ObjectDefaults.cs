@@ -9,7 +9,9 @@ public static class ObjectDefaults
     /// <summary>Applies the defaults of the newest version of Kubernetes; idempotent.</summary>
     public static void Apply(ApiDocument value) => value.SetDefaults();
 
-    /// <summary>The same for an older version, which also drops the fields that it does not serve.</summary>
+    /// <summary>
+    /// Applies the defaults for an older version, which also drops the fields that it does not serve.
+    /// </summary>
     public static void Apply(ApiDocument value, KubernetesVersion version) => Apply(value, new FeatureSet(version));
 
     internal static void Apply(ApiDocument value, FeatureSet features)

@@ -73,11 +73,11 @@ public static class ObjectJson
         json.EndObject();
     }
 
-    /// <summary>The same for an object that was already begun, possibly with other properties.</summary>
+    /// <summary>Writes the properties for an object that was already begun, possibly with other properties.</summary>
     public static void WriteProperties(JsonWriter json, ApiDocument value) =>
         WriteProperties(json, value, value.Kind.ApiVersion);
 
-    /// <summary>The same for a kind that several groups have.</summary>
+    /// <summary>Writes the properties for a kind that several groups have.</summary>
     internal static void WriteProperties(JsonWriter json, ApiDocument value, string apiVersion)
     {
         json.Property("\"kind\":"u8);

@@ -96,7 +96,7 @@ public static class ObjectProtobuf
         Convert(output, kind.Table, json, version);
     }
 
-    /// <summary>The same for a part of an object.</summary>
+    /// <summary>Converts JSON to protobuf for a part of an object.</summary>
     internal static void Convert(ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json, long version = 0)
     {
         try

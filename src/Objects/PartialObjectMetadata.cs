@@ -28,8 +28,8 @@ public sealed class PartialObjectMetadata : KubernetesObject
         kind.Verbs);
 
     /// <summary>A kind that was found by discovery.</summary>
-    /// <param name="kind">Its names.</param>
-    /// <param name="plural">Its name in paths.</param>
+    /// <param name="kind">The kind's names.</param>
+    /// <param name="plural">The kind's name in paths.</param>
     /// <param name="isNamespaced">The objects belong to namespaces.</param>
     /// <param name="verbs">The supported verbs; empty for all.</param>
     public static KindDescription Describe(

@@ -37,7 +37,7 @@ public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
     /// <summary>Rounded up, as in Kubernetes, and clamped to the range of long.</summary>
     public long Value => DivideUp(_nanos, One);
 
-    /// <summary>The same in thousandths.</summary>
+    /// <summary>The value in thousandths.</summary>
     public long MilliValue => DivideUp(_nanos, One / 1000);
 
     public bool IsZero => _nanos == 0;

@@ -26,7 +26,11 @@ internal static class QuantityText
         value = default;
         error = WrongForm;
         bool isNegative = text is ['-', ..];
-        text = text is ['-' or '+', ..] ? text[1..] : text;
+        if (text is ['-' or '+', ..])
+        {
+            text = text[1..];
+        }
+
         int length = text.IndexOfAnyExcept(NumberCharacters);
         ReadOnlySpan<char> number = length < 0 ? text : text[..length];
         ReadOnlySpan<char> suffix = text[number.Length..];
@@ -146,7 +150,11 @@ internal static class QuantityText
 
         nanos = shift >= 0 ? nanos * PowersOfTen[shift] : DivideRoundingUp(nanos, -shift);
         // apimachinery only caps binary quantities.
-        nanos = isBinary ? Int128.Min(nanos, (Int128)long.MaxValue * PowersOfTen[NanoDigits]) : nanos;
+        if (isBinary)
+        {
+            nanos = Int128.Min(nanos, (Int128)long.MaxValue * PowersOfTen[NanoDigits]);
+        }
+
         return true;
     }
 

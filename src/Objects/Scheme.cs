@@ -7,6 +7,6 @@ public static partial class Scheme
 
     public static IReadOnlyList<KindDescription> Kinds => All.Value;
 
-    /// <summary>Versions of those that a server has only if it is asked to, as with --runtime-config.</summary>
+    /// <summary>Versions of kinds that a server has only if it is asked to, as with --runtime-config.</summary>
     internal static IReadOnlyList<KindDescription> OptInKinds => field ??= ListOptInKinds();
 }

@@ -13,7 +13,7 @@ internal sealed class ClusterChanges
     private Waiter<bool>? _waiting;
 
     /// <param name="key">A later change with the same key replaces this one.</param>
-    /// <param name="apply">Applies it to the scheduler.</param>
+    /// <param name="apply">Applies the change to the scheduler.</param>
     public void Put(string key, Action<SchedulerCore> apply)
     {
         lock (_lock)

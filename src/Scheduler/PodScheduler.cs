@@ -98,9 +98,14 @@ public sealed class PodScheduler
             decision = _core.Resume(consult, Now);
         }
 
-        await (decision is null
-            ? _changes.WaitAsync(_core.NextIn(Now), _options.Time, cancellation)
-            : writer.StartAsync(decision, Measure(decision, start), cancellation));
+        if (decision is null)
+        {
+            await _changes.WaitAsync(_core.NextIn(Now), _options.Time, cancellation);
+        }
+        else
+        {
+            await writer.StartAsync(decision, Measure(decision, start), cancellation);
+        }
     }
 
     /// <summary>A failure with one object must not leave all other pods without a node.</summary>
@@ -123,7 +128,7 @@ public sealed class PodScheduler
     private Action<bool> Measure(Decision decision, TimeSpan start)
     {
         _metrics?.Searched(Now - start);
-        (TimeSpan added, int failures) = (_metrics is null ? null : _core.FindHistory(decision.Pod)) ?? (start, 0);
+        (TimeSpan added, int failures) = (_metrics is null ? null : _core.FindAttempts(decision.Pod)) ?? (start, 0);
         string profile = decision.Pod.Spec.SchedulerName;
         return isWritten =>
         {

@@ -35,7 +35,7 @@ internal sealed partial class SchedulerCore
             return null;
         }
 
-        if (devices is not null && Book.FindExtended(pod) is { Metadata.DeletionTimestamp: null } leftover)
+        if (devices is not null && Tracker.FindExtended(pod) is { Metadata.DeletionTimestamp: null } leftover)
         {
             _queue.Retry(queued, now);
             return new Decision.Deallocate(pod, leftover, "deletion of ResourceClaim completed");
@@ -53,9 +53,11 @@ internal sealed partial class SchedulerCore
         }
 
         NodeFilter[] own = NodeFilters.ForVolumes(pod, claims, _cluster, Reservations.Assumed, needs.Rules);
-        own = devices is null
-            ? own
-            : [.. own, new DeviceFilter(devices, needs, _cluster.Nodes, (Catalog, Book), random)];
+        if (devices is not null)
+        {
+            own = [.. own, new DeviceFilter(devices, needs, _cluster.Nodes, (Catalog, Tracker), random)];
+        }
+
         return TryConsult(queued, own) ?? Place(queued, own, own, now);
     }
 
@@ -69,7 +71,7 @@ internal sealed partial class SchedulerCore
             return null;
         }
 
-        var asked = new Consultation
+        var asked = new ExtenderExchange
         {
             Nodes = [.. Placement.FindAll(queued.Profile, own).Select(node => _cluster.Nodes.Objects[node]!)],
         };
@@ -82,7 +84,7 @@ internal sealed partial class SchedulerCore
     }
 
     /// <param name="own">The filters that pods of one template do not share.</param>
-    /// <param name="extended">The same with the verdict of the extenders, which preemption cannot ask anew.</param>
+    /// <param name="extended">The filters with the verdict of the extenders, which preemption cannot ask anew.</param>
     private Decision Place(QueuedPod queued, NodeFilter[] own, NodeFilter[] extended, TimeSpan now)
     {
         int node = Placement.Find(queued.Profile, extended, out NodeFilter[] filters);
@@ -156,7 +158,7 @@ internal sealed partial class SchedulerCore
             return null;
         }
 
-        var asked = new Consultation
+        var asked = new ExtenderExchange
         {
             Victims = plans.ToDictionary(
                 plan => nodes.Names[plan.Node],

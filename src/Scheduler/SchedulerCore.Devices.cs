@@ -22,11 +22,11 @@ internal sealed partial class SchedulerCore
 
     private DeviceCatalog Catalog => field ??= new() { NodeChanged = _cluster.Nodes.Touch };
 
-    private ClaimBook Book => field ??= new(Claims) { Usage = { PoolChanged = Catalog.Touch } };
+    private ClaimTracker Tracker => field ??= new(Claims) { Usage = { PoolChanged = Catalog.Touch } };
 
-    private DeviceReservations Devices => field ??= new(Book);
+    private DeviceReservations Devices => field ??= new(Tracker);
 
-    private bool HasDeviceNews => _haveDevicesChanged || Book.HasFreed || _resourceClaims.Count > 0;
+    private bool HasDeviceNews => _haveDevicesChanged || Tracker.HasFreed || _resourceClaims.Count > 0;
 
     public void PutSlice(string slice, ResourceSlice? value)
     {
@@ -46,7 +46,7 @@ internal sealed partial class SchedulerCore
 
     public void ResourceClaimChanged(ObjectKey claim)
     {
-        Book.Refresh(claim);
+        Tracker.Refresh(claim);
         Devices.Touch(claim);
         _resourceClaims.Add(claim);
     }
@@ -74,13 +74,14 @@ internal sealed partial class SchedulerCore
             return null;
         }
 
-        Book.RefreshUnseen();
-        return new PodDevices(pod, Book, Catalog);
+        Tracker.RefreshUnseen();
+        return new PodDevices(pod, Tracker, Catalog);
     }
 
     /// <summary>A claim whose devices are on a node that cannot take the pod starts over.</summary>
     private Decision.Deallocate? TryDeallocate(Pod pod, DeviceFilter? devices, string reason) =>
-        devices?.Unreachable.FirstOrDefault(use => !Book.IsHeld(use.Key) && IsOnlyFor(use.Claim, pod)) is { } stranded
+        devices?.Unreachable.FirstOrDefault(use => !Tracker.IsHeld(use.Key) && IsOnlyFor(use.Claim, pod))
+            is { } stranded
             ? new(pod, stranded.Claim, $"{reason} {FitReport.Deallocated}")
             : null;
 
@@ -118,9 +119,9 @@ internal sealed partial class SchedulerCore
 
     private void WakeDeviceUsers(TimeSpan now)
     {
-        bool helpsAll = _haveDevicesChanged || Book.HasFreed;
+        bool helpsAll = _haveDevicesChanged || Tracker.HasFreed;
         _queue.WakeDeviceUsers(queued => helpsAll || NamesChangedClaim(queued), now);
-        (_haveDevicesChanged, Book.HasFreed) = (false, false);
+        (_haveDevicesChanged, Tracker.HasFreed) = (false, false);
         _resourceClaims.Clear();
     }
 

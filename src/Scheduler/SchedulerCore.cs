@@ -26,7 +26,7 @@ internal sealed partial class SchedulerCore(
     private readonly Dictionary<string, SchedulerProfile> _rules =
         settings.Profiles.ToDictionary(static profile => profile.Name, StringComparer.Ordinal);
 
-    private readonly RecentList<NodeRefusals> _refusals = new();
+    private readonly WorkloadCache<NodeRefusals> _refusals = new();
 
     /// <summary>Bound here, but not yet seen as bound.</summary>
     private readonly HashSet<string> _assumed = new(StringComparer.Ordinal);
@@ -52,7 +52,7 @@ internal sealed partial class SchedulerCore(
 
     private TimeSpan _wokenAt;
 
-    /// <summary>Of a namespace.</summary>
+    /// <summary>The disruption budgets of a namespace.</summary>
     public Func<string, IReadOnlyList<PodDisruptionBudget>> Budgets { get; init; } = static _ => [];
 
     /// <summary>Selects the pods that belong together with a pod; null if there are none.</summary>
@@ -230,7 +230,7 @@ internal sealed partial class SchedulerCore(
     }
 
     /// <summary>When a pod that is not bound yet was queued, and how often it has failed since.</summary>
-    public (TimeSpan Added, int Failures)? FindHistory(Pod pod) =>
+    public (TimeSpan Added, int Failures)? FindAttempts(Pod pod) =>
         _queue.Find(pod.Metadata.Uid) is { } queued ? (queued.Added, queued.Attempts) : null;
 
     /// <summary>How long until <see cref="Next"/> may find a pod without further changes; null for never.</summary>

@@ -33,7 +33,7 @@ public sealed record SchedulerOptions
 
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>Its profiles replace <see cref="Name"/>; null for the defaults.</summary>
+    /// <summary>The configuration's profiles replace <see cref="Name"/>; null for the defaults.</summary>
     internal SchedulerConfiguration? Configuration { get; init; }
 
     internal SchedulerConfiguration Settings => Configuration ?? SchedulerConfiguration.Named(Name);

@@ -7,10 +7,10 @@ namespace Keelson.Validation;
 /// <summary>Rules for strings that many kinds have.</summary>
 internal static class CommonRules
 {
-    /// <summary>Of taints and tolerations. In annotations, Go reads them in any case.</summary>
+    /// <summary>The keys of taints and tolerations. In annotations, Go reads them in any case.</summary>
     private static readonly string[] Keys = ["\"key\":", "\"operator\":", "\"value\":", "\"effect\":"];
 
-    /// <summary>False if it is empty.</summary>
+    /// <summary>False if the value is empty.</summary>
     public static bool Require(this FieldFaults errors, FieldPath field, string value, string detail = "")
     {
         if (value.Length == 0)

@@ -83,14 +83,14 @@ public static class KindRules
     };
 
     /// <summary>Validates an object; empty if it may be stored.</summary>
-    /// <param name="value">With its name.</param>
+    /// <param name="value">The object, which has its name already.</param>
     /// <param name="before">The object to replace; null for a new one.</param>
     /// <param name="faultsOfName">The rule for names of this kind.</param>
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value, KubernetesObject? before, Func<string, IReadOnlyList<string>> faultsOfName) =>
         Check(value, before, faultsOfName, FeatureSet.Newest);
 
-    /// <summary>The same by the rules of a version, for an object with the defaults of that version.</summary>
+    /// <summary>Validates by the rules of a version, for an object with the defaults of that version.</summary>
     public static IReadOnlyList<FieldFault> Check(
         KubernetesObject value,
         KubernetesObject? before,
@@ -104,7 +104,11 @@ public static class KindRules
         FeatureSet features)
     {
         var errors = new FieldFaults { Features = features };
-        faultsOfName = MetadataProfiles.HasAllowedDots(value) ? ObjectMetaRules.FaultsOfSegmentPrefix : faultsOfName;
+        if (MetadataProfiles.HasAllowedDots(value))
+        {
+            faultsOfName = ObjectMetaRules.FaultsOfSegmentPrefix;
+        }
+
         bool isLast = before is null && MetadataProfiles.IsCheckedLast(value);
         if (before is not null)
         {

@@ -28,6 +28,6 @@ internal static class MetadataProfiles
             or "Lease" or "PodTemplate" or "PriorityClass" or "ResourceQuota" or "ResourceSlice" or "Service"
             or "ServiceCIDR");
 
-    /// <summary>The same for an update of the status.</summary>
+    /// <summary>Whether an update of the status checks generateName by the kind's rule for names.</summary>
     public static bool ChecksNamesOfStatus(KubernetesObject value) => value is Objects.StorageV1.VolumeAttachment;
 }

@@ -19,7 +19,7 @@ public static class ObjectMetaRules
     private static readonly FieldPath ManagedFields = Metadata.Child("managedFields");
 
     /// <summary>Validates the metadata of a new object.</summary>
-    /// <param name="metadata">With its name.</param>
+    /// <param name="metadata">The metadata, which has its name already.</param>
     /// <param name="faultsOfName">The rule for names of this kind.</param>
     public static void Check(ObjectMeta metadata, Func<string, IReadOnlyList<string>> faultsOfName, FieldFaults faults)
     {

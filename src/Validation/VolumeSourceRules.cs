@@ -112,7 +112,7 @@ internal static partial class VolumeSourceRules
         errors.InvalidOutside(field.Child("lun"), lun, 0, LunMax);
 
     /// <summary>An iSCSI name (RFC 3721).</summary>
-    /// <param name="name">Of a target or an initiator.</param>
+    /// <param name="name">The iSCSI name of a target or an initiator.</param>
     /// <param name="unknown">The message for names in an unknown format.</param>
     public static void CheckQualifiedName(
         string name,

@@ -89,7 +89,7 @@ public sealed class RefusalPropertyTests
     /// <param name="first">Come before the filters about volumes and other pods.</param>
     private sealed class Judge(NodeFilter[] first)
     {
-        private readonly RecentList<NodeRefusals> _known = new();
+        private readonly WorkloadCache<NodeRefusals> _known = new();
 
         public ClusterState Cluster { get; } = new();
 

@@ -15,7 +15,8 @@ internal static class VersionsEmitter
         }
 
         code.Line();
-        code.Block($"internal {(type.IsKind ? "override " : "")}void DropNewerThan({Objects}.FeatureSet features)", () =>
+        string modifier = type.IsKind ? "override " : "";
+        code.Block($"internal {modifier}void DropNewerThan({Objects}.FeatureSet features)", () =>
         {
             foreach (Member member in members.Where(static member => member.Field.IsNewer))
             {

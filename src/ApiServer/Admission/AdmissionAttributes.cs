@@ -5,7 +5,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission;
 
 /// <summary>A client's request as webhooks and policies see it (apiserver, pkg/admission: Attributes).</summary>
-/// <param name="write">Has user, target and options.</param>
+/// <param name="write">The user, target and options of the request.</param>
 /// <param name="path">Kind and subresource.</param>
 /// <param name="operation">CREATE, UPDATE, DELETE or CONNECT.</param>
 internal sealed class AdmissionAttributes(WriteRequest write, RequestedPath path, string operation)
@@ -28,7 +28,7 @@ internal sealed class AdmissionAttributes(WriteRequest write, RequestedPath path
 
     public AdmissionNotes Notes => field ??= Attempt is null ? new() : Attempt.Notes ??= new();
 
-    /// <summary>Empty while it is still to be generated, and in the deletion of a collection.</summary>
+    /// <summary>Empty while the name is still to be generated, and in the deletion of a collection.</summary>
     public string Name => path.IsCollection && write.Features.Has(Feature.StrictCollectionNames) ? "" : ObjectName;
 
     public string ObjectName => write.Name.Length > 0 ? write.Name : (Value as KubernetesObject)?.Metadata.Name ?? "";

@@ -28,7 +28,7 @@ internal sealed class AdmissionRequest(WriteRequest write, KubernetesObject valu
 
     public bool IsCreate => before is null;
 
-    /// <summary>Null unless it is a deletion. For plugins it has the effective grace period.</summary>
+    /// <summary>Null unless the write is a deletion. Plugins see the effective grace period here.</summary>
     public DeleteOptions? Deletion { get; set; }
 
     public bool IsDelete => Deletion is not null;

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Admission;
 internal interface IClaimWriter
 {
     /// <summary>The write does not happen if another object has claimed the same meanwhile.</summary>
-    /// <param name="write">Of the object itself, of any kind.</param>
+    /// <param name="write">The write of the object itself, of any kind.</param>
     /// <param name="admitted">The object before and after.</param>
     ValueTask<ApiResult<WriteOutcome>> WriteAsync(ObjectWrite write, AdmissionRequest admitted);
 }

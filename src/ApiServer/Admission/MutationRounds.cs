@@ -5,7 +5,7 @@ namespace Keelson.ApiServer.Admission;
 /// </summary>
 internal sealed class MutationRounds
 {
-    /// <summary>Of those that may be called again: whether the object has changed since their last call.</summary>
+    /// <summary>For each plugin that may be called again: whether the object has changed since its last call.</summary>
     private Dictionary<object, bool>? _needsReinvocation;
 
     /// <summary>0, then 1.</summary>
@@ -16,7 +16,7 @@ internal sealed class MutationRounds
     public bool IsDue(object mutator) => Number == 0 || _needsReinvocation?.GetValueOrDefault(mutator) == true;
 
     /// <param name="reinvoked">Who has run, if that asks to run again after others' changes.</param>
-    /// <param name="hasChanged">It has changed the object.</param>
+    /// <param name="hasChanged">The call has changed the object.</param>
     public void Record(object? reinvoked, bool hasChanged)
     {
         HasChanged |= hasChanged;

@@ -20,7 +20,7 @@ internal static class PodParts
         _ => null,
     };
 
-    /// <summary>Without the ephemeral ones, which have another type.</summary>
+    /// <summary>Leaves out ephemeral containers, which have another type.</summary>
     public static IEnumerable<Container> ContainersOf(Pod pod) =>
         (pod.Spec.InitContainers ?? []).Concat(pod.Spec.Containers ?? []);
 

@@ -43,7 +43,7 @@ internal sealed class AuthenticationTrust(ObjectWriter writer, ServedKinds kinds
         }
     }
 
-    /// <summary>Restores it if somebody deletes it, until the server stops.</summary>
+    /// <summary>Restores the ConfigMap if somebody deletes it, until the server stops.</summary>
     public async Task RunAsync(TimeProvider time, CancellationToken stop)
     {
         while (true)

@@ -13,8 +13,8 @@ namespace Keelson.ApiServer.Authentication;
 /// Posts reviews to a webhook that a kubeconfig names (apiserver, pkg/util/webhook/webhook.go). The response of a
 /// failing webhook is not passed on: it may echo the review, which can contain a token.
 /// </summary>
-/// <param name="webhook">Its address, and a handler that has the credentials.</param>
-/// <param name="version">Of the reviews: "v1" or "v1beta1".</param>
+/// <param name="webhook">The webhook's address, and a handler that has the credentials.</param>
+/// <param name="version">The API version of the reviews: "v1" or "v1beta1".</param>
 /// <param name="logger">Logs failures of the webhook.</param>
 internal sealed class ReviewClient(
     (Uri Url, HttpMessageHandler Handler) webhook, string version, TimeProvider time, ILogger logger)
@@ -52,7 +52,7 @@ internal sealed class ReviewClient(
             body => ObjectJson.Read(kind, body),
             cancellation);
 
-    /// <summary>The same for a kind that the server does not serve.</summary>
+    /// <summary>Posts a review for a kind that the server does not serve.</summary>
     public async Task<(T? Response, string Error)> PostAsync<T>(
         string kind, byte[] review, Func<byte[], T> decode, CancellationToken cancellation)
         where T : class

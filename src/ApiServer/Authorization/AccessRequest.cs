@@ -12,7 +12,7 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
 
     public string Group { get; init; } = "";
 
-    /// <summary>Only webhooks use it. "*" for all.</summary>
+    /// <summary>Only webhooks use the API version. "*" for all.</summary>
     public string Version { get; init; } = "*";
 
     /// <summary>"pods", for example.</summary>
@@ -27,10 +27,10 @@ internal sealed record AccessRequest(UserInfo User, string Verb)
     /// <summary>Empty for all objects, and for a new object without a name.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>Of a list or watch, as the client sent it.</summary>
+    /// <summary>The field selector of a list or watch, as the client sent it.</summary>
     public string FieldSelector { get; init; } = "";
 
-    /// <summary>Of a list or watch, as the client sent it. Only webhooks use it.</summary>
+    /// <summary>The label selector of a list or watch, as the client sent it. Only webhooks use it.</summary>
     public string LabelSelector { get; init; } = "";
 
     /// <summary>

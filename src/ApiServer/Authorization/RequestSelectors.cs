@@ -62,7 +62,7 @@ internal static class RequestSelectors
         ? $"spec.resourceAttributes.{kind}Selector {(used > 0 ? "partially " : "")}ignored due to parse error"
         : null;
 
-    /// <summary>Null if it is invalid. If the request is authorized, it is refused for that later.</summary>
+    /// <summary>Null if the selector is invalid. If the request is authorized, it is refused for that later.</summary>
     private static IReadOnlyList<T>? TryParse<T>(string text, Func<string, IReadOnlyList<T>> parse)
     {
         try

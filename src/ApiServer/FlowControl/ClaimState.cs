@@ -6,7 +6,7 @@ internal enum ClaimState
     Waiting,
     Seated,
 
-    /// <summary>It has released its seat, but may keep running, as a watch does.</summary>
+    /// <summary>The request has released its seat, but may keep running, as a watch does.</summary>
     Released,
 
     /// <summary>Refused: no seat was free, and the level has no queues.</summary>

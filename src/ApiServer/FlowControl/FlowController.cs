@@ -71,10 +71,10 @@ internal sealed class FlowController
     }
 
     /// <summary>Returns when the request has a seat or is refused.</summary>
-    /// <param name="http">Its response gets headers that identify the schema and the level.</param>
-    /// <param name="user">Who it is made for.</param>
-    /// <param name="info">What it asks for.</param>
-    /// <param name="timeout">Of the whole request.</param>
+    /// <param name="http">The response gets headers that identify the schema and the level.</param>
+    /// <param name="user">Who the request is made for.</param>
+    /// <param name="info">What the request asks for.</param>
+    /// <param name="timeout">The timeout of the whole request.</param>
     public ValueTask<FlowTicket> EnterAsync(HttpContext http, UserInfo user, RequestInfo info, TimeSpan timeout)
     {
         FlowRoute route = Classify(user, info);
@@ -109,7 +109,7 @@ internal sealed class FlowController
     }
 
     /// <param name="request">Releases its seat, if it has one.</param>
-    /// <param name="since">When it was seated.</param>
+    /// <param name="since">When the request was seated.</param>
     /// <param name="isEnd">The request is over.</param>
     public void Leave(LinkedListNode<FlowRequest> request, long since, bool isEnd)
     {

@@ -8,6 +8,6 @@ internal record struct FlowRequest(FlowRoute Route, UserInfo User, RequestInfo I
     /// <summary>Null for an exempt request.</summary>
     public SeatClaim? Claim { get; set; }
 
-    /// <summary>Null while it waits.</summary>
+    /// <summary>Null while the request waits.</summary>
     public DateTimeOffset? Started { get; set; }
 }

@@ -4,8 +4,8 @@ namespace Keelson.ApiServer.FlowControl;
 
 /// <summary>What flow control has decided about a request. It is disposed of when the request ends.</summary>
 /// <param name="series">May be null.</param>
-/// <param name="request">Its entry in the level's journal.</param>
-/// <param name="since">When it was decided.</param>
+/// <param name="request">The request's entry in the level's journal.</param>
+/// <param name="since">When the request was decided.</param>
 internal sealed class FlowTicket(
     FlowController control, FlowSeries? series, LinkedListNode<FlowRequest> request, long since) : IDisposable
 {

@@ -68,7 +68,11 @@ internal sealed class HeartbeatBatches(TimeProvider time)
 
     private void Release(TaskCompletionSource batch)
     {
-        _batch = _batch == batch ? null : _batch;
+        if (_batch == batch)
+        {
+            _batch = null;
+        }
+
         batch.TrySetResult();
     }
 }

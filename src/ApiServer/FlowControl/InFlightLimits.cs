@@ -24,7 +24,7 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     public InFlightSlots Writes { get; } = new(writesMax);
 
     /// <summary>Takes a slot, which is released when the result is disposed of.</summary>
-    /// <param name="user">Who it is made for.</param>
+    /// <param name="user">Who the request is made for.</param>
     /// <param name="isLightFlow">
     /// The client has few other requests in flight. It may get single objects even when others have used up the memory.
     /// </param>

@@ -23,7 +23,7 @@ internal sealed class LevelJournal
     }
 
     /// <summary>For a request that may start, or was refused.</summary>
-    /// <param name="isCancelled">Its client has disconnected.</param>
+    /// <param name="isCancelled">The request's client has disconnected.</param>
     public void Settle(LinkedListNode<FlowRequest> request, DateTimeOffset now, bool isCancelled)
     {
         ClaimState state = request.ValueRef.Claim?.State ?? ClaimState.Seated;
@@ -42,7 +42,7 @@ internal sealed class LevelJournal
         }
     }
 
-    /// <summary>Does nothing if it was removed before.</summary>
+    /// <summary>Does nothing if the request was removed before.</summary>
     public static void Remove(LinkedListNode<FlowRequest> request) => request.List?.Remove(request);
 
     public LevelSnapshot Snapshot(string name, bool hasQueues, bool isQuiescing) =>

@@ -3,9 +3,9 @@ using Keelson.Objects.FlowcontrolV1;
 namespace Keelson.ApiServer.FlowControl;
 
 /// <summary>A priority level's configuration in seats (apiserver, pkg/util/flowcontrol/apf_controller.go).</summary>
-/// <param name="Nominal">The seats that it can always have.</param>
-/// <param name="Lendable">Those of them that others may use while it does not.</param>
-/// <param name="BorrowedMax">How many it may have beyond its own.</param>
+/// <param name="Nominal">The seats that the level can always have.</param>
+/// <param name="Lendable">How many nominal seats other levels may use while this level does not.</param>
+/// <param name="BorrowedMax">How many seats the level may have beyond its own.</param>
 internal sealed record LevelLimits(int Nominal, int Lendable, int BorrowedMax)
 {
     public bool IsExempt { get; init; }
@@ -13,14 +13,14 @@ internal sealed record LevelLimits(int Nominal, int Lendable, int BorrowedMax)
     /// <summary>How many requests may wait; 0 if they are refused instead.</summary>
     public long WaitingMax { get; init; }
 
-    /// <summary>How many of them may be of one flow.</summary>
+    /// <summary>How many of the waiting requests may be of one flow.</summary>
     public long WaitingPerFlowMax { get; init; }
 
     /// <summary>All requests wait in the order of their arrival.</summary>
     public bool IsOneQueue { get; init; }
 
-    /// <param name="spec">A valid one.</param>
-    /// <param name="shares">Of all levels together.</param>
+    /// <param name="spec">A valid spec.</param>
+    /// <param name="shares">The shares of all levels together.</param>
     public static LevelLimits Of(PriorityLevelConfigurationSpec spec, long seats, long shares)
     {
         int nominal = int.CreateSaturating(Math.Ceiling((double)seats * SharesOf(spec) / Math.Max(1, shares)));

@@ -7,7 +7,7 @@ internal sealed record LevelSnapshot(string Name, bool HasQueues, bool IsQuiesci
 {
     public long Dispatched { get; init; }
 
-    /// <summary>Includes those that timed out or were cancelled in a queue.</summary>
+    /// <summary>Includes the requests that timed out or were cancelled in a queue.</summary>
     public long Rejected { get; init; }
 
     public long TimedOut { get; init; }

@@ -25,6 +25,6 @@ internal sealed class PriorityLevel(string name, LevelLimits limits)
 
     public int Borrowed => Math.Max(0, Used - Limits.Nominal);
 
-    /// <summary>Its own seats that are not in use.</summary>
+    /// <summary>The level's own seats that are not in use.</summary>
     public int Idle => Math.Max(0, Limits.Nominal - Used);
 }

@@ -13,7 +13,7 @@ internal sealed class RequestFlow(PriorityLevel level, (string, string) key, int
 
     public LinkedList<SeatClaim> Waiting { get; } = new();
 
-    /// <summary>Its node in the level's backlog, while it has waiting requests.</summary>
+    /// <summary>The flow's node in the level's backlog, while it has waiting requests.</summary>
     public LinkedListNode<RequestFlow>? BacklogNode { get; set; }
 
     public int Seats { get; set; }

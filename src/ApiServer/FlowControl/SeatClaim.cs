@@ -7,7 +7,7 @@ internal sealed class SeatClaim(RequestFlow flow)
 
     public ClaimState State { get; set; }
 
-    /// <summary>Its node in the flow's queue, while it waits.</summary>
+    /// <summary>The claim's node in the flow's queue, while it waits.</summary>
     public LinkedListNode<SeatClaim>? QueueNode { get; set; }
 
     /// <summary>Completes when a request that had to wait gets its seat.</summary>

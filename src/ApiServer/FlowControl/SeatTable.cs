@@ -64,7 +64,7 @@ internal sealed class SeatTable(int threadsPerFlow)
         return claim;
     }
 
-    /// <summary>Does nothing if it has got its seat meanwhile.</summary>
+    /// <summary>Does nothing if the claim has got its seat meanwhile.</summary>
     public static void Abandon(SeatClaim claim)
     {
         if (claim.State == ClaimState.Waiting)
@@ -76,7 +76,7 @@ internal sealed class SeatTable(int threadsPerFlow)
 
     /// <summary>Passes the claim's seat on, if it has one.</summary>
     /// <param name="claim">Stays in its flow.</param>
-    /// <param name="elapsed">Since it was seated.</param>
+    /// <param name="elapsed">Since the claim was seated.</param>
     public void ReleaseSeat(SeatClaim claim, TimeSpan elapsed)
     {
         if (claim.State != ClaimState.Seated)
@@ -154,7 +154,10 @@ internal sealed class SeatTable(int threadsPerFlow)
         RequestFlow? leastServed = null;
         for (var one = level.Backlog.First; one is not null && leastServed?.Seats != 0; one = one.Next)
         {
-            leastServed = leastServed is null || one.Value.Seats < leastServed.Seats ? one.Value : leastServed;
+            if (leastServed is null || one.Value.Seats < leastServed.Seats)
+            {
+                leastServed = one.Value;
+            }
         }
 
         return leastServed;

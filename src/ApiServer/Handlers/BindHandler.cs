@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Handlers;
 /// bindings.
 /// </summary>
 /// <param name="sent">Reads the binding.</param>
-internal sealed class BindHandler(ServedKind pods, PodBinding binding, SentDocuments sent) : IResourceHandler
+internal sealed class BindHandler(ServedKind pods, PodBinding binding, SubresourceBodies sent) : IResourceHandler
 {
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {

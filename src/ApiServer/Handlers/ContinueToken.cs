@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Handlers;
 /// The position of a paginated list. The server keeps no state for it. The encoding is kube-apiserver's, so either
 /// server can continue the other's list (apiserver, pkg/storage/continue.go).
 /// </summary>
-/// <param name="Revision">Of the first page; -1 to continue at the newest revision.</param>
+/// <param name="Revision">The revision of the first page; -1 to continue at the newest revision.</param>
 /// <param name="LastKey">The last key that was sent, without the kind's prefix.</param>
 internal sealed record ContinueToken(long Revision, string LastKey)
 {

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Handlers;
 /// <summary>
 /// Deletes the objects that a list with the same parameters returns, one by one; objects created meanwhile stay. The
 /// response is that list, so a client with a limit can continue (apiserver, pkg/registry/generic/registry/store.go:
-/// DeleteCollection). It is not kept meanwhile, but read from the store's history afterwards.
+/// DeleteCollection). It is not kept meanwhile, but read from the store's revision history afterwards.
 /// </summary>
 internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter writer) : IResourceHandler
 {
@@ -55,7 +55,7 @@ internal sealed class DeleteCollectionHandler(ListHandler list, ObjectWriter wri
             error = await DeleteAllAsync(rest.Cursor.Restart(metadata), options.Value, write);
         }
 
-        // The deletion has succeeded even if the history no longer has its list.
+        // The deletion has succeeded even if the revision history no longer has its list.
         return error is not null ? error.WithoutRetry
             : listed.Cursor.IsDone || await listed.ReadPageAsync() is null ? listed
             : new NegotiatedResponse(new Status { StatusValue = "Success" });

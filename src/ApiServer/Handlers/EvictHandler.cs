@@ -9,7 +9,7 @@ using Keelson.Objects.PolicyV1;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Deletes a pod if its disruption budget allows it.</summary>
-internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : IResourceHandler
+internal sealed class EvictHandler(PodEviction eviction, SubresourceBodies sent) : IResourceHandler
 {
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
@@ -32,7 +32,11 @@ internal sealed class EvictHandler(PodEviction eviction, SentDocuments sent) : I
         }
 
         DeleteOptions options = value.DeleteOptions ?? new DeleteOptions();
-        options.DryRun = request.Value.IsDryRun && options.DryRun is null or [] ? ["All"] : options.DryRun;
+        if (request.Value.IsDryRun && options.DryRun is null or [])
+        {
+            options.DryRun = ["All"];
+        }
+
         StatusError? error =
             (call.Features.Has(Feature.StrictEvictionOptions) ? RefuseUnsafe(options, call.Info.Name) : null)
             ?? await sent.ValidateAsync(body.Value)

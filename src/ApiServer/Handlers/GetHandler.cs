@@ -24,7 +24,7 @@ internal sealed class GetHandler(ObjectStorage storage, Cacher cacher) : IResour
             return error;
         }
 
-        if (await Freshness.WaitAsync(cacher, wanted, call.Cancellation) is { } timedOut)
+        if (await RevisionWait.WaitAsync(cacher, wanted, call.Cancellation) is { } timedOut)
         {
             return timedOut;
         }

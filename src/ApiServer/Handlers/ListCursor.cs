@@ -78,7 +78,10 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
             StoredValue stored = page.Values[index];
             _items += IsSelected(stored) && visit(stored) ? 1 : 0;
             _remaining = (source.Remaining ?? 0) - index - 1;
-            _lastKey = IsFull ? Encoding.UTF8.GetString(stored.Key.Span) : _lastKey;
+            if (IsFull)
+            {
+                _lastKey = Encoding.UTF8.GetString(stored.Key.Span);
+            }
         }
 
         // A full page has a token if any object follows, even one that does not match (apiserver, pkg/storage/cacher).

@@ -27,7 +27,7 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
 
         ListParameters parameters = read.Value;
         if (parameters.Version.Value > 0
-            && await Freshness.WaitAsync(cacher, parameters.Version, call.Cancellation) is { } timedOut)
+            && await RevisionWait.WaitAsync(cacher, parameters.Version, call.Cancellation) is { } timedOut)
         {
             return timedOut;
         }
@@ -110,7 +110,7 @@ internal sealed class ListHandler(ObjectStorage storage, Cacher cacher) : IResou
         }
 
         ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
-        if (!now.IsOK || await Freshness.WaitAsync(cacher, now.Value.Revision, call.Cancellation) is not null)
+        if (!now.IsOK || await RevisionWait.WaitAsync(cacher, now.Value.Revision, call.Cancellation) is not null)
         {
             return null;
         }

@@ -172,7 +172,7 @@ internal static class ObjectBody
                 $"the kind in the data ({type.Kind}) does not match the expected kind ({kind.Name})")
         : null;
 
-    /// <summary>It has the same fields, and older tools for draining nodes still send it.</summary>
+    /// <summary>The beta Eviction has the same fields, and older tools for draining nodes still send it.</summary>
     private static bool IsBetaEviction(KindDescription kind, TypeMeta type) =>
         type.ApiVersion == "policy/v1beta1" && kind == Objects.PolicyV1.Eviction.Definition;
 

@@ -104,7 +104,11 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         if (format == PatchFormat.Json)
         {
             JsonPatch operations = JsonPatch.Read(changes);
-            problems.AddRange(IsChecked ? operations.UnknownFields : []);
+            if (IsChecked)
+            {
+                problems.AddRange(operations.UnknownFields);
+            }
+
             return operations.Count <= OperationsMax ? operations.Apply(current) : throw new PatchException(
                 PatchError.TooLarge,
                 $"The allowed maximum operations in a JSON patch is {OperationsMax}, got {operations.Count}");
@@ -134,11 +138,17 @@ internal sealed class ObjectPatch(string format, ReadOnlyMemory<byte> patch)
         {
             List<FieldProblem>? unknown = IsChecked ? [] : null;
             // JSON and merge patches must not change the object's kind; strategic ones cannot.
-            type = format == PatchFormat.Strategic ? type : TypeMeta.Read(patched.Written);
+            if (format != PatchFormat.Strategic)
+            {
+                type = TypeMeta.Read(patched.Written);
+            }
+
             error = Mismatch(kind, type);
             value = (KubernetesObject)ObjectJson.Read(kind, patched.Written, unknown);
-            problems.AddRange(
-                unknown is { Count: > 0 } ? ObjectBody.DescribeProblems(kind, type, patched.Written, unknown) : []);
+            if (unknown is { Count: > 0 })
+            {
+                problems.AddRange(ObjectBody.DescribeProblems(kind, type, patched.Written, unknown));
+            }
         }
         catch (ObjectFormatException exception)
         {

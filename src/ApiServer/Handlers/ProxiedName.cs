@@ -29,7 +29,11 @@ internal sealed record ProxiedName(string Scheme, string Name, string Port)
     /// </summary>
     public static bool IsAllowed(IPAddress address)
     {
-        address = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        if (address.IsIPv4MappedToIPv6)
+        {
+            address = address.MapToIPv4();
+        }
+
         return address.AddressFamily == AddressFamily.InterNetwork
             ? address.GetAddressBytes()
                 is not ([0 or 127 or (>= 224 and < 240), ..] or [169, 254, ..] or [255, 255, 255, 255])

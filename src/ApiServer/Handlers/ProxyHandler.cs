@@ -22,7 +22,7 @@ internal sealed class ProxyHandler(
 {
     private readonly ProxyLocations _locations = new(objects, random);
 
-    /// <summary>It sends no client certificate and, like upstream's, does not verify the server's.</summary>
+    /// <summary>This client sends no client certificate and, like upstream's, does not verify the server's.</summary>
     private readonly HttpMessageInvoker _client = Dialer.CreateClient(
         new SslClientAuthenticationOptions
         {

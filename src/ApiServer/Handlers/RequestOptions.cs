@@ -88,7 +88,7 @@ internal static class RequestOptions
     }
 
     /// <param name="kind">"DeleteOptions", for example.</param>
-    /// <param name="causes">At least one.</param>
+    /// <param name="causes">Must not be empty.</param>
     private static StatusError Refuse(string kind, List<StatusCause> causes)
     {
         const string Group = "meta.k8s.io";

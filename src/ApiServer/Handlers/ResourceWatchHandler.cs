@@ -23,7 +23,7 @@ internal sealed class ResourceWatchHandler(ObjectStorage storage, Cacher cacher)
         // A watch may begin at a future version. But initial events must be as new as the version that the client has
         // seen elsewhere.
         StatusError? timedOut = parameters.Value is { SendsInitialEvents: true, Version.Value: > 0 }
-            ? await Freshness.WaitAsync(cacher, parameters.Value.Version, call.Cancellation)
+            ? await RevisionWait.WaitAsync(cacher, parameters.Value.Version, call.Cancellation)
             : null;
         long seconds = parameters.Value.TimeoutSeconds != 0
             ? parameters.Value.TimeoutSeconds

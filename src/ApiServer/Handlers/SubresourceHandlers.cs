@@ -27,7 +27,7 @@ internal sealed class SubresourceHandlers
     {
         (ObjectStorage storage, _, ObjectWriter writer, TimeProvider time) = services;
         _common = common;
-        var sent = new SentDocuments(services.Review, services.Namespaces, time);
+        var sent = new SubresourceBodies(services.Review, services.Namespaces, time);
         _log = new ConnectHandler(storage, kinds.Find(Node.Definition).Codec, services.Nodes);
         _connect = new ReviewedConnection(_log, services.Review);
         _proxy = new ReviewedConnection(services.Proxy, services.Review);

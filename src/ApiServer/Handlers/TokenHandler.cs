@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>Gives out a token of a service account: kubectl create token.</summary>
-internal sealed class TokenHandler(TokenIssuer issuer, ObjectReader objects, SentDocuments sent) : IResourceHandler
+internal sealed class TokenHandler(TokenIssuer issuer, ObjectReader objects, SubresourceBodies sent) : IResourceHandler
 {
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {

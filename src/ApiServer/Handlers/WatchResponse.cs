@@ -58,9 +58,14 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
             using ITimer? timer = parameters.TimeoutSeconds is > 0 and <= ShortSecondsMax ? StartTimer(watcher) : null;
             // A client that has the headers expects an event for each later write, so the start is fixed first.
             Failure ??= await BeginAsync();
-            await (WebSocketHandshake.IsRequested(http)
-                ? FollowInSocketAsync(watcher, http, cancellation)
-                : FollowAsync(watcher, await BeginBodyAsync(http.Response, cancellation), cancellation));
+            if (WebSocketHandshake.IsRequested(http))
+            {
+                await FollowInSocketAsync(watcher, http, cancellation);
+            }
+            else
+            {
+                await FollowAsync(watcher, await BeginBodyAsync(http.Response, cancellation), cancellation);
+            }
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
@@ -130,7 +135,11 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
         // A withdrawn kind still sends its events up to that point, such as the deletions of its last objects.
         for (long last = long.MaxValue; !IsOver && source.Position.Value < last;)
         {
-            last = source.Kind.IsWithdrawn ? Math.Min(last, source.Cacher.Reached.Value) : last;
+            if (source.Kind.IsWithdrawn)
+            {
+                last = Math.Min(last, source.Cacher.Reached.Value);
+            }
+
             cancellation.ThrowIfCancellationRequested();
             if ((FindExpiry(first) ?? await source.ReadAsync()) is { } error)
             {

@@ -7,8 +7,8 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.Handlers;
 
 /// <summary>
-/// Provides the events of one watch in order and without gaps: from the watch cache's log, or from the store's history
-/// if the watch is behind the log.
+/// Provides the events of one watch in order and without gaps: from the watch cache's log, or from the store's revision
+/// history if the watch is behind the log.
 /// </summary>
 internal sealed class WatchSource(
     ObjectStorage storage, Cacher cacher, ServedKind kind, ApiCall call, SelectionPredicate selection)
@@ -53,7 +53,11 @@ internal sealed class WatchSource(
     public async ValueTask<StatusError?> BeginNowAsync()
     {
         ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
-        Position = now.IsOK ? now.Value.Revision : Position;
+        if (now.IsOK)
+        {
+            Position = now.Value.Revision;
+        }
+
         return now.Error;
     }
 
@@ -160,7 +164,9 @@ internal sealed class WatchSource(
         return null;
     }
 
-    /// <summary>Reads a piece of the store's history, or finds that nothing happened until the log begins.</summary>
+    /// <summary>
+    /// Reads a piece of the store's revision history, or finds that nothing happened until the log begins.
+    /// </summary>
     private async ValueTask<StatusError?> ReadHistoryAsync()
     {
         if (Cache.Backfill.ReachBack(Position, cacher.Stopping) is { } filling)

@@ -87,9 +87,9 @@ internal sealed class AccessControl : IAsyncDisposable
         CheckAsync(AccessRequest.Of(user, info), audit: null, cancellation);
 
     /// <summary>Null if the request is allowed.</summary>
-    /// <param name="user">Whom it acts as.</param>
-    /// <param name="info">What it asks for.</param>
-    /// <param name="http">Has its label selector.</param>
+    /// <param name="user">Whom the request acts as.</param>
+    /// <param name="info">What the request asks for.</param>
+    /// <param name="http">Has the request's label selector.</param>
     /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
     public ValueTask<StatusError?> CheckAsync(
         UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>

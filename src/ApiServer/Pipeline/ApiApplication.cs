@@ -143,7 +143,11 @@ internal sealed class ApiApplication(
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
         ApiResult<UserInfo> user =
             client.IsOK ? await access.ImpersonateAsync(client.Value, info, request, cancellation) : client;
-        user = user.IsOK && Gate.Check(context, info) is { } closed ? closed : user;
+        if (user.IsOK && Gate.Check(context, info) is { } closed)
+        {
+            user = closed;
+        }
+
         if (!user.IsOK)
         {
             await Response.OfError(user.Error).SendAsync(context, cancellation);
@@ -152,7 +156,11 @@ internal sealed class ApiApplication(
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
         // Simulated nodes, in this process, do not wait: a test's clock would stop for each batch.
-        await (context.Connection.RemotePort > 0 ? Heartbeats.WaitAsync(info) : Task.CompletedTask);
+        if (context.Connection.RemotePort > 0)
+        {
+            await Heartbeats.WaitAsync(info);
+        }
+
         // A watch needs a seat to start. Connections to pods need none: nodes do their work.
         using FlowTicket? ticket = Flows is null || (isLongRunning && info.Verb != "watch")
             ? null
@@ -171,9 +179,14 @@ internal sealed class ApiApplication(
             ? null
             : await RequestLatency.MeasureAsync(
                 "authorization", access.CheckAsync(user, info, context.Request, audited?.Notes, cancellation));
-        await (refusal is null
-            ? HandleAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation)
-            : Response.OfError(refusal).SendAsync(context, cancellation));
+        if (refusal is null)
+        {
+            await HandleAsync(arrival, slot.IsRefused ? Math.Max(1, retryAfter) : 0, cancellation);
+        }
+        else
+        {
+            await Response.OfError(refusal).SendAsync(context, cancellation);
+        }
     }
 
     /// <summary>Handles a request and records its metrics.</summary>

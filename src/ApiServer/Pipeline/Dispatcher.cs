@@ -24,7 +24,7 @@ internal sealed class Dispatcher
     private readonly KindCatalog _kinds;
     private readonly HandlerServices _services;
     private readonly DocumentCache _builtInCache = new();
-    private readonly Derived<ServedDocuments> _documents;
+    private readonly PerKindSetCache<ServedDocuments> _documents;
     private readonly HealthHandler _health;
     private readonly ResourceHandlers _handlers;
     private readonly ReviewDispatcher _reviews;
@@ -40,7 +40,7 @@ internal sealed class Dispatcher
         _components = new ComponentStatuses(services.Storage);
         Negotiation = new Negotiation(services.Time) { Features = services.Writer.Features };
         _tokens = new TokenDocuments(services.Tokens.Signer);
-        _documents = new Derived<ServedDocuments>(Describe);
+        _documents = new PerKindSetCache<ServedDocuments>(Describe);
     }
 
     /// <summary>Selects the response format.</summary>
@@ -51,7 +51,7 @@ internal sealed class Dispatcher
 
     public required ResourceMetricsApi Usage { get; init; }
 
-    public required HistoryApi History { get; init; }
+    public required ChangeLogApi ChangeLog { get; init; }
 
     public required ZPages Debug { get; init; }
 
@@ -81,7 +81,7 @@ internal sealed class Dispatcher
         if (info.IsResource && !BuiltInGroups.Contains(info.Group)
             && await _services.Storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var now })
         {
-            await Freshness.WaitAsync(_services.Cacher, now, cancellation);
+            await RevisionWait.WaitAsync(_services.Cacher, now, cancellation);
         }
 
         if (!info.IsResource || ReviewDispatcher.Find(info) is null)
@@ -99,7 +99,7 @@ internal sealed class Dispatcher
         }
 
         if ((await _reviews.HandleAsync(call) ?? await _components.HandleAsync(call) ?? await Usage.HandleAsync(call)
-            ?? await History.HandleAsync(call)) is { } computed)
+            ?? await ChangeLog.HandleAsync(call)) is { } computed)
         {
             return computed;
         }
@@ -140,8 +140,9 @@ internal sealed class Dispatcher
             return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase) ? StatusErrors.NoSuchPath : bad;
         }
 
-        ApiDeprecation? deprecation =
-            kind.Deprecation.Length > 0 ? new(kind.Deprecation) : ApiDeprecation.OfBeta(kind.Description, call.Features);
+        ApiDeprecation? deprecation = kind.Deprecation.Length > 0
+            ? new(kind.Deprecation)
+            : ApiDeprecation.OfBeta(kind.Description, call.Features);
         deprecation?.AddTo(call.Http);
         return await handler.HandleAsync(call, kind);
     }

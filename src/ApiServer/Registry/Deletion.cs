@@ -121,7 +121,11 @@ internal static class Deletion
         }
 
         DateTimeOffset end = now + Seconds.ToTimeSpan(period);
-        metadata.DeletionTimestamp = metadata.DeletionTimestamp < end ? metadata.DeletionTimestamp : end;
+        if (metadata.DeletionTimestamp is null || metadata.DeletionTimestamp > end)
+        {
+            metadata.DeletionTimestamp = end;
+        }
+
         metadata.DeletionGracePeriodSeconds = period;
     }
 

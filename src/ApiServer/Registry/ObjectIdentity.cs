@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Registry;
 internal static class ObjectIdentity
 {
     /// <summary>Sets a missing namespace; returns an error if it differs.</summary>
-    /// <param name="metadata">Of the object that the client sent.</param>
+    /// <param name="metadata">The metadata of the object that the client sent.</param>
     /// <param name="ns">The namespace in the path; empty for cluster-scoped kinds.</param>
     public static StatusError? Apply(ObjectMeta metadata, string ns)
     {
@@ -24,7 +24,7 @@ internal static class ObjectIdentity
         return null;
     }
 
-    /// <summary>The same for an update, where the name must match too.</summary>
+    /// <summary>Applies the path's namespace for an update, where the name must match too.</summary>
     public static StatusError? Apply(ObjectMeta metadata, string ns, string name) =>
         Apply(metadata, ns)
         ?? (metadata.Name == name ? null

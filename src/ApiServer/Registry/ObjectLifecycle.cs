@@ -34,7 +34,9 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
             ? ReceiveNew(value.Metadata, request)
             : ReceiveUpdate(value, before.Metadata, request, isUidPrecondition: request.Options is not PatchOptions);
 
-    /// <summary>The same for a plugin's object. Another uid is invalid: clients would retry a conflict.</summary>
+    /// <summary>
+    /// Receives an object that a plugin has changed. Another uid is invalid: clients would retry a conflict.
+    /// </summary>
     public static StatusError? ReceiveMutated(KubernetesObject value, KubernetesObject? before, WriteRequest request) =>
         before is null
             ? ReceiveNew(value.Metadata, request)
@@ -45,10 +47,18 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
     public void Stamp(KubernetesObject value, ObjectStrategy strategy, ObjectMeta? earlier = null)
     {
         ObjectMeta metadata = value.Metadata;
-        earlier = earlier is { Uid.Length: > 0 } && earlier.GenerateName == metadata.GenerateName ? earlier : null;
+        if (earlier is not { Uid.Length: > 0 } || earlier.GenerateName != metadata.GenerateName)
+        {
+            earlier = null;
+        }
+
         metadata.Uid = earlier?.Uid ?? names.NewUid();
         metadata.CreationTimestamp = earlier?.CreationTimestamp ?? Now(time);
-        metadata.Generation = strategy.HasGeneration ? 1 : metadata.Generation;
+        if (strategy.HasGeneration)
+        {
+            metadata.Generation = 1;
+        }
+
         if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
         {
             metadata.Name = earlier?.Name
@@ -125,7 +135,11 @@ internal sealed class ObjectLifecycle(TimeProvider time, RandomNames names)
         }
 
         // Validation refuses what still differs.
-        metadata.Uid = metadata.Uid.Length > 0 ? metadata.Uid : old.Uid;
+        if (metadata.Uid.Length == 0)
+        {
+            metadata.Uid = old.Uid;
+        }
+
         metadata.DeletionTimestamp = old.DeletionTimestamp ?? metadata.DeletionTimestamp;
         metadata.DeletionGracePeriodSeconds ??= old.DeletionGracePeriodSeconds;
         metadata.SelfLink = "";

@@ -1,5 +1,5 @@
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -36,7 +36,7 @@ internal sealed class ObjectWriter(ObjectStorage storage, ObjectLifecycle lifecy
     /// <summary>Whether a write may lose fields that another server has stored.</summary>
     public bool DropsUnsupportedFields { get; init; }
 
-    /// <summary>Call it before the first write.</summary>
+    /// <summary>Call this before the first write.</summary>
     public void AddObservers(params IEnumerable<IWriteObserver> observers) => _commit.Observers.AddRange(observers);
 
     /// <summary>Creates an object under its given or a generated name.</summary>

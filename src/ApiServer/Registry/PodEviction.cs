@@ -109,7 +109,7 @@ internal sealed class PodEviction(
     }
 
     /// <summary>Records the reason in the pod's status, then deletes it.</summary>
-    /// <param name="pod">As it was read.</param>
+    /// <param name="pod">The pod as it was read.</param>
     /// <param name="expected">A pod that must not have changed; null if that does not matter.</param>
     /// <param name="options">Options of the deletion.</param>
     /// <param name="request">Targets the pod.</param>

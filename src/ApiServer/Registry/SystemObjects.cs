@@ -18,7 +18,7 @@ internal static class SystemObjects
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Creates those that are missing, and waits for the store if necessary.</summary>
+    /// <summary>Creates the system objects that are missing, and waits for the store if necessary.</summary>
     /// <returns>False if work is left for <see cref="TrackTokensAsync"/>.</returns>
     /// <exception cref="IOException">The store did not respond in time.</exception>
     public static async Task<bool> CreateAsync(
@@ -92,7 +92,7 @@ internal static class SystemObjects
         .Where(static entry => entry.Group != APIService.Definition.Group).Distinct()
         .Select(static entry => LocalService(entry.Group, entry.Version, "onstart"));
 
-    /// <param name="group">Of the served version.</param>
+    /// <param name="group">The group of the served version.</param>
     /// <param name="managed">
     /// "onstart" if it is created once, "true" if it is created and deleted with its kinds.
     /// </param>

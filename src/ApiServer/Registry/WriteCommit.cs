@@ -1,5 +1,5 @@
 using Keelson.ApiServer.Admission;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -12,7 +12,7 @@ internal sealed class WriteCommit(ObjectStorage storage)
     /// <summary>Null if objects are stored without claims.</summary>
     public IClaimWriter? Claims { get; set; }
 
-    /// <summary>Null if no history is kept.</summary>
+    /// <summary>Null if no change log is kept.</summary>
     public ChangeRecorder? Recorder { get; set; }
 
     public List<IWriteObserver> Observers { get; } = [];

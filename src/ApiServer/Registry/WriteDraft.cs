@@ -58,7 +58,11 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
             return converted;
         }
 
-        converted.Value.Metadata.ManagedFields = intent.DropsOwners ? null : converted.Value.Metadata.ManagedFields;
+        if (intent.DropsOwners)
+        {
+            converted.Value.Metadata.ManagedFields = null;
+        }
+
         // Converting an object back can change it, which an apply without an effect must not.
         value = apply is { IsUnchanged: true } && request.View is { IsRecordedAsStored: true } && before is not null
             ? WithMetadata(before, converted.Value.Metadata)

@@ -29,7 +29,11 @@ internal static class WriteValidation
             errors = Leniency.Apply(errors, request.Warnings);
         }
 
-        errors = admitted.Errors.Count == 0 ? errors : [.. admitted.Errors, .. errors];
+        if (admitted.Errors.Count > 0)
+        {
+            errors = [.. admitted.Errors, .. errors];
+        }
+
         if (errors.Count == 0 && request.Warnings is { } warnings)
         {
             foreach (string text in WarningsOf(value, before, request))

@@ -122,8 +122,8 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1146, LogLevel.Information, "the cluster's validation was changed")]
     public static partial void ValidationChanged(this ILogger logger, string mode);
 
-    [LoggerMessage(1147, LogLevel.Warning, "--validation lenient is ignored: the cluster began with strict validation")]
-    public static partial void ValidationNotRelaxed(this ILogger logger);
+    [LoggerMessage(1147, LogLevel.Warning, "--validation is ignored: the cluster began with strict validation")]
+    public static partial void ValidationNotRelaxed(this ILogger logger, string mode);
 
     [LoggerMessage(1151, LogLevel.Warning, "old changes could not be deleted from the history; retrying")]
     public static partial void HistoryNotTrimmed(this ILogger logger, string reason);

@@ -21,7 +21,7 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
 
     public bool WantsResponse => wantsResponse;
 
-    /// <summary>Of the object in the request's body, as it was sent.</summary>
+    /// <summary>The identity of the object in the request's body, as it was sent.</summary>
     public (string Name, string Uid, string Version) Sent { get; private set; } = ("", "", "");
 
     /// <summary>JSON; null if there is none, or none is wanted.</summary>
@@ -64,10 +64,14 @@ internal sealed class AuditNotes(bool wantsRequest, bool wantsResponse)
 
     public void RecordRequest(ApiDocument body)
     {
-        Sent = body is KubernetesObject { Metadata: var one } ? (one.Name, one.Uid, one.ResourceVersion) : Sent;
+        if (body is KubernetesObject { Metadata: var one })
+        {
+            Sent = (one.Name, one.Uid, one.ResourceVersion);
+        }
+
         if (wantsRequest)
         {
-            // Kubernetes records it with its defaults, and rules that watch the log rely on them.
+            // Kubernetes records the body with its defaults, and rules that watch the log rely on them.
             ApiDocument whole = body.Clone();
             ObjectDefaults.Apply(whole);
             Request = ObjectJson.ToBytes(whole);

@@ -14,7 +14,7 @@ internal sealed class FlowTurns(int threads)
 
     private readonly Lock _lock = new();
 
-    /// <summary>Both have at most one for each request of the flow.</summary>
+    /// <summary>Both queues have at most one entry for each request of the flow.</summary>
     private Queue<TaskCompletionSource<FlowTurn>>? _steps;
 
     private Queue<TaskCompletionSource<FlowTurn>>? _events;

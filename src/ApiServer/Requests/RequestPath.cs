@@ -36,7 +36,11 @@ internal static class RequestPath
     {
         // The deprecated form /api/v1/watch/namespaces/default/pods.
         bool isOldWatch = parts is ["watch", _, ..];
-        parts = isOldWatch ? parts[1..] : parts;
+        if (isOldWatch)
+        {
+            parts = parts[1..];
+        }
+
         bool hasGap = HasEmptySegment(parts);
         string ns = parts is ["namespaces", var name, ..] ? name : "";
         if (parts is ["namespaces", _, not ("status" or "finalize"), ..])

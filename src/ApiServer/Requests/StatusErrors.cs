@@ -70,7 +70,7 @@ internal static class StatusErrors
     public static StatusError Conflict(KindDescription kind, string name, string why, string subresource = "") =>
         ConflictOf(subresource.Length == 0 ? kind.Plural : $"{kind.Plural}/{subresource}", kind, name, why);
 
-    /// <summary>The same where Kubernetes names the kind instead of the resource.</summary>
+    /// <summary>A conflict where Kubernetes names the kind instead of the resource.</summary>
     public static StatusError ConflictOfKind(KindDescription kind, string name, string why) =>
         ConflictOf(kind.Name, kind, name, why);
 
@@ -92,7 +92,11 @@ internal static class StatusErrors
     public static StatusError Forbidden(string group, string resource, string name, string why)
     {
         string subject = group.Length == 0 ? resource : $"{resource}.{group}";
-        subject = name.Length == 0 ? subject : $"{subject} \"{name}\"";
+        if (name.Length > 0)
+        {
+            subject = $"{subject} \"{name}\"";
+        }
+
         return new(403, "Forbidden", $"{subject} is forbidden: {why}") { Group = group, Kind = resource, Name = name };
     }
 
@@ -190,7 +194,7 @@ internal static class StatusErrors
 
     public static StatusError NoSuchForm(string why) => new(406, "NotAcceptable", why);
 
-    /// <summary>The requested version is older than the store's history.</summary>
+    /// <summary>The requested version is older than the store's revision history.</summary>
     public static StatusError Expired(string message) => new(410, "Expired", message);
 
     /// <summary>The next page of the list cannot be read as of the first page's revision.</summary>

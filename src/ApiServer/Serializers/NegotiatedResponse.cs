@@ -19,7 +19,11 @@ internal sealed class NegotiatedResponse(ApiDocument document) : Response
     {
         AuditNotes.Of(http)?.RecordResponse(document);
         string type = Negotiation.ChooseType(http.Request.Headers.Accept.ToString());
-        type = type == MediaRange.Protobuf && !HasProtobuf ? MediaRange.Json : type;
+        if (type == MediaRange.Protobuf && !HasProtobuf)
+        {
+            type = MediaRange.Json;
+        }
+
         var response = new DocumentResponse(Write(type, http.Request.IsTrue("pretty")))
         {
             Code = Code,

@@ -140,7 +140,8 @@ internal sealed class Negotiation(TimeProvider time)
         Serializer json = range.Form switch
         {
             "" => new ObjectJsonSerializer(),
-            TableSerializer.Form => new TableSerializer(time, apiVersion, includeObject) { Features = Features.Current },
+            TableSerializer.Form =>
+                new TableSerializer(time, apiVersion, includeObject) { Features = Features.Current },
             _ => new MetadataSerializer(apiVersion),
         };
         Serializer chosen = type switch

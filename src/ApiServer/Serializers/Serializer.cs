@@ -11,7 +11,7 @@ internal abstract class Serializer
 {
     public abstract string ContentType { get; }
 
-    /// <summary>Of a watch response.</summary>
+    /// <summary>The media type of a watch response.</summary>
     public virtual string StreamContentType => ContentType;
 
     /// <summary>

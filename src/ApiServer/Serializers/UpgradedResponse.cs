@@ -27,10 +27,18 @@ internal sealed class UpgradedResponse(Backend backend) : Response
         ];
         try
         {
-            await (Exec is { } exec && offered.Contains(ChannelTranslator.Protocol)
-                ? TranslateAsync(http, exec, cancellation)
-                : tunnelled.Length > 0 ? TunnelAsync(http, tunnelled, cancellation)
-                : UpgradeRelay.RunAsync(http, backend.Client, backend.Target, backend.Host, cancellation));
+            if (Exec is { } exec && offered.Contains(ChannelTranslator.Protocol))
+            {
+                await TranslateAsync(http, exec, cancellation);
+            }
+            else if (tunnelled.Length > 0)
+            {
+                await TunnelAsync(http, tunnelled, cancellation);
+            }
+            else
+            {
+                await UpgradeRelay.RunAsync(http, backend.Client, backend.Target, backend.Host, cancellation);
+            }
         }
         catch (HttpRequestException exception) when (!http.Response.HasStarted)
         {

@@ -16,10 +16,10 @@ internal static class ObjectKeys
     /// <summary>The common prefix of a kind's objects; in one namespace, or in all if the namespace is empty.</summary>
     public static byte[] All(KindDescription kind, string ns) => Encoding.UTF8.GetBytes(Prefix(kind, ns));
 
-    /// <summary>The same as text, for all namespaces.</summary>
+    /// <summary>The prefix of a kind's keys as text, for all namespaces.</summary>
     public static string PrefixOf(KindDescription kind) => Prefix(kind, "");
 
-    /// <summary>The same as text; for all namespaces if the namespace is empty.</summary>
+    /// <summary>The prefix of a kind's keys as text; for all namespaces if the namespace is empty.</summary>
     public static string PrefixOf(KindDescription kind, string ns) => Prefix(kind, ns);
 
     /// <summary>The object's name, the last part of its key.</summary>

@@ -37,7 +37,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     /// <summary>How many keys the caller needs at most.</summary>
     public long KeysNeeded { get; set; } = long.MaxValue;
 
-    /// <summary>Of the flow that reads.</summary>
+    /// <summary>The turns of the flow that reads.</summary>
     public FlowTurns Turns { get; init; } = FlowTurns.Unlimited;
 
     /// <summary>False after the last page.</summary>
@@ -102,7 +102,11 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
 
     private void Advance(RangeReply page)
     {
-        Revision = Revision.Value == 0 ? page.Header.Revision : Revision;
+        if (Revision.Value == 0)
+        {
+            Revision = page.Header.Revision;
+        }
+
         HasMore = page.More;
         Remaining = page.Count;
         if (page.Values.Count == 0)

@@ -36,7 +36,7 @@ internal sealed class ObjectStorage
     /// <summary>Null if the store enforces its quota itself.</summary>
     public IStoreSpace? Space { get; init; }
 
-    /// <summary>Limits this server's concurrent passes over the history, which are expensive.</summary>
+    /// <summary>Limits this server's concurrent passes over the revision history, which are expensive.</summary>
     public SemaphoreSlim HistoryPasses { get; } = new(HistoryPassesMax);
 
     public TimeProvider Time { get; }
@@ -167,7 +167,11 @@ internal sealed class ObjectStorage
         RpcResult<TxnReply> result = await TxnAsync(WithRecords(command, write.Records), cancellation);
         bool lacksRecords = write.Records.Count > 0
             && (result.Status == EtcdErrors.NoSpace || result.Status == EtcdErrors.RequestTooLarge);
-        result = lacksRecords ? await TxnAsync(command, cancellation) : result;
+        if (lacksRecords)
+        {
+            result = await TxnAsync(command, cancellation);
+        }
+
         if (!result.IsOK)
         {
             StatusError error = Explain(result.Status);

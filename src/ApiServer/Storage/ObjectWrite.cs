@@ -15,7 +15,9 @@ internal sealed record ObjectWrite(ReadOnlyMemory<byte> Key, Revision Expected, 
     /// <summary>Writes to objects of other kinds in the same transaction: all succeed or none.</summary>
     public IReadOnlyList<ObjectWrite> ExtraWrites { get; init; } = [];
 
-    /// <summary>The history's keys for this write. They are left out if the store refuses it because of them.</summary>
+    /// <summary>
+    /// The change log's keys for this write. They are left out if the store refuses it because of them.
+    /// </summary>
     public IReadOnlyList<PutCommand> Records { get; init; } = [];
 
     /// <summary>How long the object stays after this write, unless it is written again; zero for no expiry.</summary>

@@ -71,7 +71,10 @@ internal sealed class SharedLeases(IKeyValueStore store, TimeProvider time)
     {
         lock (_lock)
         {
-            _grant = _grant == grant ? null : _grant;
+            if (_grant == grant)
+            {
+                _grant = null;
+            }
         }
     }
 }

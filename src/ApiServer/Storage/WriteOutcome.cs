@@ -8,6 +8,6 @@ namespace Keelson.ApiServer.Storage;
 /// <param name="Current">The key's present value if the write did not happen; null if the key does not exist.</param>
 internal sealed record WriteOutcome(bool Succeeded, Revision Revision, StoredValue? Current)
 {
-    /// <summary>It was stored without its <see cref="ObjectWrite.Records"/>.</summary>
+    /// <summary>The write was stored without its <see cref="ObjectWrite.Records"/>.</summary>
     public bool LacksRecords { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Transport;
 
 /// <summary>Another server that answers a client's request.</summary>
 /// <param name="Target">The request's URL there.</param>
-/// <param name="Host">Its name, if the target has only its address.</param>
+/// <param name="Host">The backend's name, if the target has only its address.</param>
 internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Host)
 {
     /// <summary>Names the protocols that are spoken within SPDY.</summary>
@@ -22,7 +22,7 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         .ToUriComponent();
 
     /// <summary>The body of the response to a GET.</summary>
-    /// <param name="bytesMax">A longer one is a failure.</param>
+    /// <param name="bytesMax">A longer response is a failure.</param>
     /// <param name="user">Who asks; null if the certificate says that.</param>
     /// <exception cref="HttpRequestException">The server cannot be reached, or has refused.</exception>
     public async Task<byte[]> ReadAsync(int bytesMax, UserInfo? user, CancellationToken cancellation)

@@ -130,9 +130,14 @@ internal sealed class ChannelTranslator(WebSocket socket, ExecStreams wanted)
         byte channel = _receiving == Close ? piece.Span[0] : _receiving;
         if (channel is Input or Resize && _streams[channel] is not 0 and var stream)
         {
-            await (_receiving == Close
-                ? node.EndAsync(stream, cancellation)
-                : node.SendAsync(stream, piece, cancellation));
+            if (_receiving == Close)
+            {
+                await node.EndAsync(stream, cancellation);
+            }
+            else
+            {
+                await node.SendAsync(stream, piece, cancellation);
+            }
         }
     }
 }

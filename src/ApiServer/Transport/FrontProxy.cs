@@ -19,7 +19,7 @@ internal static class FrontProxy
         .Concat(user.Extra.Values.SelectMany(static values => values)).All(HeaderValue.IsValid);
 
     /// <param name="request">In HTTP/1.1.</param>
-    /// <param name="user">One that has passed <see cref="CanForward"/>.</param>
+    /// <param name="user">A user that has passed <see cref="CanForward"/>.</param>
     public static void SetUser(HttpRequestMessage request, UserInfo user)
     {
         Add(request, UserHeader, [user.Name]);

@@ -46,9 +46,10 @@ internal static class WebSocketSession
         {
             try
             {
-                await (isWanted && read.Count > 0
-                    ? take(block.AsMemory(0, read.Count), isFirst, cancellation)
-                    : Task.CompletedTask);
+                if (isWanted && read.Count > 0)
+                {
+                    await take(block.AsMemory(0, read.Count), isFirst, cancellation);
+                }
             }
             catch (Exception exception) when (exception is IOException or ObjectDisposedException)
             {

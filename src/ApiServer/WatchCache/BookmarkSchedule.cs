@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.WatchCache;
 /// When a watch gets bookmarks, in the watch cache's milliseconds. A kubelet has dozens of watches, and a send costs
 /// more than a bookmark. So a watch gets them in the same second as the others of its connection.
 /// </summary>
-/// <param name="Port">Of the client's connection; 0 for a client in this process.</param>
+/// <param name="Port">The port of the client's connection; 0 for a client in this process.</param>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct BookmarkSchedule(int Port, long EndsAt)
 {

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -37,7 +37,9 @@ internal sealed class Cacher : IAsyncDisposable
     private long _writtenBytes;
     private long? _lastWarning;
 
-    /// <param name="windowBytesMax">Memory for events. Watches read older ones from the store's history.</param>
+    /// <param name="windowBytesMax">
+    /// Memory for events. Watches read older ones from the store's revision history.
+    /// </param>
     public Cacher(
         ObjectStorage storage, IEnumerable<ServedKind> kinds, long windowBytesMax, TimeProvider time, ILogger logger)
     {
@@ -55,7 +57,7 @@ internal sealed class Cacher : IAsyncDisposable
 
     public WatchDeadlines Deadlines { get; } = new();
 
-    /// <summary>Null if no history is kept.</summary>
+    /// <summary>Null if no change log is kept.</summary>
     public ChangeLedger? Ledger { get; init; }
 
     public FrameCache Frames { get; } = new();
@@ -65,7 +67,7 @@ internal sealed class Cacher : IAsyncDisposable
     /// <summary>Every event up to this revision is in the logs.</summary>
     public Revision Reached => new(Volatile.Read(ref _reached));
 
-    /// <summary>Keys and values of all events so far: the growth of the store's history.</summary>
+    /// <summary>Keys and values of all events so far: the growth of the store's revision history.</summary>
     public long WrittenBytes => Volatile.Read(ref _writtenBytes);
 
     /// <summary>Cancelled when the watch cache stops.</summary>
@@ -211,7 +213,7 @@ internal sealed class Cacher : IAsyncDisposable
             Publish(now.Revision);
         }
 
-        // Watches read the events they missed from the store's history, or end if it is compacted.
+        // Watches read the events they missed from the store's revision history, or end if it is compacted.
         WakeAll();
         return true;
     }
@@ -258,7 +260,7 @@ internal sealed class Cacher : IAsyncDisposable
         foreach (WatchEvent change in batch.Events)
         {
             _writtenBytes += change.Current.Key.Length + change.Current.Value.Length;
-            if (ChangeKey.IsOfHistory(change.Current.Key.Span))
+            if (ChangeKey.IsOfChangeLog(change.Current.Key.Span))
             {
                 continue;
             }

@@ -2,7 +2,7 @@ using Keelson.ApiServer.Requests;
 
 namespace Keelson.ApiServer.WatchCache;
 
-/// <summary>One watch's share of a pass over the store's history.</summary>
+/// <summary>One watch's share of a pass over the store's revision history.</summary>
 internal sealed class CatchUpRequest(WatchScope scope, Revision after)
 {
     private readonly TaskCompletionSource<StatusError?> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,7 +32,11 @@ internal sealed class CatchUpRequest(WatchScope scope, Revision after)
     /// <summary>Every event up to this revision was added. Ends the request once it has enough to send.</summary>
     public void Advance(Revision revision)
     {
-        Position = revision > Position ? revision : Position;
+        if (revision > Position)
+        {
+            Position = revision;
+        }
+
         if (_bytes > (scope.IsNarrow ? EventRing.PieceBytesMax : 0))
         {
             Complete(null);

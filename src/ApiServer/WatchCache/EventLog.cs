@@ -23,7 +23,7 @@ internal sealed class EventLog
 
     public long Bytes { get; private set; }
 
-    /// <summary>Whether it begins where memory ran out, rather than where the watch cache began.</summary>
+    /// <summary>Whether the log begins where memory ran out, rather than where the watch cache began.</summary>
     public bool HasDropped { get; private set; }
 
     /// <inheritdoc cref="EventRing.Collect"/>
@@ -138,7 +138,7 @@ internal sealed class EventLog
         }
     }
 
-    /// <summary>It gets the earlier events only as far back as a watch asks for them.</summary>
+    /// <summary>The new ring gets the earlier events only as far back as a watch asks for them.</summary>
     private EventRing AddRing(WatchScope scope)
     {
         var ring = new EventRing(_all.Count > 0 ? _all[_all.Count - 1].Revision : CompleteAfter);

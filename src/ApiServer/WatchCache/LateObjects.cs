@@ -32,7 +32,10 @@ internal sealed class LateObjects(
         }
 
         _missing[storeEvent.KeyText] = (cache, storeEvent.Revision);
-        Reading = _isReading ? Reading : ReadAllAsync(stop);
+        if (!_isReading)
+        {
+            Reading = ReadAllAsync(stop);
+        }
     }
 
     /// <summary>The listeners are about to read everything themselves.</summary>

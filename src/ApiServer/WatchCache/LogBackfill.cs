@@ -5,14 +5,14 @@ namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
 /// Extends a log into the time before the watch cache began. After a restart, every watch resumes from there, and they
-/// come over a minute or more; the history is read for the first few and kept for all the others.
+/// come over a minute or more; the revision history is read for the first few and kept for all the others.
 /// </summary>
 internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, EventLog log, EventWindow window)
 {
     private readonly Lock _lock = new();
     private Task _reading = Task.CompletedTask;
 
-    /// <summary>The history after this revision and after earlier ones could not be read.</summary>
+    /// <summary>The revision history after this revision and after earlier ones could not be read.</summary>
     private long _failedAt;
 
     /// <summary>The revision at which the watch cache began.</summary>
@@ -21,7 +21,7 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
     private bool _goesFurther = true;
 
     /// <summary>After the task, the watch tries the log again. Null if the log will never reach back so far.</summary>
-    /// <param name="stopping">Of the server: a pass outlives the watch that began it.</param>
+    /// <param name="stopping">Ends with the server: a pass outlives the watch that began it.</param>
     public Task? ReachBack(Revision after, CancellationToken stopping)
     {
         lock (_lock)
@@ -48,11 +48,12 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
         }
     }
 
-    /// <returns>Null on success; else a revision after which the history is known to be incomplete, or 0.</returns>
+    /// <returns>Null on success; else a revision after which the revision history is known to be incomplete, or
+    /// 0.</returns>
     private async Task<long?> TryPrependAsync(Revision after, Revision end, CancellationToken stopping)
     {
         var earlier = new EventLog(index, after);
-        await foreach (var (batch, reached) in HistoryPass.ReadAsync(storage, index.Prefix, after, stopping))
+        await foreach (var (batch, reached) in RevisionHistoryPass.ReadAsync(storage, index.Prefix, after, stopping))
         {
             if (batch.End is not null)
             {

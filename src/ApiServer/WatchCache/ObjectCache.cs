@@ -82,7 +82,7 @@ internal sealed class ObjectCache<T>(ObjectStorage storage, TimeProvider time, A
         }
     }
 
-    /// <summary>Empty if it cannot be read: the watch cache has to go on.</summary>
+    /// <summary>Empty if the value cannot be read: the watch cache has to go on.</summary>
     public T[] Decode(ReadOnlyMemory<byte> stored, Revision revision, string key)
     {
         try

@@ -2,7 +2,7 @@ namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>What selectors need to know of an object.</summary>
 /// <param name="Key">The object's key in the store.</param>
-/// <param name="Revision">Of its last change.</param>
+/// <param name="Revision">The revision of the object's last change.</param>
 /// <param name="Labels">Objects with equal labels share them.</param>
 /// <param name="Fields">Values of the kind's selectable fields, in their order.</param>
 internal sealed record SelectorAttributes(string Key, Revision Revision, LabelSet Labels, string[] Fields)

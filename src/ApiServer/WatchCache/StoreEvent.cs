@@ -23,13 +23,13 @@ internal sealed class StoreEvent
     /// <summary>The object after the change is still as it was stored, and cannot be read.</summary>
     public bool IsEncrypted { get; private init; }
 
-    /// <summary>The same for the object before the change.</summary>
+    /// <summary>Whether the object before the change was encrypted.</summary>
     public bool WasEncrypted { get; private init; }
 
     /// <summary>As the store sent it, but decrypted.</summary>
     public WatchEvent Change => _change;
 
-    /// <summary>Of the change; deletions have a revision too.</summary>
+    /// <summary>The revision of the change; deletions have a revision too.</summary>
     public Revision Revision => _change.Current.ModRevision;
 
     public bool IsDelete => _change.IsDelete;
@@ -43,7 +43,9 @@ internal sealed class StoreEvent
     /// </summary>
     public bool LacksPrevious => HadObject && _change.Previous is null;
 
-    /// <summary>Of the object after the change. Null until a selector needed it, and for a deletion.</summary>
+    /// <summary>
+    /// The attributes of the object after the change. Null until a selector needed it, and for a deletion.
+    /// </summary>
     public SelectorAttributes? Attributes { get; private set; }
 
     /// <inheritdoc cref="Attributes"/>
@@ -93,7 +95,7 @@ internal sealed class StoreEvent
 
     /// <summary>A copy in which the parts that <see cref="DecryptNow"/> left encrypted are decrypted too.</summary>
     /// <param name="transformer">The one that was used then.</param>
-    /// <param name="hasSelectors">Without them only a deletion needs the object before the change.</param>
+    /// <param name="hasSelectors">Without selectors only a deletion needs the object before the change.</param>
     /// <param name="cancellation">Ends the wait for a key.</param>
     public async ValueTask<ApiResult<StoreEvent>> DecryptAsync(
         IValueTransformer transformer, bool hasSelectors, CancellationToken cancellation)

@@ -16,7 +16,7 @@ internal static class UnreadableObjects
         nameof(ApiLogMessages.FlowUnreadable),
     ];
 
-    /// <param name="key">Of an object that has changed; null if all are read again.</param>
+    /// <param name="key">The key of an object that has changed; null if all are read again.</param>
     public static void Forget(ILogger logger, string? key)
     {
         foreach (string message in Messages)

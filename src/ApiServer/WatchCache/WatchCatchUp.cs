@@ -6,8 +6,8 @@ using Keelson.Etcd;
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
-/// Reads a kind's history from the store for watches that are behind its log, as all are after a restart. Watches of
-/// one object or node need almost none of it, so all that wait share the next pass.
+/// Reads a kind's revision history from the store for watches that are behind its log, as all are after a restart.
+/// Watches of one object or node need almost none of it, so all that wait share the next pass.
 /// </summary>
 internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, EventLog log, TimeProvider time)
 {
@@ -27,8 +27,8 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
     private bool _isSharing;
 
     /// <summary>Null on success. The request may then still be behind the log, and have no events.</summary>
-    /// <param name="cancellation">Of the watch.</param>
-    /// <param name="stopping">Of the server: a shared pass outlives the watch that began it.</param>
+    /// <param name="cancellation">Ends with the watch.</param>
+    /// <param name="stopping">Ends with the server: a shared pass outlives the watch that began it.</param>
     public async Task<StatusError?> ReadAsync(
         CatchUpRequest request, CancellationToken cancellation, CancellationToken stopping)
     {
@@ -122,7 +122,8 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
         await storage.HistoryPasses.WaitAsync(cancellation);
         try
         {
-            await foreach (var (batch, reached) in HistoryPass.ReadAsync(storage, index.Prefix, first, cancellation))
+            await foreach (var (batch, reached) in
+                RevisionHistoryPass.ReadAsync(storage, index.Prefix, first, cancellation))
             {
                 if (batch.End is not null)
                 {

@@ -13,7 +13,7 @@ internal readonly record struct WatchScope(string Value, bool IsNode = false)
     /// <summary>For a whole kind: the part of its objects whose changes count. A kind has at most one view.</summary>
     public Func<StoredObject, StoredObject>? View { get; init; }
 
-    /// <summary>Whether it gets few of the kind's events, however many there are.</summary>
+    /// <summary>Whether the scope gets few of the kind's events, however many there are.</summary>
     public bool IsNarrow => IsNode || View is not null || !Value.EndsWith('/');
 
     /// <summary>The narrowest scope that covers a request.</summary>
@@ -23,7 +23,9 @@ internal readonly record struct WatchScope(string Value, bool IsNode = false)
         : selection.ValueOf(NodeFieldOf(kind)) is { } node ? new(node, IsNode: true)
         : new(ObjectKeys.PrefixOf(kind, ns));
 
-    /// <summary>Whether it has the object before or after an event. <see cref="ScopeMap{T}"/> asks many.</summary>
+    /// <summary>
+    /// Whether the scope has the object before or after an event. <see cref="ScopeMap{T}"/> asks many.
+    /// </summary>
     public bool Has(StoreEvent storeEvent, SelectorIndex index) =>
         IsNode ? index.NodesOf(storeEvent) is not var (before, after) || before == Value || after == Value
         : View is not null ? storeEvent.Changes(index.Kind, View)

@@ -14,7 +14,7 @@ internal sealed class WatchSignal(WatchScope scope) : IValueTaskSource
 
     public WatchScope Scope => scope;
 
-    /// <summary>Of the client's connection; 0 for a client in this process.</summary>
+    /// <summary>The port of the client's connection; 0 for a client in this process.</summary>
     public int Port { get; init; }
 
     /// <summary>Whether its events are sent over a network connection.</summary>

@@ -165,7 +165,10 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
         CelType result = CelType.Bool;
         foreach (Expr term in call.Parts)
         {
-            result = _unifier.Unify(term.Type, CelType.Bool) ? result : Mismatch(term, CelType.Bool, term.Type);
+            if (!_unifier.Unify(term.Type, CelType.Bool))
+            {
+                result = Mismatch(term, CelType.Bool, term.Type);
+            }
         }
 
         return result;
@@ -211,7 +214,11 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
                 Mismatch(literal.Parts[index], CelType.OptionalOf(type), type);
             }
 
-            type = optional[index] ? type.Content ?? type : type;
+            if (optional[index])
+            {
+                type = type.Content ?? type;
+            }
+
             joined[index % kinds] = joined[index % kinds] is not { } before ? type
                 : _unifier.Unify(before, type) ? Unifier.MostGeneral(before, type)
                 : CelType.Dyn;
@@ -232,7 +239,11 @@ internal sealed class Checker(IReadOnlyDictionary<string, CelType> variables, Li
             CheckPart(message, index - 1);
             (Expr name, CelType given) = (message.Parts[index - 1], CheckPart(message, index));
             CelType wanted = type.FindField($"{name.Constant}") ?? Fail(name, $"undefined field '{name.Constant}'");
-            wanted = message.Optional[index] ? CelType.OptionalOf(wanted) : wanted;
+            if (message.Optional[index])
+            {
+                wanted = CelType.OptionalOf(wanted);
+            }
+
             if (!_unifier.Unify(wanted, given))
             {
                 Fail(name, $"expected type of field '{name.Constant}' is '{wanted}' but provided type is '{given}'");

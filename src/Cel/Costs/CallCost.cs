@@ -1,8 +1,10 @@
 namespace Keelson.Cel.Costs;
 
 /// <summary>What a call costs, its operands not counted.</summary>
-/// <param name="Estimate">Before it is evaluated: its cost and, if known, the size of its result.</param>
-/// <param name="Charge">When it is evaluated. An operand can be an error, or of another type than declared.</param>
+/// <param name="Estimate">Before the call is evaluated: its cost and, if known, the size of its result.</param>
+/// <param name="Charge">
+/// When the call is evaluated. An operand can be an error, or of another type than declared.
+/// </param>
 /// <param name="HoldsForDyn">
 /// The cost also applies if the overload is only chosen at run time. True for Kubernetes' costs, which go by function
 /// name; cel-go's go by overload, and such a call costs 1.

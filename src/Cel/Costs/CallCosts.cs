@@ -64,7 +64,7 @@ internal static class CallCosts
     public static CallCost Fixed(long cost) =>
         new(_ => (Estimate.Exactly(cost), null), (_, _) => cost, HoldsForDyn: true);
 
-    /// <summary>One pass over a text.</summary>
+    /// <summary>The cost of one pass over a text.</summary>
     public static long Pass(long size) => (long)Math.Ceiling(size * PerCharacter);
 
     public static long Match(long size, long patternSize) =>

@@ -115,7 +115,7 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker
     }
 
     /// <param name="operand">A container, or an optional of one.</param>
-    /// <param name="key">Null if it has to be evaluated.</param>
+    /// <param name="key">Null if the key has to be evaluated.</param>
     /// <param name="index">Gives the key.</param>
     /// <param name="isOptional">The result is an optional even if the operand is not.</param>
     private CelValue Step(CelValue operand, CelValue? key, Expr? index, bool isOptional)
@@ -261,12 +261,16 @@ internal sealed class Evaluator(CelBindings bindings, int slotCount, CostTracker
         }
 
         CelValue start = Evaluate(loop.Start);
-        _slots[loop.Slot] = start = loop.Variables.Length == 0 ? start : start switch
+        if (loop.Variables.Length > 0 && start is CelList)
         {
-            CelList => new CelList.Built([]) { IsGrowing = true },
-            CelMap => new CelMap.Built(),
-            _ => start,
-        };
+            start = new CelList.Built([]) { IsGrowing = true };
+        }
+        else if (loop.Variables.Length > 0 && start is CelMap)
+        {
+            start = new CelMap.Built();
+        }
+
+        _slots[loop.Slot] = start;
         Iterate(loop, range);
         if (loop.Variables.Length > 0 && start is CelList.Built made)
         {

@@ -6,7 +6,9 @@ using T = Keelson.Cel.Types.CelType;
 namespace Keelson.Cel.Functions;
 
 /// <summary>quantity('1Gi') and its functions (apiserver, pkg/cel/library/quantity.go).</summary>
-/// <param name="isInteger">Kubernetes would hold it in an int64 without decimals, as it does 1k but not 1000m.</param>
+/// <param name="isInteger">
+/// Kubernetes would hold the value in an int64 without decimals, as it does 1k but not 1000m.
+/// </param>
 internal sealed class CelQuantity(Quantity value, bool isInteger) : CelValue
 {
     public static readonly T Self = T.Object("kubernetes.Quantity");

@@ -47,7 +47,7 @@ internal sealed class CelUrl : CelValue
     ];
 
     /// <param name="text">Any text.</param>
-    /// <param name="isRequest">It must be absolute or begin with a slash, and # has no meaning.</param>
+    /// <param name="isRequest">The URL must be absolute or begin with a slash, and # has no meaning.</param>
     public static CelValue Parse(string text, bool isRequest)
     {
         string[] parts = isRequest ? [text] : text.Split('#', 2);
@@ -168,7 +168,7 @@ internal sealed class CelUrl : CelValue
         return error;
     }
 
-    /// <summary>As it was written, if that needs no further escapes.</summary>
+    /// <summary>The path as it was written, if that needs no further escapes.</summary>
     private string EscapedPath() => _path.All(static letter => IsOf(letter, AllowedInPath)) ? _path : string.Concat(
         Unescape(_path).Select(static code => IsOf((char)code, UnescapedInPath) ? $"{(char)code}" : $"%{code:X2}"));
 

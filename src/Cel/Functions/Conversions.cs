@@ -51,7 +51,7 @@ internal static class Conversions
     };
 
     /// <param name="convert">Not called for a value that has the type already.</param>
-    /// <param name="types">Of the operand; the first is also that of the result.</param>
+    /// <param name="types">The types of the operand; the first is also that of the result.</param>
     private static IEnumerable<Overload> From(string function, Func<CelValue, CelValue> convert, params T[] types) =>
         types.Select(type => Global(function, [type, types[0]], x =>
         {

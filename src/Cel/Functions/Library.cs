@@ -48,7 +48,7 @@ internal sealed class Library
     /// <summary>Expressions may construct a <see cref="CelStruct"/>.</summary>
     public bool HasStructs => this == Mutations;
 
-    /// <summary>Of the types that expressions can name, as in type(x) == int.</summary>
+    /// <summary>Finds one of the types that expressions can name, as in type(x) == int.</summary>
     public static CelType? FindType(string name) => Types.GetValueOrDefault(name);
 
     public Overload[] Find(string function) => _overloads.GetValueOrDefault(function.TrimStart('.'), []);

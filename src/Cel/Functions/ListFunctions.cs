@@ -70,7 +70,10 @@ internal static class ListFunctions
                 return CelError.For(item);
             }
 
-            best = best is null || Math.Sign(ValueOrder.Compare(item, best) ?? 0) == sign ? item : best;
+            if (best is null || Math.Sign(ValueOrder.Compare(item, best) ?? 0) == sign)
+            {
+                best = item;
+            }
         }
 
         return best ?? new CelError($"{(sign < 0 ? "min" : "max")} called on empty list");

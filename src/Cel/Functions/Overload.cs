@@ -3,8 +3,8 @@ using Keelson.Cel.Costs;
 namespace Keelson.Cel.Functions;
 
 /// <summary>A function for one list of types.</summary>
-/// <param name="Function">Its name, or that of an operator: "_+_".</param>
-/// <param name="IsMember">It is called as a method of its first operand.</param>
+/// <param name="Function">The function's name, or that of an operator: "_+_".</param>
+/// <param name="IsMember">The function is called as a method of its first operand.</param>
 /// <param name="Signature">The types of the operands, and last that of the result.</param>
 /// <param name="Run">The body; never called with an error as operand.</param>
 /// <param name="Cost">What a call costs.</param>

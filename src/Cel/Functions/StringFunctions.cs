@@ -181,7 +181,14 @@ internal static class StringFunctions
         foreach (char letter in x.Text(0))
         {
             int escape = "\a\b\f\n\r\t\v\"\\".IndexOf(letter, Ordinal);
-            _ = escape < 0 ? quoted.Append(letter) : quoted.Append('\\').Append("abfnrtv\"\\"[escape]);
+            if (escape < 0)
+            {
+                quoted.Append(letter);
+            }
+            else
+            {
+                quoted.Append('\\').Append("abfnrtv\"\\"[escape]);
+            }
         }
 
         return new CelString(quoted.Append('"').ToString());

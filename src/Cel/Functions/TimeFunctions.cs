@@ -50,7 +50,7 @@ internal static class TimeFunctions
         }
     }
 
-    /// <summary>Of "+05:30" or "Europe/Paris".</summary>
+    /// <summary>The offset of "+05:30" or "Europe/Paris".</summary>
     private static CelValue OffsetSeconds(string zone, CelTimestamp time, CostTracker tracker)
     {
         if (zone is "" or "UTC")

@@ -30,7 +30,7 @@ internal abstract class Expr
 
     public CelType Type { get; set; } = CelType.Error;
 
-    /// <summary>Its value, if that is known before it is evaluated.</summary>
+    /// <summary>The expression's value, if that is known before it is evaluated.</summary>
     public CelValue? Constant { get; set; }
 
     /// <summary>"a.b.c" if it consists of names; else null.</summary>
@@ -70,7 +70,7 @@ internal abstract class Expr
             !isTest && operand.QualifiedName is { Length: < PrefixLengthMax } prefix ? $"{prefix}.{name}" : null;
     }
 
-    /// <summary>Of a function or an operator. The target of a member function is the first part.</summary>
+    /// <summary>A call of a function or an operator. The target of a member function is the first part.</summary>
     public sealed class Call(int offset, string function, bool isMember, params ReadOnlySpan<Expr> operands)
         : Expr(offset, operands)
     {
@@ -96,14 +96,14 @@ internal abstract class Expr
         public bool[] Optional => optional;
     }
 
-    /// <summary>Its parts are keys and values in turn; only values can be marked as optional.</summary>
+    /// <summary>A map's parts are keys and values in turn; only values can be marked as optional.</summary>
     public sealed class MapLiteral(int offset, Expr[] entries, bool[] optional) : Expr(offset, entries)
     {
         public bool[] Optional => optional;
     }
 
     /// <summary>Name{field: value}, which only mutating policies may use.</summary>
-    /// <param name="entries">Its parts, as those of a map with the fields' names as keys.</param>
+    /// <param name="entries">The message's parts, as those of a map with the fields' names as keys.</param>
     public sealed class Message(int offset, string name, Expr[] entries, bool[] optional) : Expr(offset, entries)
     {
         public string Name => name;
@@ -122,7 +122,7 @@ internal abstract class Expr
         /// </summary>
         public string[] Variables => variables;
 
-        /// <summary>Of the accumulator; the variables follow.</summary>
+        /// <summary>The slot of the accumulator; the variables follow.</summary>
         public int Slot { get; set; }
 
         public Expr Range => Parts[0];

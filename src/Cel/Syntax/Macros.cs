@@ -11,7 +11,7 @@ internal sealed class Macros(SourceErrors errors, Macros.Extras extras)
 
     private const string NoName = "argument must be a simple name";
 
-    /// <summary>Of the call that is being expanded.</summary>
+    /// <summary>The offset of the call that is being expanded.</summary>
     private int _offset;
 
     /// <summary>The macros that only some environments have.</summary>

@@ -65,7 +65,7 @@ internal sealed class CelType
 
     public static CelType Parameter(string name) => new(CelKind.Parameter, name);
 
-    /// <summary>Its values are maps with the names of the fields as keys.</summary>
+    /// <summary>An object type's values are maps with the names of the fields as keys.</summary>
     public static CelType Object(string name, IReadOnlyDictionary<string, CelType> fields) =>
         Object(name, fields.GetValueOrDefault);
 

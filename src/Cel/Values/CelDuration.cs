@@ -17,9 +17,18 @@ internal sealed class CelDuration(long nanoseconds) : CelValue
     public static CelDuration? Parse(ReadOnlySpan<char> text)
     {
         int sign = text is ['-', ..] ? -1 : 1;
-        text = text is ['-' or '+', ..] ? text[1..] : text;
+        if (text is ['-' or '+', ..])
+        {
+            text = text[1..];
+        }
+
         Int128? total = text.IsEmpty ? null : 0;
-        for (text = text is "0" ? [] : text; total is not null && !text.IsEmpty;)
+        if (text is "0")
+        {
+            text = [];
+        }
+
+        while (total is not null && !text.IsEmpty)
         {
             total += TakePart(ref text);
         }

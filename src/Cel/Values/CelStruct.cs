@@ -4,7 +4,7 @@ namespace Keelson.Cel.Values;
 /// What a mutating policy constructs: Object{...}, Object.spec{...} or JSONPatch{...} (apiserver, pkg/cel/mutation).
 /// </summary>
 /// <param name="type">From <see cref="FindType"/>.</param>
-/// <param name="fields">Those that are set.</param>
+/// <param name="fields">The fields that are set.</param>
 internal sealed class CelStruct(CelType type, CelMap fields) : CelMap
 {
     public const string ObjectName = "Object";

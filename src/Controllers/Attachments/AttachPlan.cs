@@ -38,7 +38,11 @@ internal static class AttachPlan
             {
                 TimeSpan left = attachment.Status.Attached ? TimeSpan.Zero
                     : WarningDelay - now.Since(attachment.Metadata.CreationTimestamp ?? now);
-                again = left > TimeSpan.Zero && !(again < left) ? left : again;
+                if (left > TimeSpan.Zero && (again is null || left < again))
+                {
+                    again = left;
+                }
+
                 events.AddRange(ProgressOf(use, attachment, isLate: left <= TimeSpan.Zero));
             }
             else if (holders.Contains(use.Node))

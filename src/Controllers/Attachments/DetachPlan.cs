@@ -41,10 +41,16 @@ internal static class DetachPlan
                     continue;
                 }
 
-                again = again is null || left < again ? left : again;
+                if (again is null || left < again)
+                {
+                    again = left;
+                }
             }
 
-            attached.AddRange(attachment.Status.Attached ? [name] : []);
+            if (attachment.Status.Attached)
+            {
+                attached.Add(name);
+            }
         }
 
         return (new Plan { Writes = [.. List(volumes.Node, attached), .. detaches], RequeueAfter = again }, since);

@@ -31,8 +31,8 @@ internal sealed record VolumeUse(Pod Pod, PersistentVolume Volume)
 
     /// <summary>Null if the pod, which names the claim, has no need of it: not yet, or no longer.</summary>
     /// <param name="volume">What the claim names.</param>
-    /// <param name="driver">Of the volume; null if it has no such object.</param>
-    /// <param name="node">Of the pod; null if it is gone.</param>
+    /// <param name="driver">The CSIDriver of the volume; null if it has no such object.</param>
+    /// <param name="node">The node of the pod; null if it is gone.</param>
     public static VolumeUse? Of(
         Pod pod, PersistentVolumeClaim claim, PersistentVolume volume, CSIDriver? driver, Node? node) =>
         volume.Spec.Csi is not null && driver?.Spec.AttachRequired != false

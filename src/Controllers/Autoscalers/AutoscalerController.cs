@@ -27,7 +27,11 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
         }
 
         SyncState? last = _syncs.GetValueOrDefault(key);
-        last = last?.Autoscaler.Metadata.Uid == autoscaler.Metadata.Uid ? last : null;
+        if (last?.Autoscaler.Metadata.Uid != autoscaler.Metadata.Uid)
+        {
+            last = null;
+        }
+
         bool isNew = autoscaler.Status.Conditions is not { Count: > 0 };
         if (last is null && isNew)
         {
@@ -41,7 +45,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
             SetSelector(key, null);
         }
 
-        // Its own status writes requeue it too, so a constantly changing metric would cause a busy loop.
+        // An autoscaler's own status writes requeue it too, so a constantly changing metric would cause a busy loop.
         if (last is not null && (isNew || last.Autoscaler.Spec.DeepEquals(autoscaler.Spec))
             && Wait(last) > TimeSpan.Zero)
         {
@@ -111,7 +115,7 @@ internal sealed class AutoscalerController(Watches watches, AutoscalerOptions op
 
     /// <param name="Autoscaler">As of the last sync.</param>
     /// <param name="At">A timestamp.</param>
-    /// <param name="Selector">Of its target's pods; null if it has none, or no replicas.</param>
+    /// <param name="Selector">Selects the target's pods; null if the target has no selector, or no replicas.</param>
     /// <param name="Measured">Null once a plan has used it.</param>
     private sealed record SyncState(
         HorizontalPodAutoscaler Autoscaler, long At, IReadOnlyList<LabelRequirement>? Selector, Measurement? Measured)

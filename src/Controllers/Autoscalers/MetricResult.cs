@@ -7,9 +7,9 @@ namespace Keelson.Controllers.Autoscalers;
 /// The result for one metric of an autoscaler. Texts match upstream's, because users search for them (kubernetes,
 /// pkg/controller/podautoscaler/horizontal.go: computeReplicasForMetric).
 /// </summary>
-/// <param name="Proposal">Its number of pods, or its error.</param>
+/// <param name="Proposal">The metric's number of pods, or its error.</param>
 /// <param name="Name">For conditions and events.</param>
-/// <param name="Subject">Its name in the summary of errors.</param>
+/// <param name="Subject">The metric's name in the summary of errors.</param>
 /// <param name="Status">For the autoscaler's status; empty after an error.</param>
 internal sealed record MetricResult(ReplicaProposal Proposal, string Name, string Subject, MetricStatus Status)
 {

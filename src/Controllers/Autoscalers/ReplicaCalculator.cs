@@ -9,7 +9,7 @@ namespace Keelson.Controllers.Autoscalers;
 /// Computes a replica count from a metric and its target (kubernetes,
 /// pkg/controller/podautoscaler/replica_calculator.go).
 /// </summary>
-/// <param name="pods">Of the autoscaler's target.</param>
+/// <param name="pods">The pods of the autoscaler's target.</param>
 /// <param name="tolerance">In each direction; see <see cref="AutoscalerOptions.Tolerance"/>.</param>
 internal sealed class ReplicaCalculator(ScaledPods pods, (double Down, double Up) tolerance, Moment now)
 {
@@ -178,7 +178,7 @@ internal sealed class ReplicaCalculator(ScaledPods pods, (double Down, double Up
             : ready.Status == "False" && !(ready.LastTransitionTime >= start + ReadinessDelay);
     }
 
-    /// <param name="Values">Those that count, by pod.</param>
+    /// <param name="Values">The values that count, by pod.</param>
     /// <param name="Unready">Pods that are still starting.</param>
     /// <param name="Missing">Pods that run, and have no value.</param>
     private sealed record Groups(Dictionary<string, long> Values, List<string> Unready, List<string> Missing)

@@ -47,7 +47,11 @@ internal sealed record ScaleCondition(string Type, bool IsTrue, string Reason, s
         }
 
         string text = IsTrue ? "True" : "False";
-        condition.LastTransitionTime = condition.Status == text ? condition.LastTransitionTime : now;
+        if (condition.Status != text)
+        {
+            condition.LastTransitionTime = now;
+        }
+
         (condition.Status, condition.Reason, condition.Message) = (text, Reason, Message);
     }
 }

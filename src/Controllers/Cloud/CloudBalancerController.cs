@@ -51,8 +51,12 @@ internal sealed class CloudBalancerController : IController
         }
 
         // From here on, a change of the nodes requeues this key.
-        last = _calls[key] =
-            last?.Service.Metadata.Uid == service.Metadata.Uid ? last : new BalancerCall(service, [], null);
+        if (last?.Service.Metadata.Uid != service.Metadata.Uid)
+        {
+            last = new BalancerCall(service, [], null);
+        }
+
+        _calls[key] = last;
         Node[] nodes =
         [
             .. _nodes.List().Where(CloudBalancerPlan.IsBackend)

@@ -22,8 +22,8 @@ internal static class CloudBalancerPlan
         && node.Metadata.Labels?.ContainsKey("node.kubernetes.io/exclude-from-external-load-balancers") != true
         && node.Spec.Taints?.Exists(static taint => taint.Key == "ToBeDeletedByClusterAutoscaler") != true;
 
-    /// <param name="service">As it was when the cloud was called.</param>
-    /// <param name="result">Of creating or deleting its balancer; null if it cannot have one yet.</param>
+    /// <param name="service">The service as it was when the cloud was called.</param>
+    /// <param name="result">The result of creating or deleting its balancer; null if it cannot have one yet.</param>
     public static Plan Of(Service service, CloudResult<IReadOnlyList<LoadBalancerIngress>>? result)
     {
         Service copy = service.Clone();

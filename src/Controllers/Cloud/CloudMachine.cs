@@ -10,11 +10,11 @@ public sealed record CloudMachine(string Id)
 
     public string Zone { get; init; } = "";
 
-    /// <summary>Its model or size.</summary>
+    /// <summary>The machine's model or size.</summary>
     public string Type { get; init; } = "";
 
     public IReadOnlyList<NodeAddress> Addresses { get; init; } = [];
 
-    /// <summary>It exists, and is shut down.</summary>
+    /// <summary>The machine exists, and is shut down.</summary>
     public bool IsOff { get; init; }
 }

@@ -98,7 +98,11 @@ internal static class CloudNodePlan
             Array.ForEach(names, name => (node.Metadata.Labels ??= []).TryAdd(name, value));
         }
 
-        node.Spec.ProviderID = isNew && node.Spec.ProviderID.Length == 0 ? machine.Id : node.Spec.ProviderID;
+        if (isNew && node.Spec.ProviderID.Length == 0)
+        {
+            node.Spec.ProviderID = machine.Id;
+        }
+
         node.Spec.Taints?.RemoveAll(
             taint => taint.Key == CloudNames.Uninitialized || (taint.Key == Shutdown && !isOff));
         if (isOff && node.Spec.Taints?.Exists(static taint => taint.Key == Shutdown) != true)

@@ -23,7 +23,7 @@ internal static class CloudRoutePlan
     ];
 
     /// <param name="requested">The routes that were requested from the cloud.</param>
-    /// <param name="errors">Those of them that it could not make.</param>
+    /// <param name="errors">The routes that the cloud could not make.</param>
     public static Plan Of(
         IEnumerable<Node> nodes, IEnumerable<CloudRoute> requested, IReadOnlyDictionary<CloudRoute, string> errors,
         Moment now)

@@ -10,6 +10,6 @@ public interface ICloudBalancers
     Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(
         Service service, IReadOnlyList<Node> nodes, CancellationToken cancellation);
 
-    /// <summary>It may be gone already.</summary>
+    /// <summary>The balancer may be gone already.</summary>
     Task DeleteAsync(Service service, CancellationToken cancellation);
 }

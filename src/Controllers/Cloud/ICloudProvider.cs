@@ -11,7 +11,7 @@ public interface ICloudProvider
     /// <summary>Null if nodes route pod traffic to each other without the cloud.</summary>
     ICloudRoutes? Routes { get; }
 
-    /// <summary>Null if it has none.</summary>
+    /// <summary>Null if the cloud has none.</summary>
     ICloudBalancers? Balancers { get; }
 
     /// <summary>By the node's providerID, or by its name if it has none yet.</summary>

@@ -8,7 +8,7 @@ namespace Keelson.Controllers.CronJobs;
 /// <summary>Computes a CronJob's status from its jobs (kubernetes, pkg/controller/cronjob: syncCronJob).</summary>
 internal static class CronJobProgress
 {
-    /// <param name="cron">With its present status.</param>
+    /// <param name="cron">The CronJob with its present status.</param>
     /// <param name="find">Any job in its namespace, by name.</param>
     /// <param name="events">Receives the events.</param>
     public static CronJobStatus Of(
@@ -23,7 +23,11 @@ internal static class CronJobProgress
             // A job has its uid only after the plan that made it, so it is listed by the next one.
             DateTimeOffset? time = isListed ? null : ScheduledJobs.TimeOf(cron, job);
             bool isNew = time is not null && !(time < cron.Status.LastScheduleTime);
-            status.LastScheduleTime = isNew ? Later(status.LastScheduleTime, time) : status.LastScheduleTime;
+            if (isNew)
+            {
+                status.LastScheduleTime = Later(status.LastScheduleTime, time);
+            }
+
             string? end = ScheduledJobs.EndOf(job);
             if (end is null && isNew)
             {

@@ -6,12 +6,14 @@ using Keelson.Objects.Selection;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>A node as a DaemonSet sees it (kubernetes, pkg/controller/daemon: NodeShouldRunDaemonPod).</summary>
-/// <param name="IsWanted">It should have a pod.</param>
-/// <param name="MayKeep">A pod that it has may stay: a taint that only forbids scheduling drives none away.</param>
+/// <param name="IsWanted">The node should have a pod.</param>
+/// <param name="MayKeep">
+/// A pod that the node has may stay: a taint that only forbids scheduling drives none away.
+/// </param>
 /// <param name="Pods">The set's pods for it: bound ones first, then the oldest.</param>
 internal sealed record DaemonNode(string Name, bool IsWanted, bool MayKeep, IReadOnlyList<Pod> Pods)
 {
-    /// <summary>Its pods that are not being deleted.</summary>
+    /// <summary>The node's pods that are not being deleted.</summary>
     public IEnumerable<Pod> Staying => Pods.Where(static pod => pod.Metadata.DeletionTimestamp is null);
 
     /// <summary>

@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Controllers.DaemonSets;
 
 /// <summary>The pods of a DaemonSet's present template (kubernetes, pkg/controller/daemon/util).</summary>
-/// <param name="hash">Of its latest revision.</param>
+/// <param name="hash">The hash of the set's latest revision.</param>
 internal sealed class DaemonPods(DaemonSet set, string hash)
 {
     private const string GenerationLabel = "pod-template-generation";
@@ -34,21 +34,21 @@ internal sealed class DaemonPods(DaemonSet set, string hash)
             ? name
             : "";
 
-    /// <summary>Of the template that a pod was made from; 0 if it does not say.</summary>
+    /// <summary>The generation of the template that a pod was made from; 0 if it does not say.</summary>
     public static long GenerationOf(Pod pod) => long.TryParse(
         pod.Metadata.Labels?.GetValueOrDefault(GenerationLabel), CultureInfo.InvariantCulture, out long number)
         ? number
         : 0;
 
     public bool IsUpdated(Pod pod) => pod.Metadata.Labels is { } labels
-        && (labels.GetValueOrDefault(RevisionHistory.PodLabel) == hash
+        && (labels.GetValueOrDefault(ControllerRevisions.PodLabel) == hash
             || (_generation is not null && labels.GetValueOrDefault(GenerationLabel) == _generation));
 
-    /// <summary>The scheduler binds it, so that it waits for resources and preempts like any other pod.</summary>
+    /// <summary>The scheduler binds the pod, so that it waits for resources and preempts like any other pod.</summary>
     public Pod For(string node)
     {
         Pod pod = PodsToCreate.Of(set, set.Spec.Template);
-        (pod.Metadata.Labels ??= [])[RevisionHistory.PodLabel] = hash;
+        (pod.Metadata.Labels ??= [])[ControllerRevisions.PodLabel] = hash;
         if (_generation is not null)
         {
             pod.Metadata.Labels[GenerationLabel] = _generation;

@@ -50,7 +50,7 @@ internal sealed class DaemonSetController : IController
         bool isSame = known.Uid == set.Metadata.Uid && known.Generation == set.Metadata.Generation;
         FailureBackoff backoff = isSame ? known.Backoff : new FailureBackoff();
         _failures[key] = (set.Metadata.Uid, set.Metadata.Generation, backoff);
-        var history = RevisionHistory.Of(
+        var history = ControllerRevisions.Of(
             DaemonSetPlan.OwnerOf(set), _revisions.WithOrphans(set), name => _allRevisions.Find(key.Namespace, name));
         IReadOnlyList<Node> nodes = _nodes.List();
         Plan plan = DaemonSetPlan.Of(set, history, (nodes, _pods.WithOrphans(set)), backoff, now);

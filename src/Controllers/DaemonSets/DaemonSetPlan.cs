@@ -12,13 +12,13 @@ namespace Keelson.Controllers.DaemonSets;
 internal static class DaemonSetPlan
 {
     public static RevisionOwner OwnerOf(DaemonSet set) =>
-        new(set, set.Spec.Selector!, set.Spec.Template, RevisionHistory.PodLabel, set.Status.CollisionCount ?? 0);
+        new(set, set.Spec.Selector!, set.Spec.Template, ControllerRevisions.PodLabel, set.Status.CollisionCount ?? 0);
 
     /// <param name="cluster">All nodes; at least its pods, and the orphans that it selects.</param>
     /// <param name="backoff">Learns of the failed pods that the plan deletes.</param>
     public static Plan Of(
         DaemonSet set,
-        RevisionHistory history,
+        ControllerRevisions history,
         (IEnumerable<Node> Nodes, IEnumerable<Pod> Pods) cluster,
         FailureBackoff backoff,
         Moment now)
@@ -73,12 +73,12 @@ internal static class DaemonSetPlan
             : [new Write.UpdateStatus(new DaemonSet { Metadata = set.Metadata, Spec = set.Spec, Status = status })];
 
     /// <summary>Revisions that pods still have count towards the limit, but stay.</summary>
-    private static IEnumerable<Write> Prune(DaemonSet set, RevisionHistory history, IReadOnlyList<Pod> pods) =>
+    private static IEnumerable<Write> Prune(DaemonSet set, ControllerRevisions history, IReadOnlyList<Pod> pods) =>
         history.Older
-            .Where(old => !pods.Any(pod => RevisionHistory.LabelOf(pod) == HashOf(old)))
+            .Where(old => !pods.Any(pod => ControllerRevisions.LabelOf(pod) == HashOf(old)))
             .Take(history.Older.Count - (set.Spec.RevisionHistoryLimit ?? int.MaxValue))
             .Select(static old => new Write.Delete(old));
 
     private static string HashOf(ControllerRevision revision) =>
-        revision.Metadata.Labels?.GetValueOrDefault(RevisionHistory.PodLabel) ?? revision.Metadata.Name;
+        revision.Metadata.Labels?.GetValueOrDefault(ControllerRevisions.PodLabel) ?? revision.Metadata.Name;
 }

@@ -14,7 +14,7 @@ internal static class DeploymentAnnotations
     /// </summary>
     public const string DesiredReplicas = "deployment.kubernetes.io/desired-replicas";
 
-    /// <summary>The same plus the surge: the total that the ReplicaSet's size is a share of.</summary>
+    /// <summary>The desired replicas plus the surge: the total that the ReplicaSet's size is a share of.</summary>
     public const string MaxReplicas = "deployment.kubernetes.io/max-replicas";
 
     /// <summary>Asks for a rollback to this revision; 0 stands for the one before the newest.</summary>

@@ -8,7 +8,7 @@ internal static class DeploymentWrites
 {
     private const string Scaling = "ScalingReplicaSet";
 
-    /// <param name="after">As it shall be.</param>
+    /// <param name="after">The rollout as it shall be.</param>
     public static Plan Between(Rollout before, Rollout after, DeploymentStatus status, DateTimeOffset now) => new()
     {
         Writes =

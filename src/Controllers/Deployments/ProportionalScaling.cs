@@ -61,7 +61,11 @@ internal static class ProportionalScaling
     {
         int size = Rollout.SizeOf(set);
         long before = DeploymentAnnotations.ReadNumber(set, DeploymentAnnotations.MaxReplicas);
-        before = before > 0 ? before : Math.Max(1, rollout.Deployment.Status.Replicas);
+        if (before <= 0)
+        {
+            before = Math.Max(1, rollout.Deployment.Status.Replicas);
+        }
+
         return (int)Math.Round((double)size * allowed / before, MidpointRounding.AwayFromZero) - size;
     }
 

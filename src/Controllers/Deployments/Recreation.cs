@@ -27,7 +27,11 @@ internal static class Recreation
             return rollout;
         }
 
-        rollout = rollout.New is null ? Revisions.CreateNew(rollout) : rollout;
+        if (rollout.New is null)
+        {
+            rollout = Revisions.CreateNew(rollout);
+        }
+
         ReplicaSet next = rollout.New!;
         return Rollout.SizeOf(next) == rollout.Replicas && next.Metadata.Uid.Length > 0
             ? rollout

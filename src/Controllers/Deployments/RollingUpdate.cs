@@ -10,10 +10,14 @@ internal static class RollingUpdate
 {
     public static Rollout Step(Rollout rollout)
     {
-        rollout = rollout.New is null ? Revisions.CreateNew(rollout) : rollout;
+        if (rollout.New is null)
+        {
+            rollout = Revisions.CreateNew(rollout);
+        }
+
         ReplicaSet current = rollout.New!;
         int size = SizeOfNew(rollout);
-        // The old ones wait until the new one's pods are there.
+        // The old ReplicaSets wait until the new ReplicaSet's pods are there.
         return size != Rollout.SizeOf(current) || current.Metadata.Uid.Length == 0
             ? rollout.Resize(current, size)
             : ShrinkOld(rollout);

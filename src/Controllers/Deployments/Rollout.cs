@@ -7,7 +7,7 @@ namespace Keelson.Controllers.Deployments;
 /// and the difference is what gets written.
 /// </summary>
 /// <param name="New">The ReplicaSet with the Deployment's template; null before it exists.</param>
-/// <param name="Old">All others, the oldest first.</param>
+/// <param name="Old">All other ReplicaSets, the oldest first.</param>
 internal sealed record Rollout(Deployment Deployment, ReplicaSet? New, IReadOnlyList<ReplicaSet> Old)
 {
     public int Replicas => Deployment.Spec.Replicas ?? 1;

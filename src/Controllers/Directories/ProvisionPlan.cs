@@ -23,7 +23,7 @@ internal static class ProvisionPlan
         claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
 
     /// <param name="claim">The one to plan for.</param>
-    /// <param name="volume">That of <see cref="VolumeNameOf"/>; null if there is none.</param>
+    /// <param name="volume">The volume that <see cref="VolumeNameOf"/> names; null if there is none.</param>
     /// <param name="storageClass">The claim's; null if there is none.</param>
     /// <param name="nodes">At least the selected one; all if none is.</param>
     public static Plan Of(

@@ -29,8 +29,8 @@ internal static class RemovalPlan
         .Where(static pair => pair.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
         .ToDictionary(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..], static pair => pair.Value);
 
-    /// <param name="node">Null if it does not exist.</param>
-    /// <param name="volumes">Those with a directory there.</param>
+    /// <param name="node">Null if the node does not exist.</param>
+    /// <param name="volumes">The volumes with a directory on the node.</param>
     /// <param name="claimOf">What has the name that a volume refers to; null if nothing has.</param>
     public static Plan Of(
         string name,

@@ -32,7 +32,7 @@ internal sealed class BudgetPlan
     private BudgetPlan(PodDisruptionBudget budget, Pod[] pods, Moment now) =>
         (_budget, _pods, _now) = (budget, pods, now);
 
-    /// <param name="pods">Of its namespace: at least those that it selects.</param>
+    /// <param name="pods">Pods of the budget's namespace, including all that the budget selects.</param>
     /// <param name="hasSeenEvictions">
     /// They are as new as the budget's last eviction. Otherwise an evicted pod that is missing may be yet to come.
     /// </param>
@@ -63,7 +63,7 @@ internal sealed class BudgetPlan
         return [.. pods.Where(pod => all?.All(requirement => requirement.Matches(pod.Metadata.Labels)) == true)];
     }
 
-    /// <summary>As Go prints it.</summary>
+    /// <summary>As Go prints a selector.</summary>
     private static string Describe(LabelSelector selector)
     {
         IEnumerable<string> labels = (selector.MatchLabels ?? [])
@@ -85,7 +85,10 @@ internal sealed class BudgetPlan
             if (left > TimeSpan.Zero && (pod is not null || !hasSeenEvictions))
             {
                 _disrupted[name] = evicted;
-                _again = _again < left ? _again : left;
+                if (_again is null || left < _again)
+                {
+                    _again = left;
+                }
             }
             else if (pod is not null)
             {
@@ -152,7 +155,11 @@ internal sealed class BudgetPlan
         }
 
         string truth = status.DisruptionsAllowed > 0 ? "True" : "False";
-        condition.LastTransitionTime = condition.Status == truth ? condition.LastTransitionTime : _now.Date;
+        if (condition.Status != truth)
+        {
+            condition.LastTransitionTime = _now.Date;
+        }
+
         (condition.Status, condition.Reason, condition.Message) = (truth, reason, message);
         condition.ObservedGeneration = status.ObservedGeneration;
     }

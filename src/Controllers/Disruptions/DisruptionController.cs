@@ -69,7 +69,12 @@ internal sealed class DisruptionController : IController
             return 0;
         }
 
-        _evicted[key] = first = first is null || evicted.Except(first.Status.DisruptedPods!).Any() ? budget : first;
+        if (first is null || evicted.Except(first.Status.DisruptedPods!).Any())
+        {
+            first = budget;
+        }
+
+        _evicted[key] = first;
         return long.Parse(first.Metadata.ResourceVersion, CultureInfo.InvariantCulture);
     }
 

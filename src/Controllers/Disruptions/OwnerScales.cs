@@ -19,7 +19,7 @@ internal sealed class OwnerScales(
     private static readonly KindDescription[] Cached =
         [Deployment.Definition, ReplicaSet.Definition, ReplicationController.Definition, StatefulSet.Definition];
 
-    /// <param name="pods">Those without an owner add nothing.</param>
+    /// <param name="pods">Pods without an owner add nothing.</param>
     /// <param name="then">The plan for the sum.</param>
     /// <param name="fail">The plan for the reason why there is none.</param>
     public Plan Sum(IEnumerable<Pod> pods, Func<int, Plan> then, Func<string, Plan> fail)

@@ -21,7 +21,7 @@ internal static class EndpointsPlan
     private const int AddressesMax = 1000;
 
     /// <param name="service">With a selector.</param>
-    /// <param name="pods">Those that the selector matches and that have addresses.</param>
+    /// <param name="pods">The pods that the selector matches and that have addresses.</param>
     /// <param name="before">The object; null if there is none.</param>
     /// <param name="trigger">When the change happened that led here; null if nobody knows.</param>
     public static Plan Of(Service service, IEnumerable<Pod> pods, Endpoints? before, DateTimeOffset? trigger)

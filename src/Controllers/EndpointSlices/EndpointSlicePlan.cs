@@ -17,8 +17,8 @@ internal static class EndpointSlicePlan
     private const string Manager = "endpointslice-controller.k8s.io";
 
     /// <param name="service">With a selector.</param>
-    /// <param name="pods">Those that the selector matches and that have addresses.</param>
-    /// <param name="slices">Those that it controls, and those that name it (<see cref="ServicesOf"/>).</param>
+    /// <param name="pods">The pods that the selector matches and that have addresses.</param>
+    /// <param name="slices">The slices that the service controls, or that name it (<see cref="ServicesOf"/>).</param>
     /// <param name="nodeOf">Finds nodes by name.</param>
     /// <param name="trigger">When the change happened that led here; null if nobody knows.</param>
     public static Plan Of(

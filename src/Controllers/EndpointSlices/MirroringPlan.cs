@@ -34,8 +34,8 @@ internal static class MirroringPlan
             : [];
 
     /// <param name="service">Null if there is none.</param>
-    /// <param name="endpoints">Of the same name; null if there are none.</param>
-    /// <param name="slices">Those that mirror them.</param>
+    /// <param name="endpoints">The Endpoints of the same name; null if there are none.</param>
+    /// <param name="slices">The slices that mirror the Endpoints.</param>
     public static Plan Of(Service? service, Endpoints? endpoints, IEnumerable<EndpointSlice> slices)
     {
         List<EndpointSlice> left = [.. slices.Where(static slice => slice.Metadata.DeletionTimestamp is null)];
@@ -96,7 +96,7 @@ internal static class MirroringPlan
         return metadata;
     }
 
-    /// <summary>One for each family of addresses.</summary>
+    /// <summary>One slice for each family of addresses.</summary>
     private static IEnumerable<EndpointSlice> SlicesOf(EndpointSubset subset) => EndpointsOf(subset).Take(AddressesMax)
         .GroupBy(static endpoint => endpoint.Addresses![0].Contains(':') ? "IPv6" : "IPv4")
         .Select(family => new EndpointSlice

@@ -11,7 +11,7 @@ internal static class SlicePacking
     public const int EndpointsMax = 100;
 
     /// <param name="targets">All that shall be in the slices.</param>
-    /// <param name="slices">Those that exist.</param>
+    /// <param name="slices">The slices that exist.</param>
     /// <param name="newSlice">Makes an empty slice.</param>
     public static IEnumerable<EndpointSlice> Pack(
         IEnumerable<Target> targets, EndpointSlice[] slices, Func<EndpointSlice> newSlice)

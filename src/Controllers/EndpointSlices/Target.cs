@@ -7,7 +7,7 @@ using EndpointPort = Keelson.Objects.DiscoveryV1.EndpointPort;
 namespace Keelson.Controllers.EndpointSlices;
 
 /// <summary>A pod as a destination of requests.</summary>
-/// <param name="Endpoint">Its address and state.</param>
+/// <param name="Endpoint">The target's address and state.</param>
 /// <param name="Ports">Pods of one service may have different ones.</param>
 internal sealed record Target(Endpoint Endpoint, List<EndpointPort> Ports)
 {

@@ -16,9 +16,9 @@ internal static class TrafficHints
         [WellKnown.TopologyHintsAnnotation, WellKnown.TopologyModeAnnotation];
 
     /// <summary>Null if requests may go anywhere.</summary>
-    /// <param name="service">With its traffic distribution setting.</param>
-    /// <param name="zone">Of the endpoint; null if nobody knows.</param>
-    /// <param name="node">Of the endpoint; null if nobody knows.</param>
+    /// <param name="service">Has the traffic distribution setting.</param>
+    /// <param name="zone">The zone of the endpoint; null if nobody knows.</param>
+    /// <param name="node">The node of the endpoint; null if nobody knows.</param>
     public static EndpointHints? Of(Service service, string? zone, string? node)
     {
         bool isWanted = service.Spec.TrafficDistribution is "PreferClose" or "PreferSameZone" or SameNode

@@ -50,7 +50,7 @@ internal sealed class GarbageCollector : IController, IKindVisitor
 
         if (item.Metadata.DeletionTimestamp is not null && !_watches.Kinds.AreCached)
         {
-            // It may have dependents that no cache shows yet.
+            // The object may have dependents that no cache shows yet.
             return new Plan { RequeueAfter = PollInterval };
         }
 

@@ -27,7 +27,7 @@ internal sealed class GarbageHandler<T>(GarbageCollector collector) : IObjectHan
         else if (!AreEquivalent(before.Metadata, after.Metadata))
         {
             collector.Enqueue(after);
-            // Its previous owners may be waiting for it, although it may no longer refer to them.
+            // The object's previous owners may be waiting for it, although it may no longer refer to them.
             collector.EnqueueDeletingOwners(before);
             if (after.Metadata.DeletionTimestamp is not null)
             {

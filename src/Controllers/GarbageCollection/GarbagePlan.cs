@@ -18,7 +18,7 @@ internal static class GarbagePlan
     private static readonly TimeSpan RecheckDelay = TimeSpan.FromSeconds(30);
 
     /// <param name="item">The object to check.</param>
-    /// <param name="owners">Those that it refers to.</param>
+    /// <param name="owners">The owners that the object refers to.</param>
     /// <param name="dependents">The objects that refer to it. They are looked for only if they matter.</param>
     public static Plan Of(
         KubernetesObject item, IReadOnlyList<OwnerState> owners, IEnumerable<KubernetesObject> dependents) =>
@@ -92,7 +92,7 @@ internal static class GarbagePlan
     private static IEnumerable<string> OwnersOf(KubernetesObject item) =>
         (item.Metadata.OwnerReferences ?? []).Select(static owner => owner.Uid);
 
-    /// <summary>Its own finalizers decide, as if a user had deleted it.</summary>
+    /// <summary>The object's own finalizers decide, as if a user had deleted it.</summary>
     private static string PolicyFor(KubernetesObject item, bool isForeground) =>
         isForeground || HasFinalizer(item, Foreground) ? "Foreground"
         : HasFinalizer(item, Orphan) ? "Orphan"

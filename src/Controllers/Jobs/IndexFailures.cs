@@ -16,12 +16,12 @@ internal sealed class IndexFailures
     private readonly Job _job;
 
     /// <param name="job">With a limit for each index.</param>
-    /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
+    /// <param name="isNamespaceEnding">The job's namespace takes no more pods.</param>
     public IndexFailures(Job job, IReadOnlyList<Pod> pods, SortedSet<int> succeeded, bool isNamespaceEnding)
     {
         _job = job;
         int count = job.Spec.Completions ?? 0;
-        ILookup<int, Pod> failed = pods.Where(pod => JobPods.IsHeld(pod) && PodEnds.HasFailed(job, pod))
+        ILookup<int, Pod> failed = pods.Where(pod => JobPods.IsHeld(pod) && PodFailureTimes.HasFailed(job, pod))
             .ToLookup(CompletionIndexes.Of);
         Failed = CompletionIndexes.Read(job.Status.FailedIndexes ?? "", count);
         // Pods terminated after the job's outcome is decided do not count against their indexes.
@@ -48,7 +48,7 @@ internal sealed class IndexFailures
     /// <summary>How long the index's next pod has to wait.</summary>
     public TimeSpan DelayBefore(int index, Moment now) =>
         Awaiting.TryGetValue(index, out Pod? last)
-            ? JobBackoff.Remaining(TotalOf(last) + 1, PodEnds.TimeOf(last), now)
+            ? JobBackoff.Remaining(TotalOf(last) + 1, PodFailureTimes.TimeOf(last), now)
             : TimeSpan.Zero;
 
     /// <summary>Writes the numbers into the index's next pod.</summary>
@@ -76,7 +76,7 @@ internal sealed class IndexFailures
     private string ActionFor(Pod pod) => PodFailureRules.Match(_job.Spec.PodFailurePolicy, pod).Action;
 
     private static Pod LastOf(IEnumerable<Pod> pods) =>
-        pods.MaxBy(static pod => (TotalOf(pod), PodEnds.TimeOf(pod)))!;
+        pods.MaxBy(static pod => (TotalOf(pod), PodFailureTimes.TimeOf(pod)))!;
 
     private static int TotalOf(Pod pod) => Read(pod, Annotation) + Read(pod, IgnoredAnnotation);
 

@@ -15,10 +15,10 @@ internal static class JobBackoff
     {
         Pod[] ended = [.. pods.Where(static pod => PodStates.HasEnded(pod) && !IsUnwanted(pod))];
         DateTimeOffset success = ended.Where(static pod => pod.Status.Phase == "Succeeded")
-            .Select(PodEnds.TimeOf).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
+            .Select(PodFailureTimes.TimeOf).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
         DateTimeOffset[] failures =
         [
-            .. ended.Where(static pod => pod.Status.Phase == "Failed").Select(PodEnds.TimeOf)
+            .. ended.Where(static pod => pod.Status.Phase == "Failed").Select(PodFailureTimes.TimeOf)
                 .Where(end => end > success),
         ];
         return failures.Length == 0 ? TimeSpan.Zero : Remaining(failures.Length, failures.Max(), now);

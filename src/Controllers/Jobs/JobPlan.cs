@@ -11,7 +11,7 @@ namespace Keelson.Controllers.Jobs;
 internal static class JobPlan
 {
     /// <param name="candidates">At least its pods, and the orphans that it selects.</param>
-    /// <param name="isNamespaceEnding">Its namespace is being deleted.</param>
+    /// <param name="isNamespaceEnding">The job's namespace is being deleted.</param>
     public static Plan Of(Job job, IEnumerable<Pod> candidates, Moment now, bool isNamespaceEnding = false)
     {
         if (JobProgress.IsFinished(job.Status))

@@ -13,7 +13,7 @@ internal static class JobPodTemplate
     private const int PrefixMax = 58;
 
     /// <param name="index">Null for a job without indexes.</param>
-    /// <param name="failures">Of the job's indexes, if each has a limit.</param>
+    /// <param name="failures">The failures of the job's indexes, if each has a limit.</param>
     public static Pod Create(Job job, int? index, IndexFailures? failures)
     {
         Pod pod = PodsToCreate.Of(job, job.Spec.Template);

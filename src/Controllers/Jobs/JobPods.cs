@@ -22,9 +22,9 @@ internal sealed class JobPods
     private readonly HashSet<string> _listed;
     private readonly SortedSet<int> _stored;
 
-    /// <param name="job">With its stored status.</param>
+    /// <param name="job">The job with its stored status.</param>
     /// <param name="isFailing">The job has failed, and with it all pods that have not succeeded yet.</param>
-    /// <param name="isNamespaceEnding">Its namespace takes no more pods.</param>
+    /// <param name="isNamespaceEnding">The job's namespace takes no more pods.</param>
     public JobPods(Job job, IReadOnlyList<Pod> pods, bool isFailing, bool isNamespaceEnding)
     {
         _job = job;
@@ -107,7 +107,8 @@ internal sealed class JobPods
         Group = pod.Metadata.Uid,
     };
 
-    private bool HasFailed(Pod pod) => PodEnds.HasFailed(_job, pod) || (_isFailing && pod.Status.Phase != "Succeeded");
+    private bool HasFailed(Pod pod) =>
+        PodFailureTimes.HasFailed(_job, pod) || (_isFailing && pod.Status.Phase != "Succeeded");
 
     private bool IsAwaiting(Pod pod) =>
         Failures?.Awaiting.GetValueOrDefault(CompletionIndexes.Of(pod))?.Metadata.Uid == pod.Metadata.Uid;

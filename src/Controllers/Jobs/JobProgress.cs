@@ -17,8 +17,8 @@ internal static class JobProgress
     /// <summary>
     /// The next status, and the event that reports the change; the event is null if there is nothing new.
     /// </summary>
-    /// <param name="job">With its present status.</param>
-    /// <param name="outcome">Null while it has work to do.</param>
+    /// <param name="job">The job with its present status.</param>
+    /// <param name="outcome">Null while the job has work to do.</param>
     public static (JobStatus Status, PlannedEvent? News) Of(
         Job job, JobPods pods, JobOutcome? outcome, DateTimeOffset now)
     {

@@ -20,7 +20,7 @@ internal static class JobWork
         Pod[] surplus = [.. Surplus(job, pods, wanted, now).Take(ChangesMax)];
         if (surplus.Length > 0)
         {
-            // They have not failed, so nobody has to count them.
+            // These pods have not failed, so nobody has to count them.
             return (
                 [
                     .. surplus.Where(JobPods.IsHeld).Select(JobPods.Release),
@@ -29,7 +29,7 @@ internal static class JobWork
                 null);
         }
 
-        int missing = wanted - pods.Active.Count - (PodEnds.WaitsForEnds(job) ? pods.Terminating.Count : 0);
+        int missing = wanted - pods.Active.Count - (PodFailureTimes.WaitsForEnds(job) ? pods.Terminating.Count : 0);
         return missing > 0 ? StartPods(job, pods, Math.Min(missing, ChangesMax), now) : ([], null);
     }
 
@@ -84,7 +84,8 @@ internal static class JobWork
         HashSet<int> taken =
         [
             .. pods.Indexes, .. pods.Failures?.Failed ?? [],
-            .. pods.Active.Concat(PodEnds.WaitsForEnds(job) ? pods.Terminating : []).Select(CompletionIndexes.Of),
+            .. pods.Active.Concat(PodFailureTimes.WaitsForEnds(job) ? pods.Terminating : [])
+                .Select(CompletionIndexes.Of),
         ];
         return Enumerable.Range(0, job.Spec.Completions ?? 0).Where(index => !taken.Contains(index)).Take(count)
             .Select(static index => (int?)index);

@@ -8,7 +8,7 @@ namespace Keelson.Controllers.Jobs;
 internal static class SuccessRules
 {
     /// <summary>The index of the first rule that is met; -1 if there is none.</summary>
-    /// <param name="job">An indexed one.</param>
+    /// <param name="job">An indexed job.</param>
     public static int Match(Job job, SortedSet<int> completed) =>
         job.Spec.SuccessPolicy?.Rules?.FindIndex(rule => IsMet(rule, completed, job.Spec.Completions ?? 0)) ?? -1;
 

@@ -6,8 +6,8 @@ namespace Keelson.Controllers.Kinds;
 /// <summary>Reads the objects of all kinds. A generic method, because informers are generic.</summary>
 internal interface IKindVisitor
 {
-    /// <param name="informer">Of whole objects, or of their metadata.</param>
-    /// <param name="cache">The same, for those who do not care which.</param>
+    /// <param name="informer">An informer of whole objects, or of their metadata.</param>
+    /// <param name="cache">The informer's cache, for visitors that need no object type.</param>
     void Visit<T>(SharedInformer<T> informer, IWatchedCache cache)
         where T : KubernetesObject;
 

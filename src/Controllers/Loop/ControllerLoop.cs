@@ -35,9 +35,9 @@ internal sealed class ControllerLoop : IAsyncDisposable
     private readonly EventRecorder _recorder;
     private readonly ControllerServices _services;
 
-    /// <param name="name">Of the controller and its service account.</param>
+    /// <param name="name">The name of the controller and its service account.</param>
     /// <param name="create">Creates the controller.</param>
-    /// <param name="services">Shared with others.</param>
+    /// <param name="services">Shared with other controllers.</param>
     public ControllerLoop(string name, Func<Watches, IController> create, ControllerServices services)
     {
         _name = name;

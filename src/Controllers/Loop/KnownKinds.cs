@@ -11,7 +11,7 @@ internal sealed class KnownKinds
     private volatile IReadOnlyList<KindDescription> _stale = [];
     private volatile bool _areCached = true;
 
-    /// <summary>Those that can be read and written now.</summary>
+    /// <summary>The kinds that can be read and written now.</summary>
     public IReadOnlyList<KindDescription> All => _all;
 
     /// <summary>Whether the kind's aggregated API is down. Its cache stays, and shows what was last seen.</summary>
@@ -50,7 +50,7 @@ internal sealed class KnownKinds
     }
 
     /// <param name="kinds">All that the server has now.</param>
-    /// <param name="stale">Known ones that it cannot serve for the moment. For followers they stay.</param>
+    /// <param name="stale">Known kinds that the server cannot serve for the moment. Followers keep them.</param>
     /// <returns>Those that are gone.</returns>
     public IReadOnlyList<KindDescription> Change(
         IReadOnlyList<KindDescription> kinds, params IReadOnlyList<KindDescription> stale)

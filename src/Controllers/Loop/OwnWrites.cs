@@ -14,7 +14,7 @@ internal sealed class OwnWrites(Watches caches)
 
     private readonly ConcurrentDictionary<ObjectKey, (Write Write, long Version)[]> _byKey = new();
 
-    /// <param name="key">Whose plan it was.</param>
+    /// <param name="key">The key whose plan made the writes.</param>
     /// <param name="written">Successful writes, with the versions that they made.</param>
     public void Record(ObjectKey key, IReadOnlyCollection<(Write Write, long Version)> written)
     {
@@ -42,7 +42,7 @@ internal sealed class OwnWrites(Watches caches)
     }
 
     /// <summary>Finds the resource versions that the caches must reach after a broken connection.</summary>
-    /// <param name="key">Whose plan it was.</param>
+    /// <param name="key">The key whose plan made the writes.</param>
     /// <param name="readVersion">Asks the server for its newest version, which has the write if it was stored.</param>
     public async Task SettleAsync(ObjectKey key, Func<Write, Task<long>> readVersion)
     {

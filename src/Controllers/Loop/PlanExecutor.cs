@@ -46,7 +46,7 @@ internal sealed class PlanExecutor(ApiClient client, EventRecorder recorder)
     }
 
     /// <summary>The newest version that the server has.</summary>
-    /// <param name="kind">Of objects that the user may list.</param>
+    /// <param name="kind">A kind of objects that the user may list.</param>
     public async Task<long> ReadVersionAsync(KindDescription kind, string ns, CancellationToken cancellation)
     {
         ObjectList<KubernetesObject> list = await ListOneAsync(kind, ns, cancellation);

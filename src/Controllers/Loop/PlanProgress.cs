@@ -69,5 +69,11 @@ internal sealed class PlanProgress
         }
     }
 
-    private void Worsen(Outcome outcome) => Outcome = outcome > Outcome ? outcome : Outcome;
+    private void Worsen(Outcome outcome)
+    {
+        if (outcome > Outcome)
+        {
+            Outcome = outcome;
+        }
+    }
 }

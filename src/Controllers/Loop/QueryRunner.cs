@@ -22,7 +22,7 @@ internal sealed class QueryRunner(ApiClient client)
                     ServerQuery.ObjectsOf objects => objects.Then(await ListAsync(objects, cancellation)),
                     ServerQuery.Current current => current.Then(await GetAsync(current, cancellation)),
                     ServerQuery.Access access => access.Then(await ReviewAsync(access.Review, cancellation)),
-                    ServerQuery.Features features => features.Then(await VersionDiscovery.ReadAsync(client, cancellation)),
+                    ServerQuery.Features served => served.Then(await VersionDiscovery.ReadAsync(client, cancellation)),
                     _ => throw new NotSupportedException(query.GetType().Name),
                 };
             }

@@ -30,7 +30,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
         return informer.Lister;
     }
 
-    /// <summary>The same, but a key is queued a while after the first of its changes.</summary>
+    /// <summary>Follows a kind, but a key is queued a while after the first of its changes.</summary>
     public void FollowInBatches<T>(Func<T, IEnumerable<ObjectKey>> keysOf, Func<TimeSpan>? period)
         where T : KubernetesObject, IDescribedKind =>
         Read<T>().AddHandler(new KeyHandler<T>(keysOf, queue) { BatchPeriod = period });
@@ -39,7 +39,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     public ILister<T> FollowNamed<T>(string name, Func<T, IEnumerable<ObjectKey>> keysOf)
         where T : KubernetesObject, IDescribedKind => FollowSelected("", $"metadata.name={name}", keysOf);
 
-    /// <summary>The same for a field selector in one namespace, or in all if that is empty.</summary>
+    /// <summary>Follows a kind for a field selector in one namespace, or in all if that is empty.</summary>
     public ILister<T> FollowSelected<T>(string ns, string fields, Func<T, IEnumerable<ObjectKey>> keysOf)
         where T : KubernetesObject, IDescribedKind
     {
@@ -93,7 +93,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     public SharedInformer<T> Read<T>()
         where T : KubernetesObject, IDescribedKind => Require(informers.For<T>());
 
-    /// <summary>The same with nothing but the metadata of objects, for any kind.</summary>
+    /// <summary>An informer with nothing but the metadata of objects, for any kind.</summary>
     public SharedInformer<PartialObjectMetadata> ReadMetadata(KindDescription kind)
     {
         SharedInformer<PartialObjectMetadata> informer = informers.ForMetadata(kind);
@@ -108,7 +108,7 @@ internal sealed class Watches(SharedInformers informers, Workqueue<ObjectKey> qu
     public ILister<T> ReadByController<T>()
         where T : KubernetesObject, IDescribedKind => ReadBy<T>(ControllerIndex.Name, ControllerIndex.ValuesOf);
 
-    /// <summary>The same, with an index.</summary>
+    /// <summary>Reads a kind, with an index.</summary>
     public ILister<T> ReadBy<T>(string index, Func<T, IEnumerable<string>> valuesOf)
         where T : KubernetesObject, IDescribedKind
     {

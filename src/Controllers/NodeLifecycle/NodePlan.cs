@@ -25,7 +25,7 @@ internal static class NodePlan
     /// <param name="node">The one to plan for.</param>
     /// <param name="pods">On the node; they matter only if it is down.</param>
     /// <param name="heartbeatAge">Since its last heartbeat.</param>
-    /// <param name="eviction">Whether it may lose its pods if it is not ready.</param>
+    /// <param name="eviction">Whether the node may lose its pods if it is not ready.</param>
     public static Plan Of(
         Node node, IEnumerable<Pod> pods, TimeSpan heartbeatAge, Eviction eviction, DateTimeOffset now)
     {
@@ -75,7 +75,11 @@ internal static class NodePlan
                 condition.Message = "Kubelet stopped posting node status.";
             }
 
-            condition.LastTransitionTime = condition.Status == "Unknown" ? condition.LastTransitionTime : now;
+            if (condition.Status != "Unknown")
+            {
+                condition.LastTransitionTime = now;
+            }
+
             condition.Status = "Unknown";
         }
 

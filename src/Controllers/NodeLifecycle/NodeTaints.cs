@@ -24,7 +24,7 @@ internal static class NodeTaints
     ];
 
     /// <summary>All taints that the node should have.</summary>
-    /// <param name="node">With its conditions.</param>
+    /// <param name="node">The node with its conditions.</param>
     /// <param name="eviction">Whether a node that is not ready may have the taint that evicts its pods.</param>
     public static List<Taint> Of(Node node, Eviction eviction, DateTimeOffset now)
     {

@@ -24,7 +24,7 @@ internal static class PodRangePlan
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
 
     /// <param name="cluster">The addresses of all pods.</param>
-    /// <param name="secondary">Their addresses in the other family. A node gets both ranges or none.</param>
+    /// <param name="secondary">The pods' addresses in the other family. A node gets both ranges or none.</param>
     public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes, IPNetwork? secondary = null)
     {
         Node[] waiting = [.. nodes.Where(NeedsRange).OrderBy(static node => node.Metadata.CreationTimestamp)];

@@ -8,7 +8,7 @@ namespace Keelson.Controllers.Ownership;
 /// The objects that belong to an owner: those that refer to it and match its selector. It adopts matching objects that
 /// nobody controls, and releases its own that no longer match (kubernetes, pkg/controller/controller_ref_manager.go).
 /// </summary>
-/// <param name="Kept">With the adopted ones.</param>
+/// <param name="Kept">The objects that the owner keeps or adopts.</param>
 /// <param name="Writes">That adopt and release.</param>
 internal sealed record ControllerRefManager<T>(IReadOnlyList<T> Kept, IReadOnlyList<Write> Writes)
     where T : KubernetesObject

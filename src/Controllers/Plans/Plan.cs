@@ -20,7 +20,7 @@ internal sealed record Plan
     /// </summary>
     public int Size { get; init; }
 
-    /// <summary>If there is one, the plan that follows from its result replaces this one.</summary>
+    /// <summary>If there is a query, the plan that follows from its result replaces this plan.</summary>
     public ServerQuery? Query { get; init; }
 
     /// <summary>

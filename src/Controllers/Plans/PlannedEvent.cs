@@ -1,7 +1,7 @@
 namespace Keelson.Controllers.Plans;
 
 /// <summary>An event for users.</summary>
-/// <param name="Subject">The object that it is about.</param>
+/// <param name="Subject">The object that the event is about.</param>
 /// <param name="Type">"Normal" or "Warning".</param>
 /// <param name="Reason">One word for programs.</param>
 /// <param name="Message">

@@ -4,7 +4,7 @@ namespace Keelson.Controllers.Plans;
 /// <param name="Target">The object as it shall be; of one to patch or to delete, only its identity counts.</param>
 internal abstract record Write(KubernetesObject Target)
 {
-    /// <summary>The event when it has succeeded.</summary>
+    /// <summary>The event when the write has succeeded.</summary>
     public PlannedEvent? Done { get; init; }
 
     /// <summary>The event when the server has refused it.</summary>
@@ -16,7 +16,7 @@ internal abstract record Write(KubernetesObject Target)
     /// </summary>
     public string? Group { get; init; }
 
-    /// <summary>It only asks the server something.</summary>
+    /// <summary>The write only asks the server something.</summary>
     public bool IsReadOnly => this is Confirm or ConfirmAbsence or ConfirmKinds or ConfirmNone;
 
     /// <summary>The same write in a group with the others to its target, which has to exist.</summary>

@@ -19,7 +19,7 @@ internal static class PodGarbagePlan
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(20);
 
-    /// <param name="nodes">Those of the pods, by name.</param>
+    /// <param name="nodes">The nodes of the pods, by name.</param>
     /// <param name="missingSince">When nodes that pods name, and that do not exist, were first missed.</param>
     public static Plan Of(
         IReadOnlyList<Pod> pods,

@@ -11,7 +11,7 @@ internal static class ReplicaCounts
     private const string Failure = "ReplicaFailure";
 
     /// <summary>A status without a failure condition, for a plan that found nothing left to do.</summary>
-    /// <param name="owner">Whose status it is.</param>
+    /// <param name="owner">The set that gets the status.</param>
     public static ReplicaSetStatus Of(ReplicaOwner owner, IReadOnlyCollection<Pod> pods, Moment now) => new()
     {
         Replicas = pods.Count,
@@ -27,7 +27,7 @@ internal static class ReplicaCounts
     /// A status that says why there are too few or too many pods. An earlier reason is kept, or every retry would cause
     /// a write.
     /// </summary>
-    /// <param name="owner">Whose status it is.</param>
+    /// <param name="owner">The set that gets the status.</param>
     public static ReplicaSetStatus WithFailure(
         ReplicaOwner owner, IReadOnlyCollection<Pod> pods, ApiException refusal, Moment now)
     {

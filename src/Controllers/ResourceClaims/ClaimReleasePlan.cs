@@ -36,7 +36,10 @@ internal static class ClaimReleasePlan
             }
             else if (find(user.Name) is { } pod && pod.Metadata.Uid == user.Uid)
             {
-                kept.AddRange(IsDone(pod) ? [] : [user]);
+                if (!IsDone(pod))
+                {
+                    kept.Add(user);
+                }
             }
             else
             {
@@ -79,7 +82,11 @@ internal static class ClaimReleasePlan
     private static Write.UpdateStatus ReserveFor(ResourceClaim claim, List<ResourceClaimConsumerReference> users)
     {
         ResourceClaim changed = claim.Clone();
-        changed.Status = users.Count == 0 && claim.HasFinalizer(DeviceClaims.Finalizer) ? new() : changed.Status;
+        if (users.Count == 0 && claim.HasFinalizer(DeviceClaims.Finalizer))
+        {
+            changed.Status = new();
+        }
+
         changed.Status.ReservedFor = users.Count == 0 ? null : users;
         return new(changed);
     }

@@ -12,7 +12,7 @@ namespace Keelson.Controllers.ResourceClaims;
 /// </summary>
 internal static class DeviceEvictionPlan
 {
-    /// <param name="taintsOf">Those of a device that have the effect NoExecute.</param>
+    /// <param name="taintsOf">The taints of a device that have the effect NoExecute.</param>
     /// <param name="find">Any pod of the claim's namespace, by name.</param>
     public static Plan Of(
         ResourceClaim claim,

@@ -22,7 +22,7 @@ internal sealed class ServiceRangeController : IController
         ? ServiceRangePlan.Of(range, _ranges.List(), _addresses.List(), now)
         : Plan.Nothing;
 
-    /// <summary>Only these depend on other objects.</summary>
+    /// <summary>Only terminating ranges depend on other objects.</summary>
     private IEnumerable<ObjectKey> Terminating() =>
         _ranges.List().Where(static cidr => cidr.Metadata.DeletionTimestamp is not null).Select(ObjectKey.Of);
 }

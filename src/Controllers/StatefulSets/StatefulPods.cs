@@ -20,7 +20,7 @@ internal static class StatefulPods
         pod.Metadata.Name = Ordinals.NameOf(set, ordinal);
         pod.Spec.Hostname = pod.Metadata.Name;
         pod.Spec.Subdomain = set.Spec.ServiceName;
-        (pod.Metadata.Labels ??= [])[RevisionHistory.PodLabel] = revision;
+        (pod.Metadata.Labels ??= [])[ControllerRevisions.PodLabel] = revision;
         Label(set, pod);
         Mount(set, pod);
         return pod;

@@ -32,7 +32,7 @@ internal sealed class StatefulSetController : IController
             return Plan.Nothing;
         }
 
-        var history = RevisionHistory.Of(
+        var history = ControllerRevisions.Of(
             StatefulSetPlan.OwnerOf(set), _revisions.WithOrphans(set), name => _allRevisions.Find(key.Namespace, name));
         Plan plan =
             StatefulSetPlan.Of(set, history, _pods.WithOrphans(set), name => _claims.Find(key.Namespace, name), now);

@@ -18,7 +18,7 @@ internal static class StatefulSetPlan
     /// <param name="findClaim">Any volume claim in its namespace, by name.</param>
     public static Plan Of(
         StatefulSet set,
-        RevisionHistory history,
+        ControllerRevisions history,
         IEnumerable<Pod> candidates,
         Func<string, PersistentVolumeClaim?> findClaim,
         Moment now)
@@ -61,12 +61,12 @@ internal static class StatefulSetPlan
     }
 
     private static StatefulSetStatus StatusOf(
-        StatefulSet set, RevisionHistory history, string current, IReadOnlyList<Pod> pods, Moment now)
+        StatefulSet set, ControllerRevisions history, string current, IReadOnlyList<Pod> pods, Moment now)
     {
         string latest = history.Latest.Metadata.Name;
         Pod[] ready = [.. pods.Where(static pod => pod.Status.Phase == "Running" && PodStates.IsReady(pod))];
         ILookup<string, Pod> staying =
-            pods.Where(static pod => pod.Metadata.DeletionTimestamp is null).ToLookup(RevisionHistory.LabelOf);
+            pods.Where(static pod => pod.Metadata.DeletionTimestamp is null).ToLookup(ControllerRevisions.LabelOf);
         int updated = staying[latest].Count();
         bool isComplete = set.Spec.UpdateStrategy.Type == "RollingUpdate"
             && pods.Count == set.Spec.Replicas && updated == pods.Count && ready.Length == pods.Count;
@@ -88,9 +88,9 @@ internal static class StatefulSetPlan
 
     /// <summary>Revisions that are in use do not count towards the limit. A negative one keeps all.</summary>
     private static IEnumerable<Write> Prune(
-        StatefulSet set, RevisionHistory history, string current, IReadOnlyList<Pod> pods)
+        StatefulSet set, ControllerRevisions history, string current, IReadOnlyList<Pod> pods)
     {
-        HashSet<string> used = [current, .. pods.Select(RevisionHistory.LabelOf)];
+        HashSet<string> used = [current, .. pods.Select(ControllerRevisions.LabelOf)];
         return set.Spec.RevisionHistoryLimit is >= 0 and int limit
             ? history.Older.Where(old => !used.Contains(old.Metadata.Name)).SkipLast(limit)
                 .Select(static old => new Write.Delete(old))

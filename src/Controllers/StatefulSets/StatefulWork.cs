@@ -10,7 +10,7 @@ namespace Keelson.Controllers.StatefulSets;
 /// What happens next to a StatefulSet's pods (kubernetes, pkg/controller/statefulset/stateful_set_control.go): missing
 /// ones come, lowest first; then surplus ones go, highest first; then outdated ones are replaced, highest first.
 /// </summary>
-/// <param name="pods">Its pods by their ordinals.</param>
+/// <param name="pods">The set's pods by their ordinals.</param>
 internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, StatefulClaims claims, Moment now)
 {
     private const int CreationsMax = 250;
@@ -127,7 +127,7 @@ internal sealed class StatefulWork(StatefulSet set, Dictionary<long, Pod> pods, 
         long lowest = _wanted.Start + (set.Spec.UpdateStrategy.RollingUpdate?.Partition ?? 0);
         for (long ordinal = _wanted.End - 1; ordinal >= lowest && pods.TryGetValue(ordinal, out Pod? pod); ordinal--)
         {
-            if (RevisionHistory.LabelOf(pod) != revision)
+            if (ControllerRevisions.LabelOf(pod) != revision)
             {
                 Delete(pod);
                 return;

@@ -14,7 +14,8 @@ internal sealed class TaintEvictionController : IController
     private readonly ILister<Pod> _pods;
 
     /// <summary>By node: the pods whose time on it runs out.</summary>
-    private readonly ConcurrentDictionary<string, IReadOnlyList<Countdown>> _countdowns = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, IReadOnlyList<EvictionCountdown>> _countdowns =
+        new(StringComparer.Ordinal);
 
     public TaintEvictionController(Watches watches)
     {
@@ -27,13 +28,13 @@ internal sealed class TaintEvictionController : IController
 
     public Plan PlanFor(ObjectKey key, Moment now)
     {
-        _countdowns.TryRemove(key.Name, out IReadOnlyList<Countdown>? before);
+        _countdowns.TryRemove(key.Name, out IReadOnlyList<EvictionCountdown>? before);
         if (_nodes.Find("", key.Name) is not { } node)
         {
             return Plan.Nothing;
         }
 
-        (Plan plan, IReadOnlyList<Countdown> running) =
+        (Plan plan, IReadOnlyList<EvictionCountdown> running) =
             TaintEvictionPlan.Of(node, _pods.ByIndex(PodsByNode.Name, key.Name), before ?? [], now);
         if (running.Count > 0)
         {

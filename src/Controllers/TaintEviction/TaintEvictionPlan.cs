@@ -13,27 +13,27 @@ internal static class TaintEvictionPlan
 {
     private const string Reason = "TaintManagerEviction";
 
-    /// <param name="node">With its taints; only those with the effect NoExecute count.</param>
+    /// <param name="node">Only the node's taints with the effect NoExecute count.</param>
     /// <param name="pods">On the node.</param>
     /// <param name="before">The countdowns of the last plan.</param>
     /// <remarks>
     /// The date in a taint does not count. After a start of the controller, as after a night in which everything was
     /// off, nodes have the full time to come back.
     /// </remarks>
-    public static (Plan Plan, IReadOnlyList<Countdown> Countdowns) Of(
-        Node node, IReadOnlyList<Pod> pods, IReadOnlyList<Countdown> before, Moment now)
+    public static (Plan Plan, IReadOnlyList<EvictionCountdown> Countdowns) Of(
+        Node node, IReadOnlyList<Pod> pods, IReadOnlyList<EvictionCountdown> before, Moment now)
     {
         Taint[] taints = [.. (node.Spec.Taints ?? []).Where(static taint => taint.Effect == "NoExecute")];
         var starts =
             before.ToDictionary(static countdown => countdown.Pod.Metadata.Uid, static countdown => countdown.Start);
-        Countdown[] running =
+        EvictionCountdown[] running =
         [
             .. from pod in pods
                let length = LengthOf(pod, taints)
                where length is not null
-               select new Countdown(pod, starts.GetValueOrDefault(pod.Metadata.Uid, now.Elapsed), length.Value),
+               select new EvictionCountdown(pod, starts.GetValueOrDefault(pod.Metadata.Uid, now.Elapsed), length.Value),
         ];
-        IEnumerable<Countdown> cancelled = before.Where(countdown => countdown.End > now.Elapsed)
+        IEnumerable<EvictionCountdown> cancelled = before.Where(countdown => countdown.End > now.Elapsed)
             .ExceptBy(running.Select(static countdown => countdown.Pod.Metadata.Uid), static countdown =>
                 countdown.Pod.Metadata.Uid);
         var plan = new Plan

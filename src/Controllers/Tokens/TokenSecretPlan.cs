@@ -38,7 +38,7 @@ internal sealed class TokenSecretPlan(AsymmetricAlgorithm key, string rootCertif
             : Plan.Nothing;
     }
 
-    /// <param name="secret">Of the type for tokens.</param>
+    /// <param name="secret">A secret of the type for tokens.</param>
     /// <param name="account">The cached one of the name that it gives.</param>
     public Plan Of(Secret secret, ServiceAccount? account)
     {

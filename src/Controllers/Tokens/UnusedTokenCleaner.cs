@@ -39,8 +39,8 @@ internal sealed class UnusedTokenCleaner : IController
             ? Of(secret, _pods.List(key.Namespace), tracking, _period, now)
             : Plan.Nothing;
 
-    /// <param name="secret">Its account lists it.</param>
-    /// <param name="pods">Of its namespace.</param>
+    /// <param name="secret">A secret that its service account lists.</param>
+    /// <param name="pods">The pods of the secret's namespace.</param>
     /// <param name="tracking">Says since when the use of tokens is noted.</param>
     /// <param name="period">How long a token has to be unused.</param>
     public static Plan Of(Secret secret, IEnumerable<Pod> pods, ConfigMap tracking, TimeSpan period, DateTimeOffset now)

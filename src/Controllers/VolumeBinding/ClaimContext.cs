@@ -8,6 +8,6 @@ namespace Keelson.Controllers.VolumeBinding;
 /// At least the one that it names; if it names none, those that name it, and, unless its class waits for a pod, a best
 /// one of the available volumes or else those that are pending.
 /// </param>
-/// <param name="Pods">Those that name it.</param>
+/// <param name="Pods">The pods that name the claim.</param>
 internal sealed record ClaimContext(
     IReadOnlyList<PersistentVolume> Volumes, IReadOnlyList<StorageClass> Classes, IReadOnlyList<Pod> Pods);

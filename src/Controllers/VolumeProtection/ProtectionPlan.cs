@@ -31,8 +31,8 @@ internal static class ProtectionPlan
     /// The cache may not know a pod that has just begun, so the server is asked for all of the namespace: once for all
     /// the claims that go together.
     /// </summary>
-    /// <param name="claims">Of one namespace.</param>
-    /// <param name="podsOf">Those that name a claim.</param>
+    /// <param name="claims">The claims of one namespace.</param>
+    /// <param name="podsOf">The pods that name a claim.</param>
     public static Plan Of(
         IEnumerable<PersistentVolumeClaim> claims, Func<PersistentVolumeClaim, IReadOnlyList<Pod>> podsOf)
     {

@@ -30,6 +30,7 @@ internal static class MasterTroubles
         [nameof(MasterLogMessages.CloudConfigUnusable)] = new("cloud", Reloaded) { HasSubject = false },
         [nameof(ApiLogMessages.AuditFieldUnknown)] = new("audit", "correct the policy, and restart this master"),
         [nameof(ApiLogMessages.VersionNotLowered)] = new("versions", "remove the flag, and restart this master"),
+        [nameof(ApiLogMessages.ValidationNotRelaxed)] = new("versions", "remove the flag, and restart this master"),
         [nameof(ApiLogMessages.VersionNotRaised)] =
             new("versions", "the version then rises by itself") { Patience = Minute },
         [nameof(ApiLogMessages.ServiceRangeDiffers)] =

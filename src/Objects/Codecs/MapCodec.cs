@@ -24,7 +24,7 @@ internal static class MapCodec
         {
             while (json.NextProperty())
             {
-                string name = RecentTexts.Of(json.Name);
+                string name = StringCache.Of(json.Name);
                 if (map.ContainsKey(name))
                 {
                     json.NoteDuplicate();

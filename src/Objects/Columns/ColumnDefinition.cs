@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Columns;
 
 /// <summary>The definition of a table's column.</summary>
-/// <param name="Name">kubectl shows it in upper case.</param>
+/// <param name="Name">kubectl shows the name in upper case.</param>
 /// <param name="Type">"string", "integer", "boolean" or "date".</param>
 /// <param name="Description">For people.</param>
 internal sealed record ColumnDefinition(string Name, string Type, string Description)

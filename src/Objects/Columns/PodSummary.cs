@@ -56,9 +56,14 @@ internal struct PodSummary
 
         if (pod.Metadata.DeletionTimestamp is not null)
         {
-            summary.Status = pod.Status.Reason == "NodeLost" ? "Unknown"
-                : pod.Status.Phase is "Succeeded" or "Failed" ? summary.Status
-                : "Terminating";
+            if (pod.Status.Reason == "NodeLost")
+            {
+                summary.Status = "Unknown";
+            }
+            else if (pod.Status.Phase is not ("Succeeded" or "Failed"))
+            {
+                summary.Status = "Terminating";
+            }
         }
 
         return summary;
@@ -135,7 +140,10 @@ internal struct PodSummary
             else if (container.State.Terminated is { } ended)
             {
                 Status = ReasonOf(ended);
-                failure = ended.ExitCode != 0 ? Status : failure;
+                if (ended.ExitCode != 0)
+                {
+                    failure = Status;
+                }
             }
             else if (container is { Ready: true, State.Running: not null })
             {
@@ -149,10 +157,18 @@ internal struct PodSummary
             // At least one container has completed; the others may still run.
             bool isReady = _pod.Status.Conditions?.Exists(
                 static condition => condition is { Type: "Ready", Status: "True" }) == true;
-            Status = isRunning && isReady ? "Running"
-                : failure.Length > 0 ? failure
-                : isRunning ? "NotReady"
-                : Status;
+            if (isRunning && isReady)
+            {
+                Status = "Running";
+            }
+            else if (failure.Length > 0)
+            {
+                Status = failure;
+            }
+            else if (isRunning)
+            {
+                Status = "NotReady";
+            }
         }
     }
 }

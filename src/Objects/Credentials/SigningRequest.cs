@@ -78,7 +78,7 @@ internal sealed class SigningRequest
     public bool HasNames(int tag) => _names.Exists(name => name.Tag == tag);
 
     /// <summary>Why the request does not prove that its author has the key; null if it does.</summary>
-    /// <param name="ed25519">Without it, such a signature cannot be verified.</param>
+    /// <param name="ed25519">Without this verifier, an Ed25519 signature cannot be verified.</param>
     public string? FindSignatureError(SignatureVerifier? ed25519)
     {
         try

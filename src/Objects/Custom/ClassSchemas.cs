@@ -20,7 +20,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
     /// <summary>The printer columns of the fields that declare one.</summary>
     public List<CustomResourceColumnDefinition> Columns { get; } = [];
 
-    /// <param name="type">The options know it.</param>
+    /// <param name="type">A type that the serializer's options know.</param>
     /// <param name="path">Leads to its values in an object: ".spec".</param>
     public JSONSchemaProps Of(Type type, string path)
     {
@@ -135,8 +135,16 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
             field.Pattern = marks.Pattern;
         }
 
-        field.Minimum = marks.Minimum > (field.Minimum ?? double.NegativeInfinity) ? marks.Minimum : field.Minimum;
-        field.Maximum = marks.Maximum < (field.Maximum ?? double.PositiveInfinity) ? marks.Maximum : field.Maximum;
+        if (marks.Minimum > (field.Minimum ?? double.NegativeInfinity))
+        {
+            field.Minimum = marks.Minimum;
+        }
+
+        if (marks.Maximum < (field.Maximum ?? double.PositiveInfinity))
+        {
+            field.Maximum = marks.Maximum;
+        }
+
         long? max = marks.MaxLength > 0 ? marks.MaxLength : null;
         field.MaxLength = field.Type == "string" || field.XKubernetesIntOrString ? max : null;
         field.MaxItems = field.Type == "array" ? max : null;

@@ -179,7 +179,14 @@ internal sealed partial class JsonPathText(string text)
                 return text[start..(_at - end.Length)];
             }
 
-            quote = quote == '\0' && text[_at] is '"' or '\'' ? text[_at] : quote == text[_at] ? '\0' : quote;
+            if (quote == '\0' && text[_at] is '"' or '\'')
+            {
+                quote = text[_at];
+            }
+            else if (quote == text[_at])
+            {
+                quote = '\0';
+            }
         }
 
         return null;

@@ -28,8 +28,11 @@ internal static class PropertyInitializers
 
     public static void Apply(JsonNode? json, JsonTypeInfo info)
     {
-        info = Nullable.GetUnderlyingType(info.Type) is { } inner && info.Kind != JsonTypeInfoKind.None
-            ? info.Options.GetTypeInfo(inner) : info;
+        if (Nullable.GetUnderlyingType(info.Type) is { } inner && info.Kind != JsonTypeInfoKind.None)
+        {
+            info = info.Options.GetTypeInfo(inner);
+        }
+
         if (info.Kind == JsonTypeInfoKind.Object && json is JsonObject fields)
         {
             ApplyToObject(fields, DerivedOf(fields, info));

@@ -54,7 +54,10 @@ internal static class PodDefaults
     {
         foreach (ContainerPort port in container.Ports ?? [])
         {
-            port.HostPort = port.HostPort == 0 ? port.ContainerPortValue : port.HostPort;
+            if (port.HostPort == 0)
+            {
+                port.HostPort = port.ContainerPortValue;
+            }
         }
     }
 
@@ -73,7 +76,10 @@ internal static class PodDefaults
             }
         }
 
-        pod.Requests = requests.Count > 0 ? requests : pod.Requests;
+        if (requests.Count > 0)
+        {
+            pod.Requests = requests;
+        }
     }
 
     private static void CompleteHugePages(ResourceRequirements pod, Dictionary<string, Quantity> limits)

@@ -19,7 +19,7 @@ internal static class PodRequests
     public static Dictionary<string, Quantity> Sum(PodSpec spec) =>
         Sum(spec, static requirements => requirements.Requests);
 
-    /// <summary>The same for requests or limits.</summary>
+    /// <summary>The sum for requests or limits.</summary>
     public static Dictionary<string, Quantity> Sum(
         PodSpec spec, Func<ResourceRequirements, Dictionary<string, Quantity>?> amountsOf)
     {
@@ -30,7 +30,10 @@ internal static class PodRequests
             Dictionary<string, Quantity> now = new(sidecars);
             Add(now, amountsOf(container.Resources));
             Raise(max, now);
-            sidecars = container.RestartPolicy == "Always" ? now : sidecars;
+            if (container.RestartPolicy == "Always")
+            {
+                sidecars = now;
+            }
         }
 
         foreach (Container container in spec.Containers ?? [])

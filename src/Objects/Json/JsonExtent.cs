@@ -20,7 +20,7 @@ internal static class JsonExtent
     public static int LengthOf(ReadOnlySpan<byte> json) =>
         FindLength(json) is > 0 and var length ? length : throw new JsonException("unexpected end of JSON input");
 
-    /// <summary>The same, but 0 if the bracket is not closed.</summary>
+    /// <summary>The length of an object or array; 0 if its bracket is not closed.</summary>
     public static int FindLength(ReadOnlySpan<byte> json)
     {
         (int depth, uint escaped, uint inString) = (0, 0, 0);
@@ -63,7 +63,7 @@ internal static class JsonExtent
         }
     }
 
-    /// <summary>The same for an object or array whose length is known.</summary>
+    /// <summary>Skips an object or array whose length is known.</summary>
     public static void Skip(scoped ref Utf8JsonReader reader, scoped ref ReadOnlySpan<byte> text, int length)
     {
         text = text[((int)reader.TokenStartIndex + length - 1)..];

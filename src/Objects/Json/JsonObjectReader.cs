@@ -215,15 +215,15 @@ public ref struct JsonObjectReader
     }
 
     /// <summary><see cref="Name"/> as a string.</summary>
-    internal readonly string NameText() => RecentTexts.Of(Name);
+    internal readonly string NameText() => StringCache.Of(Name);
 
     /// <summary>Called after the document's value; only white space may follow.</summary>
     public void End() => _json.Read();
 
     public string Text() => _json.TokenType switch
     {
-        JsonTokenType.String when _shared is not null && _json.ValueSpan.Length > RecentTexts.LengthMax => SharedText(),
-        JsonTokenType.String => RecentTexts.Of(_json),
+        JsonTokenType.String when _shared is not null && _json.ValueSpan.Length > StringCache.LengthMax => SharedText(),
+        JsonTokenType.String => StringCache.Of(_json),
         JsonTokenType.Null => "",
         _ => throw Mismatch("a string"),
     };

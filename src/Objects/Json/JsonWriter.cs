@@ -48,7 +48,7 @@ public sealed class JsonWriter
         Raw(name);
     }
 
-    /// <summary>The same for an arbitrary name.</summary>
+    /// <summary>Begins a property with an arbitrary name.</summary>
     public void Property(string name)
     {
         Separate();

@@ -19,7 +19,7 @@ internal sealed record FieldChanges(FieldSet Set, FieldSet Removed)
             ? TypedDiff.Between(before, after, ValueLayout.Of(after.Kind))
             : BetweenJson(before, after);
 
-    /// <summary>The same for any kind, by way of JSON.</summary>
+    /// <summary>Finds the changes for any kind, by way of JSON.</summary>
     public static FieldChanges BetweenJson(KubernetesObject before, KubernetesObject after)
     {
         var output = new PooledBuffer();

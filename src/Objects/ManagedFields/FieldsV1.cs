@@ -87,7 +87,7 @@ internal static class FieldsV1
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             bool isSelf = reader.ValueTextEquals("."u8);
-            string? step = isSelf ? null : PathSteps.Read(RecentTexts.Of(reader));
+            string? step = isSelf ? null : PathSteps.Read(StringCache.Of(reader));
             isMember |= isSelf;
             reader.Read();
             if (step is null)

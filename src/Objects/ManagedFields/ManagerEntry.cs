@@ -5,7 +5,7 @@ namespace Keelson.Objects.ManagedFields;
 
 /// <summary>An entry of managedFields. Its fields are not parsed until they are read or changed.</summary>
 /// <param name="apiVersion">The version in which its fields are named.</param>
-/// <param name="text">Its fields; null for none.</param>
+/// <param name="text">The manager's fields; null for none.</param>
 internal sealed class ManagerEntry(ManagerId name, string apiVersion, RawJson? text = null)
 {
     private FieldSet? _fields = text is null ? FieldSet.Empty : null;
@@ -15,20 +15,20 @@ internal sealed class ManagerEntry(ManagerId name, string apiVersion, RawJson? t
 
     public string ApiVersion => apiVersion;
 
-    /// <summary>When it last changed the object.</summary>
+    /// <summary>When the manager last changed the object.</summary>
     public DateTimeOffset? Time { get; set; }
 
     /// <exception cref="ObjectFormatException">The entry's text is no set of fields.</exception>
     public FieldSet Fields
     {
-        get => _fields ??= RecentFields.Read(_text!);
+        get => _fields ??= FieldSetCache.Read(_text!);
         set => (_text, _fields) = (ReferenceEquals(value, _fields) ? _text : null, value);
     }
 
     /// <summary>True if the fields are already parsed, and empty; this never parses the text.</summary>
     public bool IsKnownEmpty => _fields is { IsEmpty: true };
 
-    /// <summary>False only if it has none of the paths.</summary>
+    /// <summary>False only if the manager has none of the paths.</summary>
     public bool MayHaveAny(FieldSet paths) =>
         !paths.IsEmpty && (_fields is not null || FieldsV1.MayHaveAny(_text!, paths));
 

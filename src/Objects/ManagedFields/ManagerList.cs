@@ -96,7 +96,7 @@ internal sealed class ManagerList
 
     /// <summary>Removes the fields that a write changed from the other managers of one version.</summary>
     /// <param name="apiVersion">In which the changes are named.</param>
-    /// <param name="type">Of objects in that version.</param>
+    /// <param name="type">The type of objects in that version.</param>
     /// <param name="writer">Keeps its fields.</param>
     /// <returns>The managers whose fields got another value, with those fields.</returns>
     public List<(ManagerId Manager, FieldSet Fields)> RemoveChanged(
@@ -130,7 +130,11 @@ internal sealed class ManagerList
         if (!changes.Set.IsEmpty || manager.MayHaveAny(changes.Removed))
         {
             manager.Fields = ValueFields.Fit(manager.Fields, type).Except(changes.Removed).Union(changes.Set);
-            manager.Time = changes.Set.IsEmpty ? manager.Time : now;
+            if (!changes.Set.IsEmpty)
+            {
+                manager.Time = now;
+            }
+
             Put(manager);
         }
 

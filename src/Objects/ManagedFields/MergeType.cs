@@ -34,7 +34,7 @@ internal readonly record struct MergeType
     /// <summary>Set by this schema or by an ancestor.</summary>
     private bool PreservesUnknown { get; init; }
 
-    /// <summary>Of a whole object.</summary>
+    /// <summary>The type of a whole object.</summary>
     public static MergeType Of(Schema root) => new() { Schema = root, PreservesUnknown = root.PreservesUnknown };
 
     public bool Declares(string name) => IsImplicit(name) || Schema?.Properties.ContainsKey(name) == true;
@@ -79,7 +79,7 @@ internal readonly record struct MergeType
         return parts;
     }
 
-    /// <summary>The same in the order of their steps; items with equal keys become one part.</summary>
+    /// <summary>A value's parts in the order of their steps; items with equal keys become one part.</summary>
     public List<ValuePart> SplitSorted(JsonElement value)
     {
         List<ValuePart> parts = Split(value);

@@ -50,7 +50,7 @@ internal static class PathSteps
         return Write("k:", keys);
     }
 
-    /// <summary>The same for an item of a generated class. Its keys are strings or integers.</summary>
+    /// <summary>The step for an item of a generated class. Its keys are strings or integers.</summary>
     public static string OfItem(object item, ValueLayout list)
     {
         var json = new JsonWriter(new PooledBuffer());
@@ -142,7 +142,7 @@ internal static class PathSteps
 
     private static string Finish(PooledBuffer step)
     {
-        string text = RecentTexts.Of(step.Written);
+        string text = StringCache.Of(step.Written);
         step.Release();
         return Escape(text);
     }

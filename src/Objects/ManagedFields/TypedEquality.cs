@@ -62,7 +62,7 @@ internal static class TypedEquality
     {
         if ((left, right) is (Dictionary<string, Quantity> one, Dictionary<string, Quantity> other))
         {
-            // Every container has these, and they would be boxed.
+            // Every container has maps of quantities, and they would be boxed.
             return MapCodec.AreEqual(one, other, HaveEqualText);
         }
 

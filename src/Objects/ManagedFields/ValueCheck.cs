@@ -34,7 +34,7 @@ internal sealed class ValueCheck
         string? expected = (schema.Type, value.ValueKind) switch
         {
             (_, JsonValueKind.Null) or (SchemaType.Any, _) => null,
-            // Its schema names no type, so only decoding refuses a list or a map.
+            // The value's schema names no type, so only decoding refuses a list or a map.
             (SchemaType.IntOrString, _) when schema.Format != Schema.QuantityFormat => null,
             (SchemaType.Object, var found) => found == JsonValueKind.Object ? null : "map",
             (SchemaType.Array, var found) => found == JsonValueKind.Array ? null : "list",

@@ -10,7 +10,7 @@ internal static class ValueFields
     /// What applying a value claims: its leaves, the items of its lists and the entries of its maps. A declared field
     /// that has parts is not claimed itself.
     /// </summary>
-    /// <param name="hasEmptyLists">Whether those count too, which nobody can claim.</param>
+    /// <param name="hasEmptyLists">Whether empty lists count too, which nobody can claim.</param>
     public static FieldSet Of(JsonElement value, MergeType type, bool hasEmptyLists = false) => !type.IsGranular(value)
         ? FieldSet.Leaf
         : FieldSet.Of(

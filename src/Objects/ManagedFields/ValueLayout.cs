@@ -13,7 +13,7 @@ internal sealed class ValueLayout(FieldRow row, FieldShape shape, MergeType type
 {
     private static readonly ConcurrentDictionary<KindDescription, ValueLayout> Kinds = new();
 
-    /// <summary>Of the field, in the table of its type.</summary>
+    /// <summary>The index of the field, in the table of its type.</summary>
     public int Index { get; private init; }
 
     public string Name => row.Name;
@@ -26,16 +26,18 @@ internal sealed class ValueLayout(FieldRow row, FieldShape shape, MergeType type
 
     public MergeType Type => type;
 
-    /// <summary>Its fields or items have managers of their own.</summary>
+    /// <summary>The value's fields or items have managers of their own.</summary>
     public bool IsGranular { get; } = shape == FieldShape.List
         ? !type.IsAtomicList
         : !type.IsAtomicObject && (shape == FieldShape.Map || row.Type == FieldType.Object);
 
-    /// <summary>Of the items of a list, or the values of a map.</summary>
+    /// <summary>The layout of the items of a list, or the values of a map.</summary>
     public ValueLayout Item =>
         field ??= new(row, FieldShape.Single, shape == FieldShape.List ? type.Item : type.Member(""), depth + 1);
 
-    /// <summary>Of an object, in the order of their steps. The whole object's managedFields are left out.</summary>
+    /// <summary>
+    /// The fields of an object, in the order of their steps. The whole object's managedFields are left out.
+    /// </summary>
     public ValueLayout[] Fields => field ??=
     [
         .. row.Object!.Fields

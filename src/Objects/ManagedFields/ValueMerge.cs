@@ -6,7 +6,7 @@ namespace Keelson.Objects.ManagedFields;
 /// <summary>Merges an applied configuration into an object (structured-merge-diff, typed/merge.go).</summary>
 internal static class ValueMerge
 {
-    /// <param name="applied">It has passed <see cref="ValueCheck"/>.</param>
+    /// <param name="applied">The applied value has passed <see cref="ValueCheck"/>.</param>
     public static JsonElement Of(JsonElement live, JsonElement applied, MergeType type) =>
         JsonValues.Write(json => Write(json, live, applied, type));
 
@@ -57,7 +57,7 @@ internal static class ValueMerge
             }
             else if (l < left.Count && (r == right.Count || (shared.Count > 0 && shared.Peek() != left[l].Step)))
             {
-                // It is emitted at its position in the applied list.
+                // The item is emitted at its position in the applied list.
                 l++;
             }
             else

@@ -62,7 +62,7 @@ internal abstract class DocumentNode
         {
             JsonTokenType.StartObject => ReadObject(ref reader, problems),
             JsonTokenType.StartArray => ReadList(ref reader, problems),
-            JsonTokenType.String => new DocumentScalar(ScalarKind.Text, RecentTexts.Of(reader)),
+            JsonTokenType.String => new DocumentScalar(ScalarKind.Text, StringCache.Of(reader)),
             JsonTokenType.Number => new DocumentScalar(
                 ScalarKind.Number, System.Text.Encoding.ASCII.GetString(reader.ValueSpan)),
             JsonTokenType.True => DocumentScalar.True,
@@ -76,7 +76,7 @@ internal abstract class DocumentNode
         while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
             long offset = reader.TokenStartIndex;
-            string name = RecentTexts.Of(reader);
+            string name = StringCache.Of(reader);
             reader.Read();
             DocumentNode member = Read(ref reader, problems);
             if (!value.Members.TryAdd(name, member))

@@ -32,7 +32,7 @@ internal ref struct ProtoObjectReader
         return copy.WireType == WireType.Length && copy.ReadBytes().IsEmpty;
     }
 
-    public string Text() => RecentTexts.Of(_message.ReadBytes());
+    public string Text() => StringCache.Of(_message.ReadBytes());
 
     /// <summary>The value as a slice of the message.</summary>
     public ReadOnlySpan<byte> Span() => _message.ReadBytes();

@@ -37,7 +37,7 @@ internal sealed class QuotaCounter(IEnumerable<DeviceClass> classes)
         || (kind is { Group: "resource.k8s.io", Plural: "resourceclaims" } && IsShared(resource));
 
     /// <inheritdoc cref="QuotaUsage.Of"/>
-    /// <param name="pod">The one that a claim was made for. What it is charged is not charged again.</param>
+    /// <param name="pod">The pod that a claim was made for. What the pod is charged is not charged again.</param>
     public Dictionary<string, Quantity> Of(KubernetesObject value, ResourceQuotaSpec quota, Pod? pod = null)
     {
         Dictionary<string, Quantity> usage = QuotaUsage.Of(value, quota);

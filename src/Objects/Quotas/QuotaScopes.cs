@@ -27,7 +27,7 @@ internal static class QuotaScopes
             _ => false,
         };
 
-    /// <param name="classes">Of an object; one that matches is enough.</param>
+    /// <param name="classes">The classes of an object; one that matches is enough.</param>
     private static bool Match(string?[] classes, string test, List<string>? names) =>
         classes.Where(static name => !string.IsNullOrEmpty(name)).DefaultIfEmpty().Any(name => test switch
         {

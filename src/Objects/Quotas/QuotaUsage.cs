@@ -33,7 +33,7 @@ internal static class QuotaUsage
     };
 
     /// <summary>By resource, without amounts of zero; empty if the object is outside of the quota's scopes.</summary>
-    /// <param name="value">Its metadata is enough, except for pods, services and both kinds of claims.</param>
+    /// <param name="value">An object's metadata is enough, except for pods, services and both kinds of claims.</param>
     /// <param name="quota">Only its scopes count.</param>
     public static Dictionary<string, Quantity> Of(KubernetesObject value, ResourceQuotaSpec quota)
     {
@@ -92,7 +92,11 @@ internal static class QuotaUsage
         Quantity asked = claim.Spec.Resources.Requests?.GetValueOrDefault("storage") ?? default;
         Quantity given = claim.Status.AllocatedResources?.GetValueOrDefault("storage") ?? default;
         Quantity size = given > asked ? given : asked;
-        size = size.IsWhole ? size : Quantity.Of(size.Value, size.Format);
+        if (!size.IsWhole)
+        {
+            size = Quantity.Of(size.Value, size.Format);
+        }
+
         string? name = claim.Metadata.Annotations?.GetValueOrDefault(WellKnown.BetaClassAnnotation)
             ?? claim.Spec.StorageClassName;
         return string.IsNullOrEmpty(name)

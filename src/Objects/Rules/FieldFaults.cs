@@ -82,7 +82,7 @@ public sealed class FieldFaults
     public void Forbidden(FieldPath field, string detail) =>
         Add("FieldValueForbidden", field, "Forbidden", FieldValue.Omitted, detail);
 
-    /// <param name="field">Its path.</param>
+    /// <param name="field">The field's path.</param>
     /// <param name="value">The value.</param>
     /// <param name="supported">The allowed values, in the order in which the message lists them.</param>
     public void NotSupported(FieldPath field, FieldValue value, params ReadOnlySpan<string> supported) =>

@@ -32,7 +32,10 @@ internal sealed class Re2Set
             _ascii |= part.AsciiBits(ignoresCase);
         }
 
-        _ascii = isNegated ? ~_ascii : _ascii;
+        if (isNegated)
+        {
+            _ascii = ~_ascii;
+        }
     }
 
     public static Re2Set Of(int character, bool ignoresCase) => character < AsciiCount

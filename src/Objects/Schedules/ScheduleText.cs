@@ -24,7 +24,7 @@ internal sealed record ScheduleText(IReadOnlyList<ulong> Fields, long Seconds, s
     private static readonly FieldBounds[] Bounds =
         [new(0, 59, []), new(0, 23, []), new(1, 31, []), new(1, 12, Months), new(0, 6, Days)];
 
-    /// <summary>Null if it is a schedule.</summary>
+    /// <summary>Null if the text is a schedule.</summary>
     public static string? Validate(string schedule)
     {
         try

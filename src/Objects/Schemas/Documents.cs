@@ -46,7 +46,7 @@ internal static class Documents
         return value is DocumentScalar { Kind: ScalarKind.Text } text ? text.Text : FieldValue.Of(value, Write);
     }
 
-    /// <summary>As Go prints it for people, which differs from JSON for large and small fractions.</summary>
+    /// <summary>As Go prints a number for people, which differs from JSON for large and small fractions.</summary>
     public static string PrintNumber(DocumentScalar number) =>
         IntegerOf(number) is null && double.Parse(number.Text, CultureInfo.InvariantCulture) is var real
             && double.IsFinite(real)
@@ -89,7 +89,7 @@ internal static class Documents
         }
     }
 
-    /// <summary>The same into an object that was already begun.</summary>
+    /// <summary>Writes the members into an object that was already begun.</summary>
     public static void WriteMembers(JsonWriter json, DocumentObject value)
     {
         KeyValuePair<string, DocumentNode>[] members = [.. value.Members];

@@ -25,7 +25,7 @@ internal static class EmbeddedMetadata
         }
     }
 
-    /// <summary>The same at every depth.</summary>
+    /// <summary>Coerces the metadata of embedded resources at every depth.</summary>
     public static void PruneAll(DocumentNode value, Schema? schema)
     {
         if (schema is not null && value is DocumentObject fields)

@@ -32,13 +32,13 @@ internal sealed class Schema
 
     public IReadOnlyDictionary<string, Schema> Properties { get; init; } = ReadOnlyDictionary<string, Schema>.Empty;
 
-    /// <summary>Of the values of a map: additionalProperties, if that is a schema.</summary>
+    /// <summary>The schema of the values of a map: additionalProperties, if that is a schema.</summary>
     public Schema? Values { get; init; }
 
     /// <summary>additionalProperties: true for a schema too; null if it is not set.</summary>
     public bool? AllowsOthers { get; init; }
 
-    /// <summary>Of the items of a list.</summary>
+    /// <summary>The schema of the items of a list.</summary>
     public Schema? Items { get; init; }
 
     public ListType ListType { get; init; }
@@ -69,6 +69,6 @@ internal sealed class Schema
     /// <summary>Whether a name is one of those that every Kubernetes object has.</summary>
     public static bool IsImplicit(string name) => name is "apiVersion" or "kind" or "metadata";
 
-    /// <summary>Of a member of an object or a map; null if the schema says nothing about it.</summary>
+    /// <summary>The schema of a member of an object or a map; null if the schema says nothing about it.</summary>
     public Schema? Member(string name) => Properties.TryGetValue(name, out Schema? property) ? property : Values;
 }

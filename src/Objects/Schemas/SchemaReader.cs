@@ -21,8 +21,8 @@ internal static class SchemaReader
 
     /// <summary>Reads the value of the property that the reader is at into its object.</summary>
     /// <param name="json">At the value.</param>
-    /// <param name="owner">Receives it, unless it is left out.</param>
-    /// <param name="schema">Of the owner; null if there is none.</param>
+    /// <param name="owner">Receives the member, unless it is left out.</param>
+    /// <param name="schema">The schema of the owner; null if there is none.</param>
     /// <param name="keeps">Unknown fields are kept.</param>
     public static void ReadMember(ref JsonObjectReader json, DocumentObject owner, Schema? schema, bool keeps)
     {
@@ -52,7 +52,7 @@ internal static class SchemaReader
         }
     }
 
-    /// <summary>Null if it is dropped.</summary>
+    /// <summary>Null if the metadata is dropped.</summary>
     public static ObjectMeta? ReadMetadata(ref JsonObjectReader json)
     {
         JsonObjectReader start = json;
@@ -78,7 +78,7 @@ internal static class SchemaReader
         keeps |= schema is { PreservesUnknown: true };
         if (json.IsObject && json.IsStored && schema?.Type == SchemaType.IntOrString)
         {
-            // Pruning would destroy it. Requests are not converted, so the schema admits no more than it says.
+            // Pruning would destroy the value. Requests are not converted, so the schema admits no more than it says.
             var stored = (DocumentObject)Read(ref json, schema: null, keeps: true);
             return (DocumentNode?)LegacyScalars.Convert(stored) ?? (keeps ? stored : new DocumentObject());
         }
@@ -127,7 +127,7 @@ internal static class SchemaReader
             : throw new ObjectFormatException("the number is too large", json.Offset);
     }
 
-    /// <summary>Null if it is dropped.</summary>
+    /// <summary>Null if the field is dropped.</summary>
     private static DocumentNode? ReadImplicit(ref JsonObjectReader json, string name)
     {
         if (name == "metadata")

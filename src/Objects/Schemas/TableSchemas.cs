@@ -12,10 +12,10 @@ internal static class TableSchemas
     private static readonly Dictionary<(TypeTable Table, bool IsAtomic), Schema> Built = [];
     private static readonly Lazy<Schema> OfMetadata = new(static () => Of(MetaV1.ObjectMeta.Table));
 
-    /// <summary>Of the metadata of every object.</summary>
+    /// <summary>The schema of the metadata of every object.</summary>
     public static Schema Metadata => OfMetadata.Value;
 
-    /// <summary>Of a whole object: the fields of the table, with apiVersion and kind.</summary>
+    /// <summary>The schema of a whole object: the fields of the table, with apiVersion and kind.</summary>
     public static Schema OfKind(TypeTable table) => new()
     {
         Type = SchemaType.Object,

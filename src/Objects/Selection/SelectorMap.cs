@@ -10,7 +10,7 @@ internal sealed class SelectorMap<TKey>
     private readonly Dictionary<TKey, IndexedSelector> _entries = [];
     private readonly SetMap<(string Namespace, string Label, string Value), TKey> _byLabel = new();
 
-    /// <param name="ns">Where it selects; empty for all namespaces.</param>
+    /// <param name="ns">Where the selector selects; empty for all namespaces.</param>
     /// <param name="selector">Null removes the key.</param>
     public void Set(TKey key, string ns, IReadOnlyList<LabelRequirement>? selector)
     {
@@ -57,7 +57,10 @@ internal sealed class SelectorMap<TKey>
         void Collect(string label, string value)
         {
             found.AddRange(_byLabel[("", label, value)]);
-            found.AddRange(ns.Length > 0 ? _byLabel[(ns, label, value)] : []);
+            if (ns.Length > 0)
+            {
+                found.AddRange(_byLabel[(ns, label, value)]);
+            }
         }
     }
 

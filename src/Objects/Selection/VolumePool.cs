@@ -31,7 +31,7 @@ internal sealed class VolumePool(bool groupsByNodes)
         group.Insert(~group.BinarySearch(volume, BySize), volume);
     }
 
-    /// <param name="volume">As it was added.</param>
+    /// <param name="volume">The volume as it was added.</param>
     public void Remove(PersistentVolume volume)
     {
         (string storageClass, string key) = (VolumeMatching.ClassOf(volume), GroupOf(volume));
@@ -55,7 +55,7 @@ internal sealed class VolumePool(bool groupsByNodes)
             group => FindSuiting(group, claim, 0, group.Count).Take(count), static (group, index) => group[index]);
 
     /// <summary>One of the smallest volumes of each group that suit a claim.</summary>
-    /// <param name="choice">Picks among those of the same size.</param>
+    /// <param name="choice">Picks among volumes of the same size.</param>
     public IEnumerable<PersistentVolume> FindAnySmallest(PersistentVolumeClaim claim, uint choice)
     {
         foreach (List<PersistentVolume> group in GroupsFor(claim))

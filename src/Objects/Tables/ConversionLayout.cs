@@ -15,7 +15,11 @@ internal sealed class ConversionLayout
         {
             // Neighbours in the same message share the array, so that comparing references suffices.
             int[] own = [.. rows[index].Around];
-            wrappers = wrappers.AsSpan().SequenceEqual(own) ? wrappers : own;
+            if (!wrappers.AsSpan().SequenceEqual(own))
+            {
+                wrappers = own;
+            }
+
             _fields[index] = new ConversionField(rows[index], wrappers);
             AlwaysEncoded |= rows[index].IsAlwaysEncoded ? 1UL << index : 0;
         }

@@ -183,7 +183,7 @@ internal ref struct MessageConversion
         }
     }
 
-    /// <summary>Of a time in UTC and whole seconds; 0 for other forms.</summary>
+    /// <summary>The Unix seconds of a time in UTC and whole seconds; 0 for other forms.</summary>
     private static long UnixSecondsOf(ReadOnlySpan<byte> json)
     {
         static int Pair(ReadOnlySpan<byte> text, int at) => (10 * (text[at] - '0')) + text[at + 1] - '0';

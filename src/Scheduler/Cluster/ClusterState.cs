@@ -19,8 +19,8 @@ internal sealed class ClusterState
     private readonly Dictionary<string, Topology> _topologies = new(StringComparer.Ordinal);
     private readonly ProfileCatalog _profiles = new();
     private readonly SetMap<ObjectKey, string> _byClaim = new();
-    private readonly RecentList<DomainSums> _sums = new();
-    private readonly RecentList<SpreadDomains> _domains = new();
+    private readonly WorkloadCache<DomainSums> _sums = new();
+    private readonly WorkloadCache<SpreadDomains> _domains = new();
     private NodeResults? _results;
 
     public NodeTable Nodes { get; } = new();
@@ -30,8 +30,15 @@ internal sealed class ClusterState
     /// <summary>The uids of the pods that have a claim.</summary>
     public IEnumerable<string> UsersOf(ObjectKey claim) => _byClaim[claim];
 
-    public NodeResults ResultsOf(PodNeeds needs) =>
-        _results = _results?.Needs.HasSameNodeRules(needs) == true ? _results : new NodeResults(needs, Nodes);
+    public NodeResults ResultsOf(PodNeeds needs)
+    {
+        if (_results?.Needs.HasSameNodeRules(needs) != true)
+        {
+            _results = new NodeResults(needs, Nodes);
+        }
+
+        return _results;
+    }
 
     public PodProfile ProfileOf(Pod pod, LabelSelector? siblings, SchedulerProfile? rules = null)
     {

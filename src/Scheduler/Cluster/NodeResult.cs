@@ -1,7 +1,7 @@
 namespace Keelson.Scheduler.Cluster;
 
 /// <summary>A node's filter and score results that do not depend on other pods.</summary>
-/// <param name="Owner">Whose rules they are for; null if the node has changed since.</param>
+/// <param name="Owner">Whose rules the results are for; null if the node has changed since.</param>
 /// <param name="Exclusions">Why the node is ruled out.</param>
 /// <param name="Preference">The total weight of the preferred node affinity terms that the node matches.</param>
 /// <param name="UntoleratedTaints">The number of PreferNoSchedule taints that the pod does not tolerate.</param>

@@ -47,10 +47,10 @@ internal sealed class NodeTable
     /// <inheritdoc cref="ScoredCpu"/>
     public long[] ScoredMemory { get; private set; } = new long[FirstLength];
 
-    /// <summary>Of nodes that came, went, or got other labels or taints.</summary>
+    /// <summary>The order of nodes that came, went, or got other labels or taints.</summary>
     public ChangeOrder RuleChanges { get; } = new();
 
-    /// <summary>Of anything about a node, its pods, its volumes or its devices.</summary>
+    /// <summary>The order of all changes to a node, its pods, its volumes or its devices.</summary>
     public ChangeOrder Changes { get; } = new();
 
     /// <summary>The pods that <see cref="WithoutPodsBelow"/> is hiding. Tallies still count them.</summary>

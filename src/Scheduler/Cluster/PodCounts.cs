@@ -78,8 +78,8 @@ internal sealed class PodCounts
     }
 
     /// <summary>Labels of namespaces decide which pods belong to a group: all is counted again.</summary>
-    /// <param name="name">Of the namespace.</param>
-    /// <param name="labels">Null if it is gone.</param>
+    /// <param name="name">The name of the namespace.</param>
+    /// <param name="labels">Null if the namespace is gone.</param>
     /// <returns>Whether the labels have changed.</returns>
     public bool PutNamespace(string name, IReadOnlyDictionary<string, string>? labels)
     {

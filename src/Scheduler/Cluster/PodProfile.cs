@@ -10,6 +10,6 @@ internal sealed class PodProfile(PodNeeds needs)
     /// <summary>The counts that include such pods, while there are any in the cluster.</summary>
     public List<PodTally> Tallies { get; } = [];
 
-    /// <summary>Such pods on nodes.</summary>
+    /// <summary>The pods on nodes that have this profile.</summary>
     public HashSet<PodRow> Pods { get; } = new(ReferenceEqualityComparer.Instance);
 }

@@ -10,10 +10,10 @@ internal sealed record PodRow(string Uid, PodProfile Profile, int Node)
     /// <summary>Room is kept for it, but it may yet go elsewhere.</summary>
     public bool IsNominated { get; init; }
 
-    /// <summary>It is being deleted.</summary>
+    /// <summary>The pod is being deleted.</summary>
     public bool IsTerminating => Pod.Metadata.DeletionTimestamp is not null;
 
-    /// <summary>It is being deleted to make room for another pod.</summary>
+    /// <summary>The pod is being deleted to make room for another pod.</summary>
     public bool IsPreempted => IsTerminating && Pod.Status.Conditions?.Exists(
         static condition => condition is { Type: "DisruptionTarget", Status: "True", Reason: "PreemptionByScheduler" })
         == true;

@@ -10,8 +10,8 @@ internal abstract class PodTally
 
     public int Total { get; private set; }
 
-    /// <summary>Whether pods with these needs are of the sort.</summary>
-    /// <param name="labelsOfSpace">Of the pod's namespace; null if it is not known.</param>
+    /// <summary>Whether the tally counts pods with these needs.</summary>
+    /// <param name="labelsOfSpace">The labels of the pod's namespace; null if it is not known.</param>
     public abstract bool Has(PodNeeds needs, IReadOnlyDictionary<string, string>? labelsOfSpace);
 
     /// <summary>Pods that are being deleted do not count.</summary>

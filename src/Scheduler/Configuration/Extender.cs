@@ -20,13 +20,15 @@ internal sealed record Extender(ServerAccess Access)
 
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>It gets names instead of whole nodes and victims.</summary>
+    /// <summary>The extender gets names instead of whole nodes and victims.</summary>
     public bool HasNodeCache { get; init; }
 
-    /// <summary>If it fails, pods are placed without it.</summary>
+    /// <summary>If the extender fails, pods are placed without it.</summary>
     public bool IsIgnorable { get; init; }
 
-    /// <summary>It is called only for pods that ask for one of these; for all pods if there are none.</summary>
+    /// <summary>
+    /// The extender is called only for pods that ask for one of these resources; for all pods if there are none.
+    /// </summary>
     public IReadOnlyList<string> ManagedResources { get; init; } = [];
 
     public bool Concerns(Pod pod) => ManagedResources.Count == 0

@@ -29,7 +29,7 @@ internal sealed record SchedulerProfile
 
     public bool Preempts { get; init; } = true;
 
-    /// <summary>0 leaves it to the scheduler.</summary>
+    /// <summary>0 leaves the choice to the scheduler.</summary>
     public int PercentageOfNodesToScore { get; init; }
 
     public ResourceScoring Scoring { get; init; } = new();
@@ -39,7 +39,7 @@ internal sealed record SchedulerProfile
     /// <summary>Extended resources that need not be left on a node.</summary>
     public IReadOnlyList<string> IgnoredResources { get; init; } = [];
 
-    /// <summary>The same by the part before the slash.</summary>
+    /// <summary>Resources that are ignored by the part of their name before the slash.</summary>
     public IReadOnlyList<string> IgnoredResourceGroups { get; init; } = [];
 
     /// <summary>What the required affinity of a running pod counts for a new pod that it matches.</summary>
@@ -57,7 +57,7 @@ internal sealed record SchedulerProfile
     /// <summary>How long a pod that has its node waits for its volumes.</summary>
     public TimeSpan VolumeTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The same for the binding conditions of its devices.</summary>
+    /// <summary>How long a pod waits for the binding conditions of its devices.</summary>
     public TimeSpan DeviceTimeout { get; init; } = TimeSpan.FromMinutes(10);
 
     public bool Filters(SchedulerPlugins plugin) => (DisabledFilters & plugin) == 0;

@@ -21,17 +21,17 @@ internal abstract record Decision(Pod Pod)
     public sealed record Deallocate(Pod Pod, ResourceClaim Target, string Reason) : Decision(Pod);
 
     /// <summary>Ask the extenders, and resume the attempt with their response.</summary>
-    public sealed record Consult(Pod Pod, Consultation Asked, Func<TimeSpan, Decision> Conclude) : Decision(Pod);
+    public sealed record Consult(Pod Pod, ExtenderExchange Asked, Func<TimeSpan, Decision> Conclude) : Decision(Pod);
 
     /// <summary>The attempt has failed, and it is tried again.</summary>
     public sealed record GiveUp(Pod Pod, string Reason) : Decision(Pod);
 
-    /// <summary>It waits until the victims have left the node.</summary>
-    /// <param name="Node">Where it will run.</param>
-    /// <param name="Reason">Why it fits nowhere today.</param>
+    /// <summary>The pod waits until the victims have left the node.</summary>
+    /// <param name="Node">Where the pod will run.</param>
+    /// <param name="Reason">Why the pod fits nowhere today.</param>
     public sealed record Preempt(Pod Pod, string Node, IReadOnlyList<PodRow> Victims, string Reason) : Decision(Pod);
 
-    /// <summary>It waits until the cluster changes.</summary>
+    /// <summary>The pod waits until the cluster changes.</summary>
     public sealed record Wait(Pod Pod, string Reason) : Decision(Pod)
     {
         /// <summary>The node where its victims are still terminating; empty if there is none.</summary>

@@ -22,7 +22,7 @@ internal static class FitReport
 
     public const string NoVictims = "No preemption victims found for incoming pod";
 
-    /// <param name="filters">No node passes them.</param>
+    /// <param name="filters">No node passes these filters.</param>
     public static string Write(int nodes, NodeRefusals refusals, NodeFilter[] filters)
     {
         ReasonCounts reasons = refusals.CountReasons();

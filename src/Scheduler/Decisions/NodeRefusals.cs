@@ -29,9 +29,9 @@ internal sealed class NodeRefusals
     /// <summary>The nodes that <see cref="CountPreemptionReasons"/> leaves to be tried.</summary>
     public SlotSet PreemptionCandidates { get; } = new();
 
-    /// <param name="known">Those of earlier pods.</param>
+    /// <param name="known">The refusals of earlier pods.</param>
     public static NodeRefusals Of(
-        PodNeeds needs, NodeFilter[] filters, ClusterState cluster, RecentList<NodeRefusals> known)
+        PodNeeds needs, NodeFilter[] filters, ClusterState cluster, WorkloadCache<NodeRefusals> known)
     {
         NodeFilter[] local = NodeFilters.LocalOf(filters);
         if (needs.Nodes.Names is { } names)

@@ -28,7 +28,7 @@ internal sealed class NodeSearch(NodeTable nodes)
     /// <summary>The number of nodes that the filters were asked about.</summary>
     public int Tried { get; private set; }
 
-    /// <param name="limit">Of the nodes that one <see cref="Add"/> finds.</param>
+    /// <param name="limit">The greatest number of the nodes that one <see cref="Add"/> finds.</param>
     public void Begin(NodeFilter[] filters, int limit)
     {
         Array.Resize(ref _triedIn, nodes.Objects.Length);
@@ -50,7 +50,11 @@ internal sealed class NodeSearch(NodeTable nodes)
             next += next + stride < length ? stride : stride - length;
         }
 
-        _next = left > 0 && before == 0 ? next : _next;
+        if (left > 0 && before == 0)
+        {
+            _next = next;
+        }
+
         return left == 0;
     }
 

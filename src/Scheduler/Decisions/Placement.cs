@@ -22,7 +22,7 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
     private const int CandidatesMin = 100;
 
     private readonly NodeSearch _search = new(cluster.Nodes);
-    private readonly RecentList<NodesWithRoom> _scarce = new();
+    private readonly WorkloadCache<NodesWithRoom> _scarce = new();
     private long[] _sums = [];
     private long[] _scores = [];
 
@@ -124,7 +124,15 @@ internal sealed class Placement(ClusterState cluster, IRandom random)
         int equals = 0;
         foreach (long sum in sums)
         {
-            equals = sum > highest ? 1 : sum == highest ? equals + 1 : equals;
+            if (sum > highest)
+            {
+                equals = 1;
+            }
+            else if (sum == highest)
+            {
+                equals = equals + 1;
+            }
+
             highest = Math.Max(highest, sum);
         }
 

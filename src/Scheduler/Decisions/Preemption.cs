@@ -9,7 +9,7 @@ namespace Keelson.Scheduler.Decisions;
 /// Makes room for a pod that fits nowhere, by removing pods of lower priority from one node (scheduler,
 /// framework/preemption and plugins/defaultpreemption).
 /// </summary>
-/// <param name="budgets">Of a namespace.</param>
+/// <param name="budgets">The disruption budgets of a namespace.</param>
 internal sealed class Preemption(
     ClusterState cluster, Func<string, IReadOnlyList<PodDisruptionBudget>> budgets, NodeFilter[] own)
 {

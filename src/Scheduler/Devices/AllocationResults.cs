@@ -10,7 +10,7 @@ internal static class AllocationResults
     /// <param name="chosen">For this claim only.</param>
     public static AllocationResult Of(ResourceClaim claim, DeviceChoice[] chosen, string node, IRandom random)
     {
-        DeviceAsk[] asks = [.. chosen.Select(static choice => choice.Ask).Distinct()];
+        RequestAlternative[] asks = [.. chosen.Select(static choice => choice.Ask).Distinct()];
         List<DeviceAllocationConfiguration> config = [.. ConfigOfClasses(asks), .. ConfigOf(claim, asks)];
         return new AllocationResult
         {
@@ -45,7 +45,7 @@ internal static class AllocationResults
         ConsumedCapacity = choice.Shares is { Count: > 0 } ? choice.Shares : null,
     };
 
-    private static IEnumerable<DeviceAllocationConfiguration> ConfigOfClasses(DeviceAsk[] asks) =>
+    private static IEnumerable<DeviceAllocationConfiguration> ConfigOfClasses(RequestAlternative[] asks) =>
         from users in asks.GroupBy(static ask => ask.Class!)
         from config in users.Key.Spec.Config ?? []
         select new DeviceAllocationConfiguration
@@ -56,7 +56,8 @@ internal static class AllocationResults
         };
 
     /// <summary>Without the settings of alternatives that were not chosen.</summary>
-    private static IEnumerable<DeviceAllocationConfiguration> ConfigOf(ResourceClaim claim, DeviceAsk[] asks) =>
+    private static IEnumerable<DeviceAllocationConfiguration> ConfigOf(
+        ResourceClaim claim, RequestAlternative[] asks) =>
         from config in claim.Spec.Devices.Config ?? []
         where config.Requests is null or [] || Array.Exists(asks, ask => ask.IsAmong(config.Requests))
         select new DeviceAllocationConfiguration

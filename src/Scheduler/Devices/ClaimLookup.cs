@@ -6,7 +6,7 @@ namespace Keelson.Scheduler.Devices;
 /// <summary>The cache of ResourceClaims.</summary>
 internal sealed record ClaimLookup
 {
-    /// <summary>Null for one that does not exist.</summary>
+    /// <summary>Null for a claim that does not exist.</summary>
     public Func<ObjectKey, ResourceClaim?> Find { get; init; } = static _ => null;
 
     /// <summary>The resource version up to which the cache has all changes.</summary>

@@ -5,7 +5,7 @@ using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 namespace Keelson.Scheduler.Devices;
 
 /// <summary>A claim that a pod is going to use, with its devices.</summary>
-/// <param name="claim">As it was read; without a uid if it has yet to be created.</param>
+/// <param name="claim">The claim as it was read; without a uid if it has yet to be created.</param>
 /// <param name="isNew">This scheduler has chosen the devices, and the claim may not have them yet.</param>
 internal sealed class ClaimUse(ResourceClaim claim, AllocationResult allocation, bool isNew)
 {

@@ -42,7 +42,7 @@ internal sealed class DeviceCatalog
     private static CelEnvironment Environment =>
         field ??= DeviceExpressions.Extend(CelEnvironment.ForStored, knowsSharing: true);
 
-    /// <param name="slice">Null if it is gone.</param>
+    /// <param name="slice">Null if the slice is gone.</param>
     public void PutSlice(string name, ResourceSlice? slice)
     {
         if (_slices.Remove(name, out ResourceSlice? before))
@@ -77,7 +77,7 @@ internal sealed class DeviceCatalog
         }
     }
 
-    /// <param name="value">Null if it is gone.</param>
+    /// <param name="value">Null if the class is gone.</param>
     public void PutClass(string name, DeviceClass? value)
     {
         Version++;

@@ -14,7 +14,7 @@ internal sealed class DevicePool
     private readonly Dictionary<(string Set, string Name), Quantity> _counters = [];
     private (long Version, Dictionary<(string Set, string Name), Quantity> Amounts)? _left;
 
-    /// <param name="all">At least one, of any generation.</param>
+    /// <param name="all">The pool's slices, of any generation; never empty.</param>
     public DevicePool(IReadOnlyCollection<ResourceSlice> all)
     {
         long generation = all.Max(static slice => slice.Spec.Pool.Generation);
@@ -51,10 +51,10 @@ internal sealed class DevicePool
     /// <summary>All slices of its generation are there.</summary>
     public bool IsComplete { get; }
 
-    /// <summary>Its slices do not contradict each other.</summary>
+    /// <summary>The pool's slices do not contradict each other.</summary>
     public bool IsValid { get; }
 
-    /// <summary>The nodes that it names. Null stands for any that selectors choose.</summary>
+    /// <summary>The nodes that the pool names. Null stands for any that selectors choose.</summary>
     public IEnumerable<string?> Nodes => _reaches.Select(static group => group.Key);
 
     private bool HasBindingConditions { get; }

@@ -16,10 +16,10 @@ internal sealed class DeviceReservation(
 
     public PodExtendedResourceClaimStatus? Extended => extended;
 
-    /// <summary>The writer has it, and will report its end.</summary>
+    /// <summary>The writer has the reservation, and will report its end.</summary>
     public bool IsBeingWritten { get; set; }
 
-    /// <summary>Of the wait for its devices' binding conditions.</summary>
+    /// <summary>Limits the wait for the devices' binding conditions.</summary>
     public TimeSpan Timeout { get; init; }
 
     /// <summary>Whether drivers have to prepare devices first, as by attaching them to the node.</summary>

@@ -5,14 +5,14 @@ using ResourceClaim = Keelson.Objects.ResourceV1.ResourceClaim;
 namespace Keelson.Scheduler.Devices;
 
 /// <summary>The pods between the choice of their devices and their binding.</summary>
-internal sealed class DeviceReservations(ClaimBook book)
+internal sealed class DeviceReservations(ClaimTracker tracker)
 {
     private readonly Dictionary<string, DeviceReservation> _byPod = new(StringComparer.Ordinal);
 
-    /// <summary>Those that are written and wait for binding conditions, by their claims.</summary>
+    /// <summary>Reservations that are written and wait for binding conditions, by their claims.</summary>
     private readonly SetMap<ObjectKey, DeviceReservation> _waiting = new();
 
-    /// <summary>One that has ended stays until it reaches the top.</summary>
+    /// <summary>A reservation that has ended stays until it reaches the top.</summary>
     private readonly PriorityQueue<DeviceReservation, TimeSpan> _deadlines = new();
 
     private readonly HashSet<DeviceReservation> _changed = [];
@@ -27,7 +27,7 @@ internal sealed class DeviceReservations(ClaimBook book)
         _byPod[reservation.Pod.Metadata.Uid] = reservation;
         foreach (ClaimUse use in reservation.Claims.Where(static use => use.IsNew))
         {
-            book.Hold(use);
+            tracker.Hold(use);
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class DeviceReservations(ClaimBook book)
 
     public void Touch(ObjectKey claim) => _changed.UnionWith(_waiting[claim]);
 
-    /// <summary>Takes a reservation that has ended; null if all go on.</summary>
+    /// <summary>Takes a reservation that has ended; null if every reservation is still waiting.</summary>
     /// <param name="error">Null if the pod can be bound.</param>
     /// <param name="culprit">The claim whose devices did not get ready.</param>
     public DeviceReservation? TakeEnded(TimeSpan now, out string? error, out ResourceClaim? culprit)
@@ -86,7 +86,7 @@ internal sealed class DeviceReservations(ClaimBook book)
         {
             if (_deadlines.Dequeue() is var late && Find(late.Pod.Metadata.Uid) == late)
             {
-                culprit = late.Claims.Select(use => book.Find(use.Key)).OfType<ResourceClaim>()
+                culprit = late.Claims.Select(use => tracker.Find(use.Key)).OfType<ResourceClaim>()
                     .FirstOrDefault(static claim => !DeviceReservation.IsReady(claim));
                 error = "device binding timeout";
                 Remove(late.Pod.Metadata.Uid);
@@ -103,7 +103,7 @@ internal sealed class DeviceReservations(ClaimBook book)
         bool isReady = true;
         foreach (ClaimUse use in reservation.Claims)
         {
-            if (book.Find(use.Key) is not { } claim || ClaimLookup.VersionOf(claim) < use.SettledAt)
+            if (tracker.Find(use.Key) is not { } claim || ClaimLookup.VersionOf(claim) < use.SettledAt)
             {
                 isReady = false;
             }
@@ -129,7 +129,7 @@ internal sealed class DeviceReservations(ClaimBook book)
             _waiting.Remove(use.Key, reservation);
             if (use.IsNew)
             {
-                book.Release(use);
+                tracker.Release(use);
             }
         }
     }

@@ -10,9 +10,9 @@ namespace Keelson.Scheduler.Devices;
 /// </summary>
 /// <param name="requests">Each with its alternatives.</param>
 internal sealed class DeviceSearch(
-    DeviceAsk[][] requests, Node node, DevicePool[] pools, DeviceUsage usage, SearchBudget budget)
+    RequestAlternative[][] requests, Node node, DevicePool[] pools, DeviceUsage usage, SearchBudget budget)
 {
-    private readonly Dictionary<DeviceAsk, DeviceChoice[]> _candidates = [];
+    private readonly Dictionary<RequestAlternative, DeviceChoice[]> _candidates = [];
     private readonly List<DeviceChoice> _chosen = [];
 
     public static SchedulingException Fail(string why) => new($"running \"DynamicResources\" filter plugin: {why}");
@@ -42,7 +42,7 @@ internal sealed class DeviceSearch(
     private static bool Excludes(DeviceChoice earlier, DeviceChoice next) => earlier.Device == next.Device
         && !next.Device.IsShareable && (!next.Ask.IsAdmin || earlier.Ask.Claim == next.Ask.Claim);
 
-    private long CountOf(DeviceAsk ask) => ask.Count ?? CandidatesOf(ask).Length;
+    private long CountOf(RequestAlternative ask) => ask.Count ?? CandidatesOf(ask).Length;
 
     private void RequireFewEnough()
     {
@@ -65,7 +65,7 @@ internal sealed class DeviceSearch(
             return false;
         }
 
-        DeviceAsk[] exclusive =
+        RequestAlternative[] exclusive =
         [
             .. requests.Where(static ways => ways is [{ IsAdmin: false }]).Select(static ways => ways[0])
                 .Where(ask => !Array.Exists(CandidatesOf(ask), static choice => choice.Device.IsShareable)),
@@ -81,7 +81,7 @@ internal sealed class DeviceSearch(
             return true;
         }
 
-        foreach (DeviceAsk ask in requests[request])
+        foreach (RequestAlternative ask in requests[request])
         {
             long count = CountOf(ask);
             if (count > 0 && count <= DeviceClaims.DevicesMax - _chosen.Count(choice => choice.Ask.Claim == ask.Claim)
@@ -137,7 +137,7 @@ internal sealed class DeviceSearch(
             : false));
     }
 
-    private bool IsAvailable(DeviceAsk ask, OfferedDevice device) => ask.Tolerates(device)
+    private bool IsAvailable(RequestAlternative ask, OfferedDevice device) => ask.Tolerates(device)
         && (ask.IsAdmin || !(device.IsShareable ? usage.IsTaken(device.Id) : usage.IsInUse(device.Id)));
 
     private bool HasCapacity(DeviceChoice next) => next.Shares?.All(share =>
@@ -168,7 +168,7 @@ internal sealed class DeviceSearch(
             && _chosen.TrueForAll(earlier =>
                 !earlier.Ask.Constraints.Contains(constraint) || Agree(constraint, next.Device, earlier.Device)));
 
-    private DeviceChoice[] CandidatesOf(DeviceAsk ask)
+    private DeviceChoice[] CandidatesOf(RequestAlternative ask)
     {
         if (!_candidates.TryGetValue(ask, out DeviceChoice[]? found))
         {
@@ -178,13 +178,13 @@ internal sealed class DeviceSearch(
         return found;
     }
 
-    private IEnumerable<DeviceChoice> FindFree(DeviceAsk ask) =>
+    private IEnumerable<DeviceChoice> FindFree(RequestAlternative ask) =>
         pools.Where(static pool => pool.IsComplete && pool.IsValid).SelectMany(pool => pool.DevicesOn(node))
             .TakeWhile(_ => budget.Spend(1)).Where(device => IsAvailable(ask, device))
             .Select(device => Match(ask, device)).OfType<DeviceChoice>();
 
-    /// <summary>Those in use as well: without one of them, the request cannot have all.</summary>
-    private IEnumerable<DeviceChoice> FindAll(DeviceAsk ask) =>
+    /// <summary>Includes devices in use: a request for all devices fails if one is taken.</summary>
+    private IEnumerable<DeviceChoice> FindAll(RequestAlternative ask) =>
         Array.Find(pools, static pool => !pool.IsComplete || !pool.IsValid) is { } unusable
             ? throw ask.Fail($"asks for all devices, but resource pool {unusable} is currently "
                 + (unusable.IsComplete ? "invalid" : "being updated"))
@@ -192,7 +192,7 @@ internal sealed class DeviceSearch(
                 .Select(device => Match(ask, device)).OfType<DeviceChoice>()
                 .Select(static choice => choice.Error is null ? choice : throw Fail(choice.Error));
 
-    private DeviceChoice? Match(DeviceAsk ask, OfferedDevice device)
+    private DeviceChoice? Match(RequestAlternative ask, OfferedDevice device)
     {
         if (!ask.Selects(device, budget, out string? error))
         {

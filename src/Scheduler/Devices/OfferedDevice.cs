@@ -47,7 +47,7 @@ internal sealed class OfferedDevice(Device spec, DevicePool pool, NodeReach reac
         return result.Value;
     }
 
-    /// <param name="name">With its domain, which the driver may have left out if it is its own.</param>
+    /// <param name="name">The name with its domain. A driver may leave out its own domain.</param>
     public DeviceAttribute? FindAttribute(string name) => spec.Attributes?.GetValueOrDefault(name)
         ?? (name.Length > Id.Driver.Length && name[Id.Driver.Length] == '/'
             && name.StartsWith(Id.Driver, StringComparison.Ordinal)

@@ -8,7 +8,7 @@ internal sealed class PodDevices
 {
     private readonly List<ResourceClaim> _pending = [];
 
-    public PodDevices(Pod pod, ClaimBook book, DeviceCatalog catalog)
+    public PodDevices(Pod pod, ClaimTracker tracker, DeviceCatalog catalog)
     {
         Pod = pod;
         HashSet<string> seen = new(StringComparer.Ordinal);
@@ -17,11 +17,11 @@ internal sealed class PodDevices
             IsEarly |= DeviceClaims.IsAwaited(pod, entry);
             if (DeviceClaims.FindName(pod, entry) is { } name && seen.Add(name))
             {
-                Add(new ObjectKey(pod.Metadata.Namespace, name), isGenerated: entry.ResourceClaimName is null, book);
+                Add(new ObjectKey(pod.Metadata.Namespace, name), isGenerated: entry.ResourceClaimName is null, tracker);
             }
         }
 
-        Requests = [.. _pending.SelectMany(claim => DeviceAsk.Of(claim, catalog))];
+        Requests = [.. _pending.SelectMany(claim => RequestAlternative.Of(claim, catalog))];
         Problem ??= Requests.SelectMany(static ways => ways).FirstOrDefault(static ask => ask.Class is null) is { } ask
             ? $"request {ask.Name}: device class {ask.ClassName} does not exist"
             : null;
@@ -40,12 +40,12 @@ internal sealed class PodDevices
 
     public IReadOnlyList<ResourceClaim> Pending => _pending;
 
-    /// <summary>Of the pending claims.</summary>
-    public DeviceAsk[][] Requests { get; }
+    /// <summary>The requests of the pending claims.</summary>
+    public RequestAlternative[][] Requests { get; }
 
-    private void Add(ObjectKey key, bool isGenerated, ClaimBook book)
+    private void Add(ObjectKey key, bool isGenerated, ClaimTracker tracker)
     {
-        if (book.Find(key) is not { } claim)
+        if (tracker.Find(key) is not { } claim)
         {
             IsEarly |= isGenerated;
             Problem ??= $"could not find ResourceClaim \"{key}\"";
@@ -55,7 +55,7 @@ internal sealed class PodDevices
         Problem ??= claim.Metadata.DeletionTimestamp is not null ? $"resourceclaim \"{key.Name}\" is being deleted"
             : isGenerated ? DeviceClaims.FaultOfGenerated(Pod, claim)
             : null;
-        if (book.FindUse(claim) is { } use)
+        if (tracker.FindUse(claim) is { } use)
         {
             Allocated.Add((use, new NodeReach(null, use.Allocation.NodeSelector)));
         }

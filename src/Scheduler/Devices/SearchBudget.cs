@@ -29,7 +29,11 @@ internal sealed class SearchBudget
     public bool Spend(long steps)
     {
         Spent += steps;
-        _limit = RuntimeHelpers.TryEnsureSufficientExecutionStack() ? _limit : -1;
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        {
+            _limit = -1;
+        }
+
         return !IsExhausted;
     }
 }

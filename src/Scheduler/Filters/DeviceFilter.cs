@@ -11,7 +11,11 @@ namespace Keelson.Scheduler.Filters;
 /// lack.
 /// </summary>
 internal sealed class DeviceFilter(
-    PodDevices devices, PodNeeds needs, NodeTable nodes, (DeviceCatalog Catalog, ClaimBook Book) state, IRandom random)
+    PodDevices devices,
+    PodNeeds needs,
+    NodeTable nodes,
+    (DeviceCatalog Catalog, ClaimTracker Tracker) state,
+    IRandom random)
     : NodeFilter
 {
     /// <summary>A request has at most this many alternatives.</summary>
@@ -92,11 +96,12 @@ internal sealed class DeviceFilter(
     {
         ClaimUse[] away =
             [.. devices.Allocated.Where(claim => !claim.Reach.Has(node)).Select(static claim => claim.Use)];
-        DeviceAsk[][] requests =
-            extended is null ? devices.Requests : [.. devices.Requests, .. DeviceAsk.Of(extended.Claim, state.Catalog)];
+        RequestAlternative[][] requests = extended is null
+            ? devices.Requests
+            : [.. devices.Requests, .. RequestAlternative.Of(extended.Claim, state.Catalog)];
         DevicePool[] pools = requests.Length == 0 ? [] : state.Catalog.PoolsOn(node);
         Budget.BeginNode();
-        if (new DeviceSearch(requests, node, pools, state.Book.Usage, Budget).Find() is not { } chosen)
+        if (new DeviceSearch(requests, node, pools, state.Tracker.Usage, Budget).Find() is not { } chosen)
         {
             _hasTimedOut |= Budget.IsExhausted;
             return new(Budget.IsExhausted ? "timed out trying to allocate devices"

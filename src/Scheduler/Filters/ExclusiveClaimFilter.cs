@@ -25,7 +25,9 @@ internal sealed class ExclusiveClaimFilter : NodeFilter
         _otherUsers = [.. exclusive.SelectMany(cluster.UsersOf)];
     }
 
-    /// <summary>Looks for them each time, because preemption removes pods to see what would help.</summary>
+    /// <summary>
+    /// Looks for the claims' users each time, because preemption removes pods to see what would help.
+    /// </summary>
     public override bool Admits(int node) =>
         _otherUsers.Length == 0 || FindUsers().All(_cluster.Nodes.Withheld.Contains);
 

@@ -3,8 +3,8 @@ using Keelson.Scheduler.Cluster;
 namespace Keelson.Scheduler.Filters;
 
 /// <summary>What the extenders have said about the nodes that they were shown.</summary>
-/// <param name="scores">Of the nodes that all of them accept, by name.</param>
-/// <param name="refusals">Of others, where an extender has given a reason.</param>
+/// <param name="scores">The scores of the nodes that all extenders accept, by name.</param>
+/// <param name="refusals">Why the other nodes were refused, where an extender has given a reason.</param>
 internal sealed class ExtenderFilter(
     NodeTable nodes,
     IReadOnlyDictionary<string, long> scores,

@@ -5,10 +5,10 @@ namespace Keelson.Scheduler.Filters;
 /// <summary>A rule that a node must satisfy to run a pod, prepared for one pod.</summary>
 internal abstract class NodeFilter
 {
-    /// <summary>Whether it reads only the node and its pods. Such filters come first.</summary>
+    /// <summary>Whether the filter reads only the node and its pods. Such filters come first.</summary>
     public virtual bool IsLocal => false;
 
-    /// <summary>Whether it is so costly that it comes after all others.</summary>
+    /// <summary>Whether the filter is so costly that it comes after all others.</summary>
     public virtual bool IsLate => false;
 
     public abstract bool Admits(int node);

@@ -9,7 +9,7 @@ namespace Keelson.Scheduler.Filters;
 internal static class NodeFilters
 {
     /// <summary>The filters about volumes, which differ between pods with the same needs.</summary>
-    /// <param name="claims">Null if it has none.</param>
+    /// <param name="claims">Null if the pod has none.</param>
     /// <param name="cluster">The nodes and their pods.</param>
     /// <param name="storage">With what was written for other pods.</param>
     /// <param name="rules">Null for the default profile.</param>
@@ -81,7 +81,7 @@ internal static class NodeFilters
         return null;
     }
 
-    /// <summary>Those that are <see cref="NodeFilter.IsLocal"/>.</summary>
+    /// <summary>The filters that are <see cref="NodeFilter.IsLocal"/>.</summary>
     public static NodeFilter[] LocalOf(NodeFilter[] filters) => Array.FindAll(filters, static filter => filter.IsLocal);
 
     /// <summary>The first filters, as far as what they say can be kept for the next pod.</summary>

@@ -24,7 +24,7 @@ internal sealed class PodQueue(ExponentialBackoff backoff)
     /// <summary>Unschedulable pods with claims, so that a storage change need not scan all pods.</summary>
     private readonly HashSet<QueuedPod> _claimants = [];
 
-    /// <summary>The same for those that need devices.</summary>
+    /// <summary>Unschedulable pods that need devices.</summary>
     private readonly HashSet<QueuedPod> _deviceUsers = [];
 
     private readonly SetMap<PodProfile, QueuedPod> _unschedulable = new();
@@ -145,7 +145,9 @@ internal sealed class PodQueue(ExponentialBackoff backoff)
         Postpone(queued, now);
     }
 
-    /// <summary>The same without a failed attempt, so that it is tried as soon as the change has come.</summary>
+    /// <summary>
+    /// Sets a pod aside without a failed attempt, so that it is tried as soon as the change has come.
+    /// </summary>
     public void Postpone(QueuedPod queued, TimeSpan now)
     {
         queued.MarkUnschedulable(now);

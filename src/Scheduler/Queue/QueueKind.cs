@@ -3,7 +3,7 @@ namespace Keelson.Scheduler.Queue;
 /// <summary>Which queue a waiting pod is in.</summary>
 internal enum QueueKind
 {
-    /// <summary>It is being placed, or has left the queue.</summary>
+    /// <summary>The pod is being placed, or has left the queue.</summary>
     None,
 
     /// <summary>To be tried as soon as possible.</summary>

@@ -10,7 +10,9 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added, Exp
 
     public PodProfile Profile { get; set; } = profile;
 
-    /// <summary>When it came first, since the scheduler began; among equal priorities the oldest goes first.</summary>
+    /// <summary>
+    /// When the pod came first, since the scheduler began; among equal priorities the oldest goes first.
+    /// </summary>
     public TimeSpan Added { get; } = added;
 
     public string Uid => Pod.Metadata.Uid;
@@ -21,7 +23,7 @@ internal sealed class QueuedPod(Pod pod, PodProfile profile, TimeSpan added, Exp
     /// <summary>The end of its backoff after a failed attempt.</summary>
     public TimeSpan BackoffUntil { get; private set; }
 
-    /// <summary>When it was last found to fit on no node.</summary>
+    /// <summary>When the pod was last found to fit on no node.</summary>
     public TimeSpan UnschedulableAt { get; private set; }
 
     public QueueKind Queue { get; set; }

@@ -6,8 +6,8 @@ internal abstract class NodeScore
     public const long ScoreMax = 100;
 
     /// <summary>Scores the nodes from 0 to <see cref="ScoreMax"/>.</summary>
-    /// <param name="nodes">Those that can run the pod.</param>
-    /// <param name="scores">One for each of them.</param>
+    /// <param name="nodes">The nodes that can run the pod.</param>
+    /// <param name="scores">Gets one score for each node.</param>
     public abstract void Score(ReadOnlySpan<int> nodes, Span<long> scores);
 
     /// <summary>Scales the scores so that the highest becomes <c>ScoreMax</c> (scheduler, plugins/helper).</summary>

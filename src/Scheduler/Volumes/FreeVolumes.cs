@@ -22,7 +22,7 @@ internal sealed class FreeVolumes
     public IEnumerable<VolumeReach> FindOthers(PersistentVolumeClaim claim, int count) =>
         _others.FindSmallest(claim, count).Select(volume => _byName[volume.Metadata.Name]);
 
-    /// <param name="volume">Null if it is gone.</param>
+    /// <param name="volume">Null if the volume is gone.</param>
     /// <returns>The hosts whose local volumes have changed.</returns>
     public string[] Put(string name, PersistentVolume? volume)
     {

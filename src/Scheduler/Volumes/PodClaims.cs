@@ -31,7 +31,7 @@ internal sealed class PodClaims
 
     public IReadOnlyList<PersistentVolumeClaim> All { get; }
 
-    /// <summary>Of the claims that are bound.</summary>
+    /// <summary>The volumes of the claims that are bound.</summary>
     public List<PersistentVolume> Volumes { get; } = [];
 
     /// <summary>The claims that get their volumes when the pod has a node.</summary>

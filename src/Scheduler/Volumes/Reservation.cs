@@ -37,7 +37,7 @@ internal sealed class Reservation
 
     /// <summary>Why the pod has to be placed anew (scheduler, plugins/volumebinding: checkBindings).</summary>
     /// <param name="storage">With what was written and has not arrived.</param>
-    /// <param name="node">Null if it is gone.</param>
+    /// <param name="node">Null if the node is gone.</param>
     public string? FindError(StorageLookup storage, Node? node) => node is null
         ? $"failed to get node \"{Node}\": node \"{Node}\" not found"
         : _claims.Select(claim => Validate(claim.Claim, claim.Volume, storage, node)).OfType<string>().FirstOrDefault();
@@ -81,7 +81,7 @@ internal sealed class Reservation
     private static string? SelectedNodeOf(PersistentVolumeClaim claim) =>
         claim.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.SelectedNodeAnnotation);
 
-    /// <summary>Null if it was written before, for another pod of the claim or at an earlier attempt.</summary>
+    /// <summary>Null if the choice was written before, for another pod of the claim or at an earlier attempt.</summary>
     private KubernetesObject? WriteFor(PersistentVolumeClaim claim, PersistentVolume? volume)
     {
         if (volume is not null)

@@ -101,8 +101,8 @@ internal sealed class Reservations
     public void TouchNode(string node) =>
         _changed.UnionWith(_all.Select(static entry => entry.Value).Where(reservation => reservation.Node == node));
 
-    /// <summary>Takes a reservation that has ended; null if all go on.</summary>
-    /// <param name="nodeOf">Null for one that is gone.</param>
+    /// <summary>Takes a reservation that has ended; null if every reservation is still waiting.</summary>
+    /// <param name="nodeOf">Null for a node that is gone.</param>
     /// <param name="error">Null if its claims are bound.</param>
     public Reservation? TakeEnded(Func<string, Node?> nodeOf, TimeSpan now, out string? error)
     {

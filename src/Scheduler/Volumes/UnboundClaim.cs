@@ -14,7 +14,7 @@ internal sealed class UnboundClaim
 {
     private readonly StorageClass _class;
 
-    /// <summary>The one that is reserved for it, or else the best of the free ones that are not local.</summary>
+    /// <summary>The volume that is reserved for the claim, or else the best free volumes that are not local.</summary>
     private readonly VolumeReach[] _volumes;
 
     /// <summary>The free local volumes of its class by host; null if it takes none of them.</summary>
@@ -23,10 +23,12 @@ internal sealed class UnboundClaim
     /// <summary>Where the driver has capacity for the claim; null if it does not say.</summary>
     private readonly LabelSelector[]? _capacities;
 
-    /// <summary>The same by one of the labels that each requires, so that a node is compared with its own.</summary>
+    /// <summary>
+    /// The storage capacities by one of the labels that each requires, so that a node is compared with its own.
+    /// </summary>
     private readonly ILookup<KeyValuePair<string, string>, LabelSelector> _capacitiesByLabel;
 
-    /// <summary>Whether it is its pod's only unbound claim, so that no other takes a volume from it.</summary>
+    /// <summary>Whether this is its pod's only unbound claim, so that no other takes a volume from it.</summary>
     private readonly bool _isAlone;
 
     /// <param name="claims">How many of the pod's claims are unbound.</param>
@@ -56,7 +58,7 @@ internal sealed class UnboundClaim
     /// <summary>Where its volume is being made; null if that has not begun.</summary>
     public string? SelectedNode { get; }
 
-    /// <summary>Those that it chooses from, except for free local ones.</summary>
+    /// <summary>The volumes that the claim chooses from, except for free local volumes.</summary>
     public IReadOnlyList<VolumeReach> Volumes => _volumes;
 
     /// <summary>At least the hosts whose free local volumes would do.</summary>
@@ -65,7 +67,7 @@ internal sealed class UnboundClaim
     public bool HasProvisioner => _class.Provisioner != "kubernetes.io/no-provisioner";
 
     /// <summary>The smallest volume that exists; null if none will do on the node.</summary>
-    /// <param name="taken">Those that other claims of the pod get.</param>
+    /// <param name="taken">The volumes that other claims of the pod get.</param>
     public PersistentVolume? FindVolume(Node node, ReadOnlySpan<PersistentVolume?> taken)
     {
         string? host = node.Metadata.Labels?.GetValueOrDefault(WellKnown.HostnameLabel);
@@ -73,7 +75,10 @@ internal sealed class UnboundClaim
         foreach (VolumeReach volume in _volumes)
         {
             bool isSmaller = best is null || VolumeReach.BySize.Compare(volume, best) < 0;
-            best = isSmaller && volume.Has(node) && !IsAmong(volume.Volume, taken) ? volume : best;
+            if (isSmaller && volume.Has(node) && !IsAmong(volume.Volume, taken))
+            {
+                best = volume;
+            }
         }
 
         return best?.Volume;

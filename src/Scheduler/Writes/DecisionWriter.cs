@@ -28,7 +28,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
     }
 
     /// <summary>Waits for a free write slot, then returns while the decision is being written.</summary>
-    /// <param name="ended">Told whether it was written.</param>
+    /// <param name="ended">Told whether the decision was written.</param>
     /// <param name="cancellation">Cancels the wait, but not the write.</param>
     public async Task StartAsync(Decision decision, Action<bool> ended, CancellationToken cancellation)
     {

@@ -12,17 +12,22 @@ internal sealed class ExtenderChain(SchedulerOptions options) : IDisposable
     public ExtenderClient? FindBinder(Pod pod) =>
         Array.Find(_all, client => client.Extender.BindVerb.Length > 0 && client.Extender.Concerns(pod));
 
-    public async Task ConsultAsync(Pod pod, Consultation asked, CancellationToken cancellation)
+    public async Task ConsultAsync(Pod pod, ExtenderExchange asked, CancellationToken cancellation)
     {
         ExtenderClient[] concerned = Array.FindAll(_all, client => client.Extender.Concerns(pod));
         foreach (ExtenderClient client in concerned)
         {
-            Task call = asked.Victims?.Count > 0 && client.Extender.PreemptVerb.Length > 0
-                    ? client.PreemptAsync(pod, asked, cancellation)
-                : asked.Nodes.Count > 0 && client.Extender.FilterVerb.Length > 0
-                    ? client.FilterAsync(pod, asked, cancellation)
-                : Task.CompletedTask;
-            if (await FindErrorAsync(client, call) is { } error && !client.Extender.IsIgnorable)
+            string? error = null;
+            if (asked.Victims?.Count > 0 && client.Extender.PreemptVerb.Length > 0)
+            {
+                error = await FindErrorAsync(client, client.PreemptAsync(pod, asked, cancellation));
+            }
+            else if (asked.Nodes.Count > 0 && client.Extender.FilterVerb.Length > 0)
+            {
+                error = await FindErrorAsync(client, client.FilterAsync(pod, asked, cancellation));
+            }
+
+            if (error is not null && !client.Extender.IsIgnorable)
             {
                 asked.Error = error;
                 return;

@@ -31,7 +31,7 @@ internal sealed class ExtenderClient(Extender extender, TimeProvider time) : IDi
         or IOException or JsonException or InvalidOperationException or FormatException or ArgumentException
         or OperationCanceledException;
 
-    public async Task FilterAsync(Pod pod, Consultation asked, CancellationToken cancellation)
+    public async Task FilterAsync(Pod pod, ExtenderExchange asked, CancellationToken cancellation)
     {
         JsonNode? result = RequireNoError(await PostAsync(extender.FilterVerb, ArgumentsOf(pod, asked), cancellation));
         IEnumerable<JsonNode?> accepted = extender.HasNodeCache && result?["NodeNames"] is JsonArray names ? names
@@ -52,7 +52,7 @@ internal sealed class ExtenderClient(Extender extender, TimeProvider time) : IDi
         asked.Nodes.RemoveAll(node => !kept.Contains(node.Metadata.Name));
     }
 
-    public async Task PrioritizeAsync(Pod pod, Consultation asked, CancellationToken cancellation)
+    public async Task PrioritizeAsync(Pod pod, ExtenderExchange asked, CancellationToken cancellation)
     {
         JsonNode? result = await PostAsync(extender.PrioritizeVerb, ArgumentsOf(pod, asked), cancellation);
         foreach (JsonNode? entry in result?.AsArray() ?? [])
@@ -63,7 +63,7 @@ internal sealed class ExtenderClient(Extender extender, TimeProvider time) : IDi
         }
     }
 
-    public async Task PreemptAsync(Pod pod, Consultation asked, CancellationToken cancellation)
+    public async Task PreemptAsync(Pod pod, ExtenderExchange asked, CancellationToken cancellation)
     {
         var victims =
             new JsonObject(asked.Victims!.Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)new JsonObject
@@ -112,7 +112,7 @@ internal sealed class ExtenderClient(Extender extender, TimeProvider time) : IDi
     private JsonNode? VictimOf(Pod pod) =>
         extender.HasNodeCache ? new JsonObject { ["UID"] = pod.Metadata.Uid } : JsonOf(pod);
 
-    private JsonObject ArgumentsOf(Pod pod, Consultation asked) => new()
+    private JsonObject ArgumentsOf(Pod pod, ExtenderExchange asked) => new()
     {
         ["Pod"] = JsonOf(pod),
         ["Nodes"] = extender.HasNodeCache ? null

@@ -15,7 +15,7 @@ internal static class PodStatusPatch
     public static ApiRequest? Waiting(Pod pod, string reason, string node, TimeProvider time) =>
         Unscheduled(pod, ("Unschedulable", reason), node, time);
 
-    /// <summary>The same for a pod that had a node, and could not go there.</summary>
+    /// <summary>The patch for a pod that had a node, and could not go there.</summary>
     public static ApiRequest? Failed(Pod pod, string reason, TimeProvider time) =>
         Unscheduled(pod, ("SchedulerError", reason), "", time);
 

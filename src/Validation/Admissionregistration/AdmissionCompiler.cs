@@ -89,7 +89,11 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
             .With("oldObject", ObjectType)
             .With("request", AdmissionTypes.Request)
             .With("namespaceObject", AdmissionTypes.Namespace);
-        all = hasParams ? all.With("params", ParamsType) : all;
+        if (hasParams)
+        {
+            all = all.With("params", ParamsType);
+        }
+
         if (HasVariables)
         {
             all = all.With("variables", CelType.Object(CelVariables.TypeName, _variables));

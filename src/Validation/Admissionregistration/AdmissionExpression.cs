@@ -3,8 +3,8 @@ using Keelson.Cel;
 namespace Keelson.Validation.Admissionregistration;
 
 /// <summary>A compiled expression of a webhook or a policy.</summary>
-/// <param name="Source">As it was written.</param>
-/// <param name="Program">Null if it has an error.</param>
+/// <param name="Source">The expression as it was written.</param>
+/// <param name="Program">Null if the expression has an error.</param>
 /// <param name="Error">In upstream's words.</param>
 internal sealed record AdmissionExpression(string Source, CelProgram? Program, string Error = "")
 {

@@ -60,7 +60,8 @@ internal sealed partial class AdmissionPolicyRules : RulesOf<ValidatingAdmission
     private static void Check(ValidatingAdmissionPolicy value, HashSet<string> stored, FieldFaults errors)
     {
         ValidatingAdmissionPolicySpec spec = value.Spec;
-        var compiler = new AdmissionCompiler(spec.ParamKind is not null, stored.Contains) { Features = errors.Features };
+        var compiler =
+            new AdmissionCompiler(spec.ParamKind is not null, stored.Contains) { Features = errors.Features };
         MatchRules.CheckChoice(spec.FailurePolicy, Spec.Child("failurePolicy"), errors, "Fail", "Ignore");
         if (spec.ParamKind is { } kind)
         {

@@ -7,7 +7,7 @@ namespace Keelson.Validation.Apiextensions;
 /// Definitions in Kubernetes' own groups must say who approved them (apiextensions-apiserver, pkg/apihelpers).
 /// </summary>
 /// <param name="Reason">For the definition's condition.</param>
-/// <param name="Message">The same for people.</param>
+/// <param name="Message">The reason for people.</param>
 internal sealed record ApiApproval(string Reason, string Message)
 {
     private const string Annotation = "api-approved.kubernetes.io";

@@ -75,7 +75,11 @@ internal sealed class DefaultRules
         if (found.Count > 0)
         {
             string text = string.Join(", ", found.All.Select(static error => $"{error.Field}: {error.Message}"));
-            text = found.Count > 1 ? $"[{text}]" : text;
+            if (found.Count > 1)
+            {
+                text = $"[{text}]";
+            }
+
             errors.Strict.Invalid(field, Documents.ToFieldValue(value), $"must result in valid metadata: {text}");
         }
 

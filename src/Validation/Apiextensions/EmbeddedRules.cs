@@ -67,9 +67,17 @@ internal static class EmbeddedRules
             byte[] json = Encoding.UTF8.GetBytes(Documents.TextOf(value));
             ObjectMeta metadata = JsonDocumentReader.Read(json, ObjectMeta.ReadJson, problems: null);
             // Templates need no name.
-            metadata.Name = metadata.Name.Length == 0 ? "unnamed" : metadata.Name;
+            if (metadata.Name.Length == 0)
+            {
+                metadata.Name = "unnamed";
+            }
+
             // Dots alone are fine, because a suffix follows.
-            metadata.GenerateName = metadata.GenerateName is "." or ".." ? "" : metadata.GenerateName;
+            if (metadata.GenerateName is "." or "..")
+            {
+                metadata.GenerateName = "";
+            }
+
             ObjectMetaRules.Check(metadata, Names.FaultsOfPathSegment, own);
             CheckManagers(metadata.ManagedFields ?? [], own);
             if (metadata.Namespace is { Length: > 0 } space)

@@ -14,7 +14,7 @@ internal static class Patterns
     /// <summary>Null for a valid pattern.</summary>
     public static string? Validate(string pattern) => Re2.TryParse(pattern, out _, out string error) ? null : error;
 
-    /// <param name="pattern">One that is not valid matches nothing.</param>
+    /// <param name="pattern">A pattern that is not valid matches nothing.</param>
     /// <param name="text">Matches if any part of it does.</param>
     /// <param name="steps">The remaining budget; negative afterwards if the search was aborted.</param>
     public static bool IsMatch(string pattern, string text, ref long steps)

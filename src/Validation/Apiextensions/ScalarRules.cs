@@ -72,10 +72,10 @@ internal static class ScalarRules
         }
     }
 
-    /// <param name="count">Of a list or an object.</param>
+    /// <param name="count">The size of a list or an object.</param>
     /// <param name="limits">Null for none.</param>
     /// <param name="unit">"items" or "properties".</param>
-    /// <param name="path">Of the list or object.</param>
+    /// <param name="path">The path of the list or object.</param>
     public static void CheckCount(
         int count, (long? Min, long? Max) limits, string unit, FieldPath? path, ValueErrors found)
     {

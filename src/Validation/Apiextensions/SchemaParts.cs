@@ -5,7 +5,7 @@ namespace Keelson.Validation.Apiextensions;
 /// <summary>The schemas directly below one in a definition, each with its field path.</summary>
 internal static class SchemaParts
 {
-    /// <summary>Of the values in an object or a list.</summary>
+    /// <summary>The schemas of the values in an object or a list.</summary>
     public static IEnumerable<(JSONSchemaProps Schema, FieldPath Field)> Members(
         JSONSchemaProps schema, FieldPath field)
     {
@@ -25,7 +25,7 @@ internal static class SchemaParts
         }
     }
 
-    /// <summary>Of the same value: not, allOf, oneOf and anyOf.</summary>
+    /// <summary>Further schemas of the same value: not, allOf, oneOf and anyOf.</summary>
     public static IEnumerable<(JSONSchemaProps Schema, FieldPath Field)> Alternatives(
         JSONSchemaProps schema, FieldPath field) =>
     [

@@ -55,7 +55,7 @@ internal static class SchemaRules
 
         FieldFault[] ofDefaults = [.. errors.All.Skip(start)];
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
-        var sound = new SoundParts(errors.All.Skip(start))
+        var sound = new ValidSchemaParts(errors.All.Skip(start))
         {
             // Errors that were cut off could be anywhere.
             IsEmpty = compiled is null || errors.IsFull,

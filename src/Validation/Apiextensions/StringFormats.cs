@@ -50,7 +50,8 @@ internal static partial class StringFormats
         "duration" => static text => SchemaValues.ParseDuration(text) is not null,
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
-        // These came with 1.34, but a version checks only the formats of the one before it, to allow a downgrade.
+        // These formats came with 1.34, but a version checks only the formats of the one before it, to allow a
+        // downgrade.
         "k8sshortname" when features.Has(Feature.NameFormats) =>
             static text => Names.FaultsOfDnsLabel(text).Count == 0,
         "k8slongname" when features.Has(Feature.NameFormats) =>
@@ -100,7 +101,7 @@ internal static partial class StringFormats
             : digits.Select(static (digit, index) => digit * (index % 2 == 0 ? 1 : 3)).Sum() % 10) == 0;
     }
 
-    /// <summary>Of a known issuer, and with the check digit of Luhn's algorithm.</summary>
+    /// <summary>A number of a known issuer, and with the check digit of Luhn's algorithm.</summary>
     private static bool IsCardNumber(string text)
     {
         string digits = string.Concat(text.Where(char.IsAsciiDigit));

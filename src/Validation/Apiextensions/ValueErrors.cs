@@ -4,7 +4,7 @@ namespace Keelson.Validation.Apiextensions;
 /// The errors of a value against a schema. They are formatted last, because most are dropped: those of an alternative
 /// that another one replaces, and those of values that an update leaves as they were.
 /// </summary>
-/// <param name="root">Of the checked value in its object; null for the whole object.</param>
+/// <param name="root">The path of the checked value in its object; null for the whole object.</param>
 /// <param name="features">Decides which rules apply.</param>
 internal sealed class ValueErrors(FieldPath? root, FeatureSet features)
 {

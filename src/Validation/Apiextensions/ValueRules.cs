@@ -28,8 +28,8 @@ internal sealed class ValueRules(bool isDefault)
     private long _patternSteps = 10 * StepsMax;
 
     /// <param name="value">A whole object, or its status.</param>
-    /// <param name="before">The same before an update; else null.</param>
-    /// <param name="field">Of the value in its object; null for the whole.</param>
+    /// <param name="before">The value before an update; else null.</param>
+    /// <param name="field">The path of the value in its object; null for the whole.</param>
     public static void Check(
         DocumentNode value, DocumentNode? before, Schema schema, FieldPath? field, FieldFaults errors) =>
         new ValueRules(isDefault: false).Run(value, before, schema, field, errors);
@@ -223,7 +223,10 @@ internal sealed class ValueRules(bool isDefault)
             ValueErrors own = found.Fork();
             Check(subject with { Before = null }, schema, own);
             valid += own.Count == 0 ? 1 : 0;
-            closest = own.Count > 0 && own.Visited > (closest?.Visited ?? 0) ? own : closest;
+            if (own.Count > 0 && own.Visited > (closest?.Visited ?? 0))
+            {
+                closest = own;
+            }
         }
 
         return (valid, closest ?? found.Fork());

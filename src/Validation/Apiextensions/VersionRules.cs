@@ -9,7 +9,7 @@ namespace Keelson.Validation.Apiextensions;
 /// Schema, subresources, columns and selectable fields of a definition's versions. A part that is equal in all of them
 /// is checked once.
 /// </summary>
-/// <param name="before">The stored one; null if it is new.</param>
+/// <param name="before">The stored spec; null if it is new.</param>
 internal sealed class VersionRules(
     CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults errors)
 {

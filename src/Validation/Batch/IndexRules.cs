@@ -49,7 +49,14 @@ internal static class IndexRules
                 return Math.Max(first, otherFirst);
             }
 
-            _ = first <= otherFirst ? index++ : otherIndex++;
+            if (first <= otherFirst)
+            {
+                index++;
+            }
+            else
+            {
+                otherIndex++;
+            }
         }
 
         return null;

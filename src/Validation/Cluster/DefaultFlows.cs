@@ -13,7 +13,7 @@ internal static class DefaultFlows
 
     public const string CatchAll = "catch-all";
 
-    /// <summary>While it is "true", the server restores the object's spec.</summary>
+    /// <summary>While this annotation is "true", the server restores the object's spec.</summary>
     public const string AutoUpdate = "apf.kubernetes.io/autoupdate-spec";
 
     public const string ByUser = "ByUser";
@@ -74,7 +74,9 @@ internal static class DefaultFlows
         Schema(CatchAll, CatchAll, 10000, ByUser, Everything([.. Everybody()])),
     ];
 
-    /// <summary>Nobody can change these: administrators always get through, and every request has a level.</summary>
+    /// <summary>
+    /// Nobody can change these objects: administrators always get through, and every request has a level.
+    /// </summary>
     public static bool IsMandatory(string name) => name is Exempt or CatchAll;
 
     private static ObjectMeta Describe(string name) =>

@@ -15,7 +15,8 @@ internal sealed class PriorityLevelRules : RulesOf<PriorityLevelConfiguration>
     {
         if (value.Metadata.Annotations?.ContainsKey(BetaAnnotation) == true)
         {
-            errors.Strict.Forbidden(FieldPath.Of("metadata", "annotations"), $"annotation '{BetaAnnotation}' is forbidden");
+            errors.Strict.Forbidden(
+                FieldPath.Of("metadata", "annotations"), $"annotation '{BetaAnnotation}' is forbidden");
         }
 
         PriorityLevelConfigurationSpec spec = value.Spec;

@@ -100,7 +100,7 @@ internal static class PersistentSourceRules
             VolumeSourceRules.Check(spec.Fc, field.Child("fc"), errors);
         }
 
-        // Upstream allows it beside an earlier source.
+        // Upstream allows a flexVolume beside an earlier source.
         if (spec.FlexVolume is not null && (type.IsTaken || type.Takes(spec.FlexVolume, "flexVolume")))
         {
             VolumeSourceRules.CheckFlexOptions(spec.FlexVolume.Options, field.Child("flexVolume"), errors);

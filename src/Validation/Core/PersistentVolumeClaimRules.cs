@@ -141,7 +141,11 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     {
         PersistentVolumeClaimSpec before = claimBefore.Spec;
         PersistentVolumeClaimSpec rest = value.Spec.Clone();
-        rest.VolumeName = before.VolumeName.Length == 0 ? "" : rest.VolumeName;
+        if (before.VolumeName.Length == 0)
+        {
+            rest.VolumeName = "";
+        }
+
         if (before.StorageClassName is null
             && (OldClassOf(claimBefore) is not { } old || old == rest.StorageClassName))
         {

@@ -115,7 +115,10 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         VolumeNodeAffinity renamed = before.Clone();
         foreach ((NodeSelectorRequirement old, NodeSelectorRequirement next) in LabelsOf(renamed).Zip(LabelsOf(value)))
         {
-            old.Key = next.Key == SuccessorOf(old.Key) ? next.Key : old.Key;
+            if (next.Key == SuccessorOf(old.Key))
+            {
+                old.Key = next.Key;
+            }
         }
 
         return value?.DeepEquals(renamed) == true;

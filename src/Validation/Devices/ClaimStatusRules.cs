@@ -25,7 +25,8 @@ internal static class ClaimStatusRules
 
         if (before.Status.Allocation is null)
         {
-            CheckAllocation(given, DeviceClaimRules.NamesOf(value.Spec.Devices), Status.Child("allocation"), errors.Strict);
+            CheckAllocation(
+                given, DeviceClaimRules.NamesOf(value.Spec.Devices), Status.Child("allocation"), errors.Strict);
         }
         else if (!given.DeepEquals(before.Status.Allocation))
         {

@@ -12,7 +12,7 @@ internal static class DeviceClaimRules
     public static void Check(DeviceClaim claim, FieldPath field, FieldFaults errors)
     {
         HashSet<string> names = NamesOf(claim);
-        var shape = new SetShape<DeviceRequest>(DeviceRules.ItemsMax, each => each.Name, "name");
+        var shape = new KeyedListLimits<DeviceRequest>(DeviceRules.ItemsMax, each => each.Name, "name");
         DeviceRules.CheckSet(claim.Requests, shape, field.Child("requests"), errors, (request, path) =>
             CheckRequest(request, path, errors));
         FieldPath constraints = field.Child("constraints");
@@ -35,7 +35,8 @@ internal static class DeviceClaimRules
 
     private static void CheckConstraint(DeviceConstraint constraint, FieldPath field, FieldFaults errors)
     {
-        if (constraint is { MatchAttribute: null, DistinctAttribute: null } && errors.Features.Has(Feature.DRAConsumableCapacity))
+        if (constraint is { MatchAttribute: null, DistinctAttribute: null }
+            && errors.Features.Has(Feature.DRAConsumableCapacity))
         {
             errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required");
         }

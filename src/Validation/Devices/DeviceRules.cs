@@ -48,9 +48,9 @@ internal static class DeviceRules
         return visited;
     }
 
-    /// <summary>The same for a list whose items have unique keys.</summary>
+    /// <summary>Checks a list whose items have unique keys.</summary>
     public static List<T> CheckSet<T>(
-        List<T>? items, SetShape<T> shape, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
+        List<T>? items, KeyedListLimits<T> shape, FieldPath field, FieldFaults errors, Action<T, FieldPath> check)
     {
         List<T> visited = CheckList(items, shape.CountMax, field, errors, check);
         CheckUnique(visited.Select(shape.KeyOf), shape.KeyField, field, errors);

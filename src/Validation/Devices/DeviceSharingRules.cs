@@ -21,7 +21,7 @@ internal static class DeviceSharingRules
 
     public static void Check(Device device, FieldPath field, FieldFaults errors)
     {
-        var shape = new SetShape<DeviceCounterConsumption>(UsesMax, use => use.CounterSet, "counterSet");
+        var shape = new KeyedListLimits<DeviceCounterConsumption>(UsesMax, use => use.CounterSet, "counterSet");
         DeviceRules.CheckSet(device.ConsumesCounters, shape, field.Child("consumesCounters"), errors, (use, path) =>
             CheckCounters(use.CounterSet, path.Child("counterSet"), use.Counters, path.Child("counters"), errors));
         foreach ((string name, DeviceCapacity capacity) in device.Capacity ?? [])

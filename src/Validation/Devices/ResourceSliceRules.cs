@@ -71,7 +71,7 @@ internal sealed partial class ResourceSliceRules : RulesOf<ResourceSlice>
         bool areLarge = spec.Devices?.Exists(
             static each => each is { Taints.Count: > 0 } or { ConsumesCounters.Count: > 0 })
             == true;
-        var shape = new SetShape<Device>(areLarge ? LargeDevicesMax : DevicesMax, device => device.Name, "name");
+        var shape = new KeyedListLimits<Device>(areLarge ? LargeDevicesMax : DevicesMax, device => device.Name, "name");
         DeviceRules.CheckSet(spec.Devices, shape, Spec.Child("devices"), errors, (device, path) =>
         {
             CheckDevice(device, path, errors);

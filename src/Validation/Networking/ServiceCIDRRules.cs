@@ -18,7 +18,8 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         }
         else if (ranges.Count > 2)
         {
-            errors.Invalid(Ranges, FieldValue.Of(value.Spec, ServiceCIDRSpec.WriteJson), "may only hold up to 2 values");
+            errors.Invalid(
+                Ranges, FieldValue.Of(value.Spec, ServiceCIDRSpec.WriteJson), "may only hold up to 2 values");
             return;
         }
 

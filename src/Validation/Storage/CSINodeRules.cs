@@ -48,7 +48,11 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
     private static CSINodeDriver WithMutableOf(CSINodeDriver before, CSINodeDriver driver, FieldFaults errors)
     {
         CSINodeDriver old = before.Clone();
-        old.Allocatable = errors.Features.Has(Feature.MutableCSINodeAllocatableCount) ? driver.Allocatable : old.Allocatable;
+        if (errors.Features.Has(Feature.MutableCSINodeAllocatableCount))
+        {
+            old.Allocatable = driver.Allocatable;
+        }
+
         return old;
     }
 

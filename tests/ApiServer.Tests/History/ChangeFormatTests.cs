@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Handlers.Changes;
-using Keelson.ApiServer.History;
 
 namespace Keelson.ApiServer.Tests.History;
 

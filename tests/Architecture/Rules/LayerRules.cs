@@ -24,7 +24,7 @@ internal static class LayerRules
                 "HistoryTrouble.cs", "ObjectHistoryOptions.cs", "StoreMemberReport.cs"],
             ["Storage", "StoreReport.cs", "Transport"],
             ["CertificateFiles.cs", "NodeCertificates.cs", "ServerKeys.cs", "ServingTls.cs", "Registry/Resources"],
-            ["Admission", "Authentication/Tokens", "History", "Registry/ManagedFields", "Serializers",
+            ["Admission", "Authentication/Tokens", "ChangeLog", "Registry/ManagedFields", "Serializers",
                 "Transport/Webhooks"],
             ["Admission/Plugins", "Admission/PodSecurity", "Handlers/Discovery", "Pipeline/Audit",
                 "Storage/Encryption", "WatchCache"],

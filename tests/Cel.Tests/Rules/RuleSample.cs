@@ -26,7 +26,7 @@ internal static class RuleSample
     public static string[] Refusals(string field)
     {
         var errors = new FieldFaults { Features = FeatureSet.Oldest };
-        SoundParts all = new([]) { IsEmpty = false, HasValidStructureAndDefaults = true };
+        ValidSchemaParts all = new([]) { IsEmpty = false, HasValidStructureAndDefaults = true };
         ExpressionRules.Check(Compile(field), FieldPath.Of("s"), all, errors);
         return Show(errors);
     }

@@ -72,7 +72,11 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
         else if (!step.IsDryRun && response.TextAt("body.kind") == kind.Sample.TextAt("kind")
             && response.TextAt("body.metadata.name") == kind.ObjectName)
         {
-            _created = _code == 201 ? step.Body!.AsObject() : _created;
+            if (_code == 201)
+            {
+                _created = step.Body!.AsObject();
+            }
+
             _current = response["body"]!.DeepClone().AsObject();
             _current.At("metadata.managedFields").Detach();
         }
@@ -232,12 +236,23 @@ internal sealed class RandomSteps(Random random, ComparedKind kind, DescribedKin
 
         if (step.Method is "POST" or "PUT" or "PATCH")
         {
-            step = step.Path == step.Resource && random.Percent(30) ? step.With("fieldManager", "bob") : step;
-            step = random.Percent(10) ? step.With("fieldValidation", random.Pick("Strict", "Ignore")) : step;
+            if (step.Path == step.Resource && random.Percent(30))
+            {
+                step = step.With("fieldManager", "bob");
+            }
+
+            if (random.Percent(10))
+            {
+                step = step.With("fieldValidation", random.Pick("Strict", "Ignore"));
+            }
         }
 
         bool isDryRun = kind.IsConfiguration || (step.Method != "DELETE" && random.Percent(4));
-        step = isDryRun && step is { IsDryRun: false, Method: not "GET" } ? step.With("dryRun", "All") : step;
+        if (isDryRun && step is { IsDryRun: false, Method: not "GET" })
+        {
+            step = step.With("dryRun", "All");
+        }
+
         return random.Percent(step.Method is "GET" or "DELETE" ? 10 : 1) ? _queries.AddParameter(step) : step;
     }
 }

@@ -97,12 +97,20 @@ internal sealed class Comparison(ComparedServer upstream, ComparedServer keelson
         {
             JsonNode[] responses = await SendAsync(tried);
             Mismatch? same = Find(tried[^1], responses, origin).Find(each => each.Signature == first.Signature);
-            last = same is null ? last : (same, new RecordedCase(tried, responses[0]));
+            if (same is not null)
+            {
+                last = (same, new RecordedCase(tried, responses[0]));
+            }
+
             return same is not null;
         }
 
         bool isStable = await DiffersAsync(steps);
-        steps = isStable ? await new Shrinker(steps, DiffersAsync, Tries).RunAsync() : steps;
+        if (isStable)
+        {
+            steps = await new Shrinker(steps, DiffersAsync, Tries).RunAsync();
+        }
+
         for (int count = Math.Min(RepeatsMax, Tries / 10); isStable && count > 0; count--)
         {
             isStable = await DiffersAsync(steps);

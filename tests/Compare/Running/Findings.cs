@@ -78,7 +78,8 @@ internal sealed class Findings(TextWriter log, TextWriter cases)
     }
 
     public override string ToString() => $"{Requests:N0} requests ({Successes:N0} successful), "
-        + $"{Count} differences (seen again {_repeated} times), {_wordings.Count} in wording, {_unstable} not repeatable";
+        + $"{Count} differences (seen again {_repeated} times), {_wordings.Count} in wording, "
+        + $"{_unstable} not repeatable";
 
     private (string, string) KeyOf(string origin, Mismatch mismatch) =>
         (SeparatesOrigins ? origin : "", mismatch.Signature);

@@ -66,7 +66,11 @@ internal sealed class Shrinker(IReadOnlyList<Step> original, Func<IReadOnlyList<
     private async Task<bool> TryAsync(List<Step> steps)
     {
         bool isKept = tries-- > 0 && await differs(steps);
-        _steps = isKept ? steps : _steps;
+        if (isKept)
+        {
+            _steps = steps;
+        }
+
         return isKept;
     }
 }

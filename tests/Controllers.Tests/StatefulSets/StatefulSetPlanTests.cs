@@ -190,7 +190,7 @@ public sealed class StatefulSetPlanTests
         foreach ((int ordinal, string text) in state.Split(' ').Index().Where(static word => word.Item != "-"))
         {
             Pod pod = RevisionSamples.Pod($"web-{ordinal}", set, text);
-            Pod made = StatefulPods.Of(set, ordinal, RevisionHistory.LabelOf(pod), set.Spec.Template);
+            Pod made = StatefulPods.Of(set, ordinal, ControllerRevisions.LabelOf(pod), set.Spec.Template);
             (pod.Metadata.Labels, pod.Spec) = (made.Metadata.Labels, made.Spec);
             pods.Add(pod);
         }
@@ -205,7 +205,7 @@ public sealed class StatefulSetPlanTests
 
     private static string Change(Write write) => write switch
     {
-        Write.Create { Target: Pod pod } => $"+{pod.Metadata.Name}:{RevisionHistory.LabelOf(pod)}",
+        Write.Create { Target: Pod pod } => $"+{pod.Metadata.Name}:{ControllerRevisions.LabelOf(pod)}",
         Write.Create => $"+{write.Target.Metadata.Name}",
         Write.Delete => $"-{write.Target.Metadata.Name}",
         _ => $"{write.Target.Metadata.Name}>{OwnerReferences.ControllerOf(write.Target)?.Name}",

@@ -65,7 +65,7 @@ internal sealed class RandomWork(ClusterModel cluster, Random random, Func<Plan>
         }
     }
 
-    public RevisionHistory HistoryOf(RevisionOwner owner) => RevisionHistory.Of(
+    public ControllerRevisions HistoryOf(RevisionOwner owner) => ControllerRevisions.Of(
         owner,
         cluster.All<ControllerRevision>(),
         name => cluster.All<ControllerRevision>().FirstOrDefault(revision => revision.Metadata.Name == name));

@@ -8,14 +8,14 @@ namespace Keelson.Controllers.Tests.World;
 /// <summary>A set that has had two templates: the revision "old" with web:0, and "new" with web:1.</summary>
 internal static class RevisionSamples
 {
-    public static RevisionHistory History() => new(Revision("new", "web:1"), [Revision("old", "web:0")], 0, []);
+    public static ControllerRevisions History() => new(Revision("new", "web:1"), [Revision("old", "web:0")], 0, []);
 
     /// <param name="text">Its revision, and after a colon its state if it is not ready: "old:Failed".</param>
     public static Pod Pod(string name, KubernetesObject owner, string text)
     {
         string[] parts = text.Split(':');
         Pod pod = Samples.Pod(name, owner, parts is [_, var state] ? state : "ready");
-        pod.Metadata.Labels![RevisionHistory.PodLabel] = parts[0];
+        pod.Metadata.Labels![ControllerRevisions.PodLabel] = parts[0];
         return pod;
     }
 

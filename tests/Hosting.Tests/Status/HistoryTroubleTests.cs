@@ -18,10 +18,10 @@ internal sealed class HistoryTroubleTests : HostFixture
         };
         await using ControlPlaneHost host = await StartAsync(options);
 
-        await AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => Troubles.ReadAll(Root).Any(IsOfHistory));
-        Assert.That(Troubles.ReadAll(Root).Single(IsOfHistory).Advice, Does.Contain("--history-size"));
-        await AdvanceUntilAsync(TimeSpan.FromMinutes(20), () => !Troubles.ReadAll(Root).Any(IsOfHistory));
+        await AdvanceUntilAsync(TimeSpan.FromSeconds(1), () => Troubles.ReadAll(Root).Any(IsOfChangeLog));
+        Assert.That(Troubles.ReadAll(Root).Single(IsOfChangeLog).Advice, Does.Contain("--history-size"));
+        await AdvanceUntilAsync(TimeSpan.FromMinutes(20), () => !Troubles.ReadAll(Root).Any(IsOfChangeLog));
     }
 
-    private static bool IsOfHistory(Trouble trouble) => trouble.Topic == "history";
+    private static bool IsOfChangeLog(Trouble trouble) => trouble.Topic == "history";
 }

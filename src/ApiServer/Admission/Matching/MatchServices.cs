@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Admission.Matching;
 /// <summary>What webhooks and policies work with.</summary>
 internal sealed record MatchServices(ObjectStorage Storage, KindCatalog Kinds, TimeProvider Time, ILogger Logger)
 {
-    private readonly Derived<KindIndex> _index = new(static kinds => new KindIndex(kinds));
+    private readonly PerKindSetCache<KindIndex> _index = new(static kinds => new KindIndex(kinds));
 
     public required Authorizer Authorizer { get; init; }
 

@@ -44,9 +44,9 @@ internal sealed class MutatingPolicy
 }
 
 /// <summary>A policy and its bindings, in the order of their names.</summary>
-/// <param name="Policy">As it is stored.</param>
+/// <param name="Policy">The stored policy.</param>
 /// <param name="Compiled">Made by the first request that needs it, so that the watch cache does not wait.</param>
-/// <param name="Bindings">At least one.</param>
+/// <param name="Bindings">The policy's bindings; never empty.</param>
 internal sealed record BoundMutation(
     MutatingAdmissionPolicy Policy,
     Lazy<MutatingPolicy> Compiled,

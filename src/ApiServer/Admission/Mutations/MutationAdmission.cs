@@ -26,7 +26,7 @@ internal sealed class MutationAdmission
 
     public bool IsEmpty => _bound.Length == 0;
 
-    /// <summary>One round. A deletion has no object to change.</summary>
+    /// <summary>Runs one round of mutations. A deletion has no object to change.</summary>
     public ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, MutationRounds rounds) =>
         IsEmpty
             || attributes.Value is null ? default : new MutationPass(attributes, _services, rounds).RunAsync(_bound);

@@ -74,7 +74,7 @@ internal sealed class MutationJson
                 $"map key {key} is of type {key.Type.Name}, not string");
             if (_isConfiguration && map is CelStruct or CelMap.Built && map.Find(key) is CelNull)
             {
-                // It would erase what the user has set. A part that is copied from an object may have nulls.
+                // A null would erase what the user has set. A part that is copied from an object may have nulls.
                 throw Refuse($"{field} is null, which an ApplyConfiguration cannot set: remove it with a JSONPatch");
             }
 

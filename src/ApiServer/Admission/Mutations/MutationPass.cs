@@ -18,7 +18,7 @@ namespace Keelson.ApiServer.Admission.Mutations;
 /// </summary>
 internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices services, MutationRounds rounds)
 {
-    private readonly Inspection _inspection = new(attributes, services);
+    private readonly AdmissionPass _inspection = new(attributes, services);
     private readonly List<(string Message, string Reason)> _failures = [];
 
     public async ValueTask<StatusError?> RunAsync(BoundMutation[] policies)
@@ -138,7 +138,10 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
         ApiResult<ApiDocument> changed = input.Versioned.Value!;
         try
         {
-            changed = failure is null ? MutationPatch.Apply(results![0], input.Versioned) : changed;
+            if (failure is null)
+            {
+                changed = MutationPatch.Apply(results![0], input.Versioned);
+            }
         }
         catch (PatchException exception)
         {

@@ -45,7 +45,11 @@ internal sealed class PodTopologyLabels(ObjectStorage storage) : IAdmissionPlugi
         };
         bool isRead =
             await pages.VisitAsync(stored => Put(nodes, ObjectKeys.NameIn(stored.Key.Span), stored.Value.Span)) is null;
-        _nodes = isRead ? nodes : _nodes;
+        if (isRead)
+        {
+            _nodes = nodes;
+        }
+
         return isRead;
     }
 

@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.ApiServer.Admission.Optional;
 
 /// <summary>Creates the namespace of a new object (kubernetes, plugin/pkg/admission/namespace/autoprovision).</summary>
-/// <param name="writer">It exists only after its plugins.</param>
+/// <param name="writer">The writer exists only after its plugins.</param>
 internal sealed class NamespaceAutoProvision(ObjectStorage storage, ServedKinds kinds, Func<ObjectWriter> writer)
     : IAdmissionPlugin
 {

@@ -62,7 +62,7 @@ internal sealed class PodTolerationRestriction(ObjectStorage storage, Toleration
             : found.Error;
     }
 
-    /// <summary>Null if it is no list of tolerations. Only whole kinds have a decoder.</summary>
+    /// <summary>Null if the text is no list of tolerations. Only whole kinds have a decoder.</summary>
     private static List<Toleration>? Parse(string? json)
     {
         try

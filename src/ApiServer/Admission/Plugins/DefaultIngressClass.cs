@@ -32,7 +32,7 @@ internal sealed class DefaultIngressClass(ObjectStorage storage) : IAdmissionPlu
             return read.Error;
         }
 
-        // They are sorted by name, which breaks ties between classes of the same age.
+        // The classes are sorted by name, which breaks ties between classes of the same age.
         using RangeReply found = read.Value;
         ingress.Spec.IngressClassName = Codec.DecodeReadable<IngressClass>(found.Values)
             .Select(static ingressClass => ingressClass.Metadata)

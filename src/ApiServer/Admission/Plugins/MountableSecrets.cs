@@ -14,7 +14,7 @@ internal static class MountableSecrets
     public static string? Check(PodSpec spec, ServiceAccount account) =>
         IsEnforced(account) ? FindUnlisted(NamesIn(spec), account) ?? CheckPullSecrets(spec, account) : null;
 
-    /// <summary>The same for the containers that are added to a running pod.</summary>
+    /// <summary>Checks the secrets for the containers that are added to a running pod.</summary>
     public static string? CheckEphemeral(PodSpec spec, ServiceAccount account) => !IsEnforced(account)
         ? null
         : FindUnlisted(

@@ -19,7 +19,7 @@ internal static class NodeTokenRules
 
     /// <summary>Null if the pod is the node's, and the one that the request means.</summary>
     /// <param name="node">The node that asks.</param>
-    /// <param name="request">It names the pod.</param>
+    /// <param name="request">The token request names the pod.</param>
     /// <param name="pod">The pod of that name.</param>
     public static string? Validate(string node, TokenRequest request, Pod pod)
     {

@@ -4,7 +4,7 @@ namespace Keelson.ApiServer.Admission.PodSecurity;
 
 /// <summary>A Pod Security Standard as of a version of Kubernetes (pod-security-admission, api/helpers.go).</summary>
 /// <param name="Strictness">Privileged, baseline or restricted.</param>
-/// <param name="Minor">Of the version 1.x.</param>
+/// <param name="Minor">The x of the policy's version 1.x.</param>
 internal readonly record struct SecurityLevel(int Strictness, int Minor)
 {
     public const int Privileged = 0;

@@ -35,14 +35,14 @@ internal sealed class PolicyAdmission
     public bool IsEmpty => _bound.Length == 0;
 
     /// <summary>The first denial. Policies after it are evaluated too, for their warnings and metrics.</summary>
-    public async ValueTask<StatusError?> ValidateAsync(Inspection inspection)
+    public async ValueTask<StatusError?> ValidateAsync(AdmissionPass pass)
     {
         StatusError? first = null;
         foreach (BoundPolicy bound in _bound)
         {
-            (ServedKind? form, StatusError? error) = await inspection.MatchAsync(bound.Filter);
-            StatusError? denial = form is not null ? await CheckAsync(bound, form, inspection)
-                : error is not null ? Misconfigured(bound, inspection.Attributes, error.Message)
+            (ServedKind? form, StatusError? error) = await pass.MatchAsync(bound.Filter);
+            StatusError? denial = form is not null ? await CheckAsync(bound, form, pass)
+                : error is not null ? Misconfigured(bound, pass.Attributes, error.Message)
                 : null;
             first ??= denial;
         }
@@ -66,9 +66,9 @@ internal sealed class PolicyAdmission
             ? null
             : Deny(attributes, PolicyFinding.OfSetup("policy", why), $"'{bound.Policy.Metadata.Name}'");
 
-    private async ValueTask<StatusError?> CheckAsync(BoundPolicy bound, ServedKind form, Inspection inspection)
+    private async ValueTask<StatusError?> CheckAsync(BoundPolicy bound, ServedKind form, AdmissionPass pass)
     {
-        AdmissionAttributes attributes = inspection.Attributes;
+        AdmissionAttributes attributes = pass.Attributes;
         ParamKind? wanted = bound.Policy.Spec.ParamKind;
         ServedKind? kind = wanted is null ? null : _services.Index.Find(wanted.ApiVersion, wanted.Kind);
         if (wanted is not null && kind is null)
@@ -80,9 +80,9 @@ internal sealed class PolicyAdmission
         foreach ((ValidatingAdmissionPolicyBinding binding, RequestFilter filter) in bound.Bindings)
         {
             long start = _services.Time.GetTimestamp();
-            (ServedKind? matched, StatusError? error) = await inspection.MatchAsync(filter);
+            (ServedKind? matched, StatusError? error) = await pass.MatchAsync(filter);
             ApiResult<List<PolicyFinding>> found = matched is null ? error is null ? new List<PolicyFinding>() : error
-                : await EvaluateAsync(bound.Compiled.Value, kind, binding.Spec.ParamRef, form, inspection);
+                : await EvaluateAsync(bound.Compiled.Value, kind, binding.Spec.ParamRef, form, pass);
             foreach (PolicyFinding finding in found.Value ?? [PolicyFinding.OfSetup("binding", found.Error!.Message)])
             {
                 StatusError? denial =
@@ -95,11 +95,11 @@ internal sealed class PolicyAdmission
     }
 
     private async ValueTask<ApiResult<List<PolicyFinding>>> EvaluateAsync(
-        AdmissionPolicy policy, ServedKind? kind, ParamRef? reference, ServedKind form, Inspection inspection)
+        AdmissionPolicy policy, ServedKind? kind, ParamRef? reference, ServedKind form, AdmissionPass pass)
     {
-        AdmissionAttributes attributes = inspection.Attributes;
+        AdmissionAttributes attributes = pass.Attributes;
         ApiResult<List<CelValue>> parameters = await _parameters.FindAsync(kind, reference, attributes);
-        ApiResult<VersionedRequest> shown = parameters.IsOK ? await inspection.ToVersionAsync(form) : parameters.Error;
+        ApiResult<VersionedRequest> shown = parameters.IsOK ? await pass.ToVersionAsync(form) : parameters.Error;
         if (!shown.IsOK)
         {
             return shown.Error;
@@ -108,7 +108,7 @@ internal sealed class PolicyAdmission
         var input = new ExpressionInput(shown.Value, _services);
         if (policy.NeedsNamespace && attributes.Write.Namespace.Length > 0)
         {
-            ApiResult<Namespace> ns = await inspection.ReadNamespaceAsync();
+            ApiResult<Namespace> ns = await pass.ReadNamespaceAsync();
             if (!ns.IsOK)
             {
                 return ns.Error;

@@ -10,7 +10,7 @@ internal sealed record PolicyFinding(string Message, string Reason)
     /// <summary>The policy's failurePolicy decides whether it counts.</summary>
     public bool IsError { get; private init; }
 
-    /// <summary>Unless it is ignored, it denies the request, whatever the binding's actions.</summary>
+    /// <summary>Unless the finding is ignored, it denies the request, whatever the binding's actions.</summary>
     public bool IsDenial { get; init; }
 
     /// <summary>The validation's index in the policy.</summary>

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Admission.Quotas;
 /// Finds where an object violates the bounds of a limit range (kubernetes,
 /// plugin/pkg/admission/limitranger/admission.go).
 /// </summary>
-/// <param name="own">Of one container, pod or claim.</param>
+/// <param name="own">The resources of one container, pod or claim.</param>
 internal sealed class LimitBounds(LimitRangeItem item, ResourceRequirements own)
 {
     public static IEnumerable<string> Check(LimitRangeItem item, KubernetesObject value)

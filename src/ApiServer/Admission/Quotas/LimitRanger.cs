@@ -73,7 +73,11 @@ internal sealed class LimitRanger(ObjectCache<LimitRange> ranges) : IAdmissionPl
                 }
             }
 
-            notes.AddRange(added.Count > 0 ? [$"{string.Join(", ", added)} {note}"] : []);
+            if (added.Count > 0)
+            {
+                notes.Add($"{string.Join(", ", added)} {note}");
+            }
+
             return amounts;
         }
     }

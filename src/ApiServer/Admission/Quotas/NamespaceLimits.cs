@@ -20,7 +20,7 @@ internal sealed class NamespaceLimits(ObjectStorage storage, TimeProvider time, 
 
     public IWriteObserver[] Observers => [_ranges, _quotas, _classes];
 
-    /// <summary>It comes early in the chain, so that later plugins see the containers' defaults.</summary>
+    /// <summary>The plugin comes early in the chain, so that later plugins see the containers' defaults.</summary>
     public IAdmissionPlugin Plugin => new LimitRanger(_ranges);
 
     public IAdmissionPlugin Require(ResourceQuotaConfiguration settings) => new RequiredQuotas(_quotas, settings);

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;

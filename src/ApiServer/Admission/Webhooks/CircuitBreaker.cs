@@ -19,7 +19,7 @@ internal sealed class CircuitBreaker
 
     public bool IsOpen => Volatile.Read(ref _timeouts) >= TimeoutsMax;
 
-    /// <summary>If it is true, <see cref="End"/> must follow.</summary>
+    /// <summary>If the result is true, <see cref="End"/> must follow.</summary>
     public bool TryBegin(TimeProvider time)
     {
         lock (_lock)
@@ -43,7 +43,11 @@ internal sealed class CircuitBreaker
         {
             bool wasOpen = IsOpen;
             _waiting--;
-            _timeouts = isTimeout is null ? _timeouts : isTimeout.Value ? Math.Min(_timeouts + 1, TimeoutsMax) : 0;
+            if (isTimeout is { } hasTimedOut)
+            {
+                _timeouts = hasTimedOut ? Math.Min(_timeouts + 1, TimeoutsMax) : 0;
+            }
+
             return IsOpen != wasOpen;
         }
     }

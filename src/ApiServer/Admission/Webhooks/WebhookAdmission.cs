@@ -15,17 +15,17 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
 
     public WebhookList<ValidatingWebhookConfiguration> Validating { get; } = new(services);
 
-    /// <summary>One round, in which they are called one after another.</summary>
+    /// <summary>Runs one round, in which the mutating webhooks are called one after another.</summary>
     public async ValueTask<StatusError?> MutateAsync(AdmissionAttributes attributes, MutationRounds rounds)
     {
-        var inspection = new Inspection(attributes, services);
+        var pass = new AdmissionPass(attributes, services);
         foreach ((int index, Webhook hook) in Mutating.All.Index())
         {
             (VersionedRequest? shown, StatusError? error) =
-                rounds.IsDue(hook) ? await SelectAsync(hook, inspection) : default;
+                rounds.IsDue(hook) ? await SelectAsync(hook, pass) : default;
             if (shown is not null)
             {
-                error = await MutateAsync(hook, index, shown, inspection, rounds);
+                error = await MutateAsync(hook, index, shown, pass, rounds);
                 rounds.Record(hook.IsReinvoked ? hook : null, hasChanged: false);
             }
 
@@ -39,12 +39,12 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     }
 
     /// <summary>Calls all webhooks concurrently. If several refuse, the first in their order is reported.</summary>
-    public async ValueTask<StatusError?> ValidateAsync(Inspection inspection)
+    public async ValueTask<StatusError?> ValidateAsync(AdmissionPass pass)
     {
         List<(Webhook Hook, VersionedRequest Shown)>? wanted = null;
         foreach (Webhook hook in Validating.All)
         {
-            (VersionedRequest? shown, StatusError? error) = await SelectAsync(hook, inspection);
+            (VersionedRequest? shown, StatusError? error) = await SelectAsync(hook, pass);
             if (error is not null)
             {
                 return error;
@@ -70,7 +70,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
     }
 
     private async ValueTask<StatusError?> MutateAsync(
-        Webhook hook, int index, VersionedRequest shown, Inspection inspection, MutationRounds rounds)
+        Webhook hook, int index, VersionedRequest shown, AdmissionPass pass, MutationRounds rounds)
     {
         var audit = new WebhookAudit(shown.Attributes.Write.Audit, hook, rounds.Number, index);
         WebhookVerdict verdict = await calls.InvokeAsync(hook, shown, rounds.Number);
@@ -91,20 +91,20 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
 
         audit.RecordPatch(patch);
         rounds.Record(reinvoked: null, hasChanged);
-        return hasChanged ? await inspection.SetValueAsync(changed.Value, shown.Form) : null;
+        return hasChanged ? await pass.SetValueAsync(changed.Value, shown.Form) : null;
     }
 
     /// <summary>Both results are null if the webhook is not to be called.</summary>
     private async ValueTask<(VersionedRequest? Shown, StatusError? Error)> SelectAsync(
-        Webhook hook, Inspection inspection)
+        Webhook hook, AdmissionPass pass)
     {
-        (ServedKind? form, StatusError? error) = await inspection.MatchAsync(hook.Filter);
+        (ServedKind? form, StatusError? error) = await pass.MatchAsync(hook.Filter);
         if (form is null)
         {
             return (null, error);
         }
 
-        ApiResult<VersionedRequest> shown = await inspection.ToVersionAsync(form);
+        ApiResult<VersionedRequest> shown = await pass.ToVersionAsync(form);
         if (!shown.IsOK || hook.Conditions.Length == 0)
         {
             return (shown.Value, shown.Error);
@@ -112,7 +112,7 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
 
         (bool holds, string? failure) = await new ExpressionInput(shown.Value, services)
             .TestAsync(hook.Conditions, hook.Name, "webhook", hook.IsMutating ? "admit" : "validate");
-        error = failure is null || hook.FailsOpen ? null : inspection.Attributes.Forbid(failure);
+        error = failure is null || hook.FailsOpen ? null : pass.Attributes.Forbid(failure);
         return (holds ? shown.Value : null, error);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class WebhookCalls(
     /// A failed call has a denial only if the failure policy says so. If a write is retried and the webhook would get
     /// the same request, its earlier response is reused.
     /// </summary>
-    /// <param name="hook">It matches the request.</param>
+    /// <param name="hook">A webhook that matches the request.</param>
     /// <param name="shown">In the webhook's version.</param>
     /// <param name="round">1 for a reinvocation.</param>
     public Task<WebhookVerdict> InvokeAsync(Webhook hook, VersionedRequest shown, int round)

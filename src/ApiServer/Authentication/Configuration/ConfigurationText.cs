@@ -16,7 +16,7 @@ internal static class ConfigurationText
     public const string Group = "apiserver.config.k8s.io";
 
     /// <param name="text">YAML or JSON.</param>
-    /// <param name="type">Its name is the expected kind.</param>
+    /// <param name="type">The type's name is the expected kind.</param>
     /// <exception cref="FormatException">It is no such document.</exception>
     public static T Parse<T>(byte[] text, JsonTypeInfo<T> type) =>
         Parse(text, type, [.. VersionsOf(Group, type.Type.Name)]);

@@ -12,7 +12,7 @@ internal sealed record ConfiguredExpression(string Source, CelProgram Program)
     /// <summary>Null if the expression is invalid; the reason is added to the errors.</summary>
     /// <param name="source">As the file has it.</param>
     /// <param name="field">Where the file has it.</param>
-    /// <param name="isCondition">It must be true or false.</param>
+    /// <param name="isCondition">The expression must be true or false.</param>
     public static ConfiguredExpression? Compile(
         string source, CelEnvironment environment, FieldPath field, FieldFaults errors, bool isCondition = false)
     {

@@ -17,7 +17,7 @@ internal sealed class WatchedFile
     private byte[] _refused = [];
     private string _error = "";
 
-    /// <param name="prefix">Of the names of its metrics.</param>
+    /// <param name="prefix">Begins the names of the file's metrics.</param>
     /// <exception cref="IOException">It cannot be read at the start.</exception>
     public WatchedFile(string path, string prefix, Meter meter, TimeProvider time, ILogger logger)
     {

@@ -17,7 +17,7 @@ internal sealed class ClaimSet(DocumentObject members)
     public static ClaimSet? OfToken(string token) =>
         token.Split('.', 4) is [_, var payload, _] ? Decode(payload) : null;
 
-    /// <summary>Null if it is no JSON object.</summary>
+    /// <summary>Null if the token's part is no JSON object.</summary>
     public static ClaimSet? Decode(ReadOnlySpan<char> part) =>
         Base64Url.IsValid(part) ? Parse(Base64Url.DecodeFromChars(part)) : null;
 

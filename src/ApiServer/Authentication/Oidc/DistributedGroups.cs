@@ -9,7 +9,9 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// may refuse one of them.
 /// </summary>
 /// <param name="claim">The name of the groups claim; empty if there is none.</param>
-/// <param name="verifier">Of the ID tokens. Its audiences, algorithms and CA bundle apply to the response too.</param>
+/// <param name="verifier">
+/// The verifier of the ID tokens. Its audiences, algorithms and CA bundle apply to the response too.
+/// </param>
 internal sealed class DistributedGroups(string claim, IdTokenVerifier verifier, TimeProvider time, ILogger logger)
 {
     /// <summary>The longest token that the JWT library reads.</summary>

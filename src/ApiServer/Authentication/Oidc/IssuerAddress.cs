@@ -7,14 +7,14 @@ using Microsoft.IdentityModel.Tokens;
 namespace Keelson.ApiServer.Authentication.Oidc;
 
 /// <summary>Where the keys of an issuer are found (OpenID Connect Discovery 1.0, section 4).</summary>
-/// <param name="Url">As tokens name it.</param>
-/// <param name="DiscoveryUrl">Of the document that names the keys; empty for the well-known URL.</param>
+/// <param name="Url">As tokens name the issuer.</param>
+/// <param name="DiscoveryUrl">The URL of the document that names the keys; empty for the well-known URL.</param>
 /// <param name="CABundle">PEM; empty for the machine's own roots.</param>
 internal sealed record IssuerAddress(string Url, string DiscoveryUrl, string CABundle)
 {
     private const int DocumentBytesMax = 1 << 20;
 
-    /// <summary>Null unless it is a URL with https.</summary>
+    /// <summary>Null unless the text is a URL with https.</summary>
     public static Uri? ParseHttps(string? text) =>
         Uri.TryCreate(IPText.Expand(text ?? ""), UriKind.Absolute, out Uri? url) && url.Scheme == Uri.UriSchemeHttps
             ? url

@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// .NET follows no redirect to plain HTTP, and sends no access token after a redirect.
 /// </summary>
 /// <param name="bundle">PEM; empty for the machine's own roots.</param>
-/// <param name="bytesMax">Of a response, after decompression.</param>
+/// <param name="bytesMax">The largest size of a response, after decompression.</param>
 internal sealed class IssuerClient(string bundle, int bytesMax) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler

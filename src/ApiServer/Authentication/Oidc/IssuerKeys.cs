@@ -37,7 +37,7 @@ internal sealed class IssuerKeys(IssuerAddress address, TimeProvider time, ILogg
     /// <summary>Null as long as none were fetched.</summary>
     public SecurityKey[]? Current => _keys;
 
-    /// <summary>Of the document that had the current keys.</summary>
+    /// <summary>The hash of the document that had the current keys.</summary>
     public string? Hash => _hash;
 
     public LastOutcomes Fetches { get; } = new(time);

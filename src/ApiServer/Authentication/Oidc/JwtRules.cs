@@ -22,7 +22,7 @@ internal sealed class JwtRules
     private readonly Dictionary<object, ConfiguredExpression> _compiled = [];
 
     /// <summary>Returns the expressions, by the part of the configuration that has each.</summary>
-    /// <param name="configuration">Of a file, or of flags.</param>
+    /// <param name="configuration">Read from a file, or made from flags.</param>
     /// <param name="own">The issuers of service accounts, which no other may pose as.</param>
     /// <exception cref="FormatException">It is invalid.</exception>
     public static Dictionary<object, ConfiguredExpression> Compile(
@@ -45,7 +45,11 @@ internal sealed class JwtRules
     {
         try
         {
-            _ = text.Length == 0 ? null : CertificatePem.ReadAuthorities([Encoding.UTF8.GetBytes(text)]);
+            if (text.Length > 0)
+            {
+                CertificatePem.ReadAuthorities([Encoding.UTF8.GetBytes(text)]);
+            }
+
             return null;
         }
         catch (CryptographicException)

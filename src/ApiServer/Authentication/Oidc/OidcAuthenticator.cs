@@ -64,7 +64,10 @@ internal sealed class OidcAuthenticator : IAuthenticator
     public async Task PollAsync()
     {
         Array.ForEach(_issuers, static issuer => _ = issuer.Keys.MaintainAsync());
-        await (_file?.PollAsync(ApplyAsync) ?? Task.CompletedTask);
+        if (_file is not null)
+        {
+            await _file.PollAsync(ApplyAsync);
+        }
     }
 
     private static AuthenticationConfiguration Parse(byte[] text) =>

@@ -21,7 +21,7 @@ internal sealed class OidcIssuer(
     public IssuerKeys Keys => verifier.Keys;
 
     /// <param name="token">As the client sent it.</param>
-    /// <param name="claims">What it says, unchecked.</param>
+    /// <param name="claims">What the token says, unchecked.</param>
     public async ValueTask<TokenResult> FindAsync(string token, ClaimSet claims, CancellationToken cancellation) =>
         (await _known.GetAsync(Encoding.UTF8.GetBytes(token), _ => CheckAsync(token, claims), cancellation)).Result;
 

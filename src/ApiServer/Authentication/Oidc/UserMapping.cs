@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 /// plugin/pkg/authenticator/token/oidc/oidc.go).
 /// </summary>
 /// <param name="section">Has passed <see cref="JwtRules"/>.</param>
-/// <param name="compiled">Its expressions, by the part of it that has each.</param>
+/// <param name="compiled">The section's expressions, by the part that has each.</param>
 internal sealed class UserMapping(
     JwtSection section, IReadOnlyDictionary<object, ConfiguredExpression> compiled, ClaimSet claims)
 {

@@ -168,7 +168,11 @@ internal sealed class TokenIssuer(ObjectStorage storage, TokenSigner signer, Tim
         request.Spec.ExpirationSeconds = seconds;
         bool isLong = options.ExtendsLifetime && seconds == PodTokens.Seconds && claims.Bound is { Kind: "Pod" }
             && audiences.TrueForAll(options.Audiences.Contains);
-        claims = isLong ? claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds } : claims;
+        if (isLong)
+        {
+            claims = claims with { WarnAfter = now.ToUnixTimeSeconds() + seconds };
+        }
+
         request.Status = new TokenRequestStatus
         {
             Token = signer.Sign(claims, audiences, isLong ? ExtendedLifetime : TimeSpan.FromSeconds(seconds)),

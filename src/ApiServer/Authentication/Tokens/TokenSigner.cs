@@ -38,7 +38,7 @@ internal sealed class TokenSigner : IDisposable
 
     public ServiceAccountOptions Options { get; }
 
-    /// <summary>For those who verify tokens without this server. The first one signs.</summary>
+    /// <summary>The keys for verifying tokens without this server. The first key signs.</summary>
     public IReadOnlyList<ServiceAccountKey> PublicKeys => _accepted;
 
     public IEnumerable<string> Algorithms =>
@@ -48,12 +48,12 @@ internal sealed class TokenSigner : IDisposable
     public void Use(IEnumerable<AsymmetricAlgorithm> keys) => _accepted =
         [.. keys.Select(static key => new ServiceAccountKey(key)).Concat(_further).DistinctBy(static key => key.Id)];
 
-    /// <param name="token">One that <see cref="Sign"/> returned.</param>
+    /// <param name="token">A token that <see cref="Sign"/> returned.</param>
     public static string IdOf(string token) => new JsonWebToken(token).Id;
 
-    /// <param name="claims">Whose token it is.</param>
-    /// <param name="audiences">Who should accept it.</param>
-    /// <param name="lifetime">How long it is valid.</param>
+    /// <param name="claims">The token's account, and what the token is bound to.</param>
+    /// <param name="audiences">Who should accept the token.</param>
+    /// <param name="lifetime">How long the token is valid.</param>
     public string Sign(TokenClaims claims, IReadOnlyList<string> audiences, TimeSpan lifetime)
     {
         (DateTime now, ServiceAccountKey key) = (_time.GetUtcNow().UtcDateTime, _accepted[0]);
@@ -101,7 +101,7 @@ internal sealed class TokenSigner : IDisposable
             : null;
     }
 
-    /// <summary>The same for a legacy token from a secret, which has other claims, no audience and no expiry.</summary>
+    /// <summary>Verifies a legacy token from a secret, which has other claims, no audience and no expiry.</summary>
     /// <returns>Claims that are bound to the secret by its name; null if it is no such token of ours.</returns>
     public async ValueTask<TokenClaims?> VerifyLegacyAsync(string token)
     {

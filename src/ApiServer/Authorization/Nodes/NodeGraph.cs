@@ -104,7 +104,10 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
         lock (_gate)
         {
             // The next node that asks tries again.
-            _reading = isRead || _changed != changed ? _reading : null;
+            if (!isRead && _changed == changed)
+            {
+                _reading = null;
+            }
         }
 
         return isRead;

@@ -63,7 +63,7 @@ internal sealed class NodeLinks
                 _others[key] = node;
                 break;
             default:
-                // It belongs to no node.
+                // The object belongs to no node.
                 break;
         }
     }

@@ -4,7 +4,7 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 
 /// <summary>The node of a pod, and the objects that the pod lets the node read.</summary>
 /// <param name="Node">Where the pod runs.</param>
-/// <param name="Namespace">Of the pod and the objects.</param>
+/// <param name="Namespace">The namespace of the pod and the objects.</param>
 /// <param name="Objects">By kind and name.</param>
 internal sealed record PodLinks(
     string Node, string Namespace, string Name, IReadOnlyList<(LinkedKind Kind, string Name)> Objects)

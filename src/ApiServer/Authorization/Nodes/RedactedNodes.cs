@@ -30,7 +30,7 @@ internal static class RedactedNodes
             PodCIDRs = node.Spec.PodCIDRs,
             Unschedulable = node.Spec.Unschedulable,
 
-            // Those that follow from conditions change often.
+            // Taints that follow from conditions change often.
             Taints = node.Spec.Taints?.FindAll(
                 static taint => !taint.Key.StartsWith("node.kubernetes.io/", StringComparison.Ordinal)),
         },

@@ -17,7 +17,7 @@ internal static class RedactedPods
     public static bool HasField(string field) => field is "metadata.name" or "metadata.namespace" or "spec.nodeName"
         or "spec.hostNetwork" or "status.phase" or "status.podIP" or "status.podIPs";
 
-    /// <param name="pod">As it is stored.</param>
+    /// <param name="pod">The stored pod.</param>
     /// <param name="reader">The node whose own pods stay whole; null for none.</param>
     public static StoredObject Of(in StoredObject pod, string? reader)
     {

@@ -92,7 +92,7 @@ internal sealed class RedactingSerializer : Serializer
         }
         catch (FormatException)
         {
-            // The verb refuses it.
+            // The verb's handler refuses the request.
             return null;
         }
     }

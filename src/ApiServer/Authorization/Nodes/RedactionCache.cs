@@ -26,7 +26,10 @@ internal sealed class RedactionCache(int capacity, Func<ApiDocument, (Kubernetes
                 return (known.Value, known.Node);
             }
 
-            oldest = (known?.Revision ?? 0) < (slots[oldest]?.Revision ?? 0) ? index : oldest;
+            if ((known?.Revision ?? 0) < (slots[oldest]?.Revision ?? 0))
+            {
+                oldest = index;
+            }
         }
 
         (KubernetesObject redacted, string node) = redact(stored.Decode());

@@ -54,9 +54,10 @@ internal sealed class RbacCache(ObjectStorage storage, ServedKinds kinds, TimePr
             void Add(StoredValue stored)
             {
                 var value = new StoredObject(kind, stored.Value, stored.ModRevision);
-                policy = Decode(value, Encoding.UTF8.GetString(stored.Key.Span)) is { } grant
-                    ? policy.With(grant)
-                    : policy;
+                if (Decode(value, Encoding.UTF8.GetString(stored.Key.Span)) is { } grant)
+                {
+                    policy = policy.With(grant);
+                }
             }
 
             var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(kind.Description))

@@ -10,7 +10,9 @@ internal static class RuleMatching
 {
     private const string All = "*";
 
-    /// <param name="resource">Its <see cref="AccessRequest.FullResource"/>, computed once for all rules.</param>
+    /// <param name="resource">
+    /// The request's <see cref="AccessRequest.FullResource"/>, computed once for all rules.
+    /// </param>
     public static bool Allows(PolicyRule rule, AccessRequest request, string resource) =>
         Has(rule.Verbs, request.Verb) && (request.IsResource
             ? Has(rule.ApiGroups, request.Group)

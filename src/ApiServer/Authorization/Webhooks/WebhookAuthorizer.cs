@@ -52,7 +52,10 @@ internal sealed class WebhookAuthorizer(ReviewClient client, ReviewWebhookOption
                 return new AccessDecision(false, "");
             }
 
-            errors.AddRange(result == CelBool.True ? [] : [$"cel evaluation error: {result}"]);
+            if (result != CelBool.True)
+            {
+                errors.Add($"cel evaluation error: {result}");
+            }
         }
 
         Series?.RecordConditions(time.GetElapsedTime(started), isExcluded: false, errors.Count > 0);

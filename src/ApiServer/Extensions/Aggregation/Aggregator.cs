@@ -110,7 +110,7 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
-    /// <summary>Call it after the watch cache has stopped.</summary>
+    /// <summary>Call this after the watch cache has stopped.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

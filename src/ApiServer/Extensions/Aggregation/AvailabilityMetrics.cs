@@ -23,7 +23,7 @@ internal sealed class AvailabilityMetrics
             "1 while an APIService is unavailable.");
     }
 
-    /// <summary>Counts those that have become unavailable since the last call.</summary>
+    /// <summary>Counts the APIs that have become unavailable since the last call.</summary>
     public void Update()
     {
         APIService[] failing = [.. _registered.In("").Where(static service => FindFailure(service) is not null)];

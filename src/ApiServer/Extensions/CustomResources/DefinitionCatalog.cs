@@ -77,7 +77,11 @@ internal sealed class DefinitionCatalog(DefinitionServices services) : ICacheLis
     {
         lock (_lock)
         {
-            _changed = name is null ? null : _changed;
+            if (name is null)
+            {
+                _changed = null;
+            }
+
             _changed?.Add(name!);
             _wanted = Math.Max(_wanted, revision.Value);
         }

@@ -84,8 +84,11 @@ internal static class DefinitionStatus
         bool AreFree(string what, IEnumerable<string> names, HashSet<string> used)
         {
             string[] errors = [.. names.Where(used.Contains).Select(static name => $"\"{name}\" is already in use")];
-            conflict = errors.Length == 0 ? conflict
-                : ($"{what}Conflict", errors is [var only] ? only : $"[{string.Join(", ", errors)}]");
+            if (errors.Length > 0)
+            {
+                conflict = ($"{what}Conflict", errors is [var only] ? only : $"[{string.Join(", ", errors)}]");
+            }
+
             return errors.Length == 0;
         }
 

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 /// <summary>
 /// Shows a <see cref="WakeLoop"/> as a work queue of one key (component-base, metrics/prometheus/workqueue).
 /// </summary>
-/// <param name="name">Of the queue that does this work in kube-apiserver.</param>
+/// <param name="name">The name of the queue that does this work in kube-apiserver.</param>
 internal sealed class LoopMetrics(Meter meter, string name)
 {
     private static readonly double[] Bounds = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 0.001, 0.01, 0.1, 1, 10];

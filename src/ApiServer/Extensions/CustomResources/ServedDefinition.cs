@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Extensions.CustomResources;
 
 /// <summary>What the server keeps of a definition.</summary>
 /// <param name="Outline">The definition without what is large: schemas, annotations and managedFields.</param>
-/// <param name="Revision">Of its last change.</param>
+/// <param name="Revision">The revision of the definition's last change.</param>
 internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revision Revision)
 {
     private static readonly HashSet<(string, string)> BuiltIn =
@@ -35,12 +35,14 @@ internal sealed record ServedDefinition(CustomResourceDefinition Outline, Revisi
     /// </summary>
     public CustomVersions? Versions { get; private init; }
 
-    /// <summary>One for each served version.</summary>
+    /// <summary>One kind for each served version.</summary>
     public IReadOnlyList<ServedKind> Kinds { get; private init; } = [];
 
     /// <param name="definition">Becomes the outline.</param>
-    /// <param name="revision">Of its last change.</param>
-    /// <param name="before">Its kinds stay, and their watches with them, if only the status has changed.</param>
+    /// <param name="revision">The revision of the definition's last change.</param>
+    /// <param name="before">
+    /// The previous definition's kinds stay, and their watches with them, if only the status has changed.
+    /// </param>
     /// <param name="compiler">Shares parts of schemas between definitions.</param>
     /// <param name="services">For conversions.</param>
     public static ServedDefinition Of(

@@ -67,7 +67,11 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
             Expect(target.Name, type.Kind, "invalid kind (expected {0}, received {1})");
             CustomObject converted = Read(target, json);
             (ObjectMeta before, ObjectMeta after) = (original.Metadata, converted.Metadata);
-            part = index == 0 ? "object" : part;
+            if (index == 0)
+            {
+                part = "object";
+            }
+
             Expect(before.Name, after.Name, "must have the same name: {0} != {1}");
             Expect(before.Namespace, after.Namespace, "must have the same namespace: {0} != {1}");
             Expect(before.Uid, after.Uid, "must have the same UID: {0} != {1}");

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Requests;
 using Keelson.Client.History;
 using Keelson.Objects.Json;
@@ -7,10 +7,10 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>
-/// Turns records into what one user may see of them. The right to the history shows who changed which object; the diff
-/// also takes the right to read that object.
+/// Turns records into what one user may see of them. The right to the change log shows who changed which object; the
+/// diff also takes the right to read that object.
 /// </summary>
-internal sealed class ChangePresenter(ChangeReader reader, HistoryRights rights, ApiCall call)
+internal sealed class ChangePresenter(ChangeReader reader, ChangeLogRights rights, ApiCall call)
 {
     /// <summary>The beginning of a deletion is looked for among so many of an object's changes.</summary>
     private const int DeletionChangesMax = 20;
@@ -59,7 +59,7 @@ internal sealed class ChangePresenter(ChangeReader reader, HistoryRights rights,
         return WithDiff(entry, states);
     }
 
-    /// <summary>Its owner makes a new one in its place.</summary>
+    /// <summary>Whether the object has an owner that replaces it after a deletion.</summary>
     private static bool HasController(JsonElement? value) =>
         value is { } found && found.TryGetProperty("metadata"u8, out JsonElement metadata)
         && metadata.TryGetProperty("ownerReferences"u8, out JsonElement owners)

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -6,7 +6,7 @@ using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
-/// <summary>What a request asks of the history.</summary>
+/// <summary>What a request asks of the change log.</summary>
 /// <param name="Namespace">Empty for all namespaces and for cluster-scoped objects.</param>
 /// <param name="Resource">As in <see cref="ChangedObject"/>; empty for all.</param>
 /// <param name="Name">Empty for all objects.</param>
@@ -20,7 +20,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     /// <summary>Null if the resource is not served, as after its definition was deleted.</summary>
     public ServedKind? Kind { get; private init; }
 
-    /// <summary>One object's history has all sources.</summary>
+    /// <summary>A query for one object has all sources.</summary>
     public bool HasControllers { get; private init; }
 
     /// <summary>The oldest time that is wanted.</summary>
@@ -32,7 +32,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     /// <summary>Set if objects are wanted as they were at a time, instead of their changes.</summary>
     public DateTimeOffset? At { get; private init; }
 
-    /// <summary>The format of those objects.</summary>
+    /// <summary>Whether past objects are returned as YAML.</summary>
     public bool IsYaml { get; private init; }
 
     public int Limit { get; private init; }
@@ -40,7 +40,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     /// <summary>The user may not know of changes before this revision.</summary>
     public Revision First { get; init; }
 
-    /// <summary>The namespace in which the user needs the right to the history; empty for all.</summary>
+    /// <summary>The namespace in which the user needs the right to the change log; empty for all.</summary>
     public string Scope => Object?.Scope ?? Namespace;
 
     public ChangedObject? Object => Name.Length == 0 ? null : new(Resource, Namespace, Name);
@@ -62,7 +62,7 @@ internal sealed record ChangeQuery(string Namespace, string Resource, string Nam
     public static string TokenOf(string position) =>
         Convert.ToHexStringLower(System.Text.Encoding.UTF8.GetBytes(position));
 
-    /// <summary>The first revision that both the right to the history and another right reach.</summary>
+    /// <summary>The first revision that both the right to the change log and another right reach.</summary>
     public Revision FirstOf(Revision readable) => readable > First ? readable : First;
 
     /// <summary>The change of an entry of an index; null if it is not asked for.</summary>

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
@@ -60,7 +60,11 @@ internal sealed class ChangeReader(ObjectStorage storage)
             }
 
             StoredValue? oldest = page.Values.LastOrDefault(stored => stored.CreateRevision >= first);
-            found = oldest is null ? found : ChangeKey.TimeIn(oldest.Key.Span);
+            if (oldest is not null)
+            {
+                found = ChangeKey.TimeIn(oldest.Key.Span);
+            }
+
             position = page.More ? After(ChangeKey.StampOf(ChangeKey.TimeIn(page.Values[^1].Key.Span))) : null;
         }
 
@@ -100,7 +104,7 @@ internal sealed class ChangeReader(ObjectStorage storage)
         return records.IsOK ? new ChangePage(records.Value, revision, next) : records.Error;
     }
 
-    /// <summary>Those that were trimmed meanwhile are left out.</summary>
+    /// <summary>Records that were trimmed meanwhile are left out.</summary>
     public async ValueTask<ApiResult<List<StoredChange>>> ReadRecordsAsync(
         IReadOnlyList<ChangeKey> keys, CancellationToken cancellation)
     {
@@ -173,8 +177,15 @@ internal sealed class ChangeReader(ObjectStorage storage)
 
             keys.AddRange(page.Values.Select(query.Match).OfType<ChangeKey>());
             string? end = page.More ? Encoding.UTF8.GetString(page.Values[^1].Key.Span)[index.Length..] : null;
-            last = last is null || (end is not null && string.CompareOrdinal(end, last) < 0) ? end : last;
-            revision = revision.Value == 0 ? page.Header.Revision : revision;
+            if (last is null || (end is not null && string.CompareOrdinal(end, last) < 0))
+            {
+                last = end;
+            }
+
+            if (revision.Value == 0)
+            {
+                revision = page.Header.Revision;
+            }
         }
 
         IEnumerable<ChangeKey> sorted = keys.OrderBy(static key => key.Position, StringComparer.Ordinal)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.ApiServer.Storage;
@@ -34,7 +34,7 @@ internal sealed class ChangeWatch(ObjectStorage storage, ApiCall call, ChangeQue
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // Its time is up.
+            // The watch's time is up.
         }
     }
 
@@ -55,7 +55,7 @@ internal sealed class ChangeWatch(ObjectStorage storage, ApiCall call, ChangeQue
             }
 
             // The namespace may have passed to others since the watch began.
-            var rights = new HistoryRights(storage, call);
+            var rights = new ChangeLogRights(storage, call);
             if (await rights.FindFirstKnownAsync(query.Scope) is not { IsOK: true, Value: var first })
             {
                 return;

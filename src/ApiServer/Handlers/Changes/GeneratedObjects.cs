@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
@@ -39,5 +39,5 @@ internal static class GeneratedObjects
     /// <summary>Not every service account of kube-system is a controller: people's tools run there too.</summary>
     public static bool IsByComponent(StoredChange change) =>
         change.Record is { Source: ChangeSource.Controllers, Manager: var manager }
-        && (manager.Length == 0 || Authors.IsComponent(manager));
+        && (manager.Length == 0 || FieldAuthors.IsComponent(manager));
 }

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -15,7 +15,7 @@ internal static class PastManifest
     public const string NoSecrets = "the history has no values of Secrets: only a backup can bring one back";
 
     /// <summary>A custom object may have been stored in a version that is not served, and is then converted.</summary>
-    /// <param name="kind">Null if it is not served.</param>
+    /// <param name="kind">Null if the kind is not served.</param>
     public static async ValueTask<ApiResult<JsonObject>> ReadAsync(
         PastState state, ServedKind? kind, ServedKinds kinds, CancellationToken cancellation)
     {

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -9,7 +9,7 @@ namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>
 /// Lists what a namespace may have had: the objects that it had at a revision and still has, and then the others that
-/// the history knows. Only keys are read. No object is missed while others write, and one that is deleted meanwhile
+/// the change log knows. Only keys are read. No object is missed while others write, and one that is deleted meanwhile
 /// comes twice.
 /// </summary>
 /// <param name="start">The revision at which the first page was read.</param>
@@ -17,7 +17,7 @@ internal sealed class PastNames(ObjectStorage storage, string space, Revision st
 {
     private const int PageKeys = 500;
 
-    /// <summary>It follows the slash, so a name with it is after all keys below that name.</summary>
+    /// <summary>This character follows the slash, so a name with it is after all keys below that name.</summary>
     private const char AfterSlash = '0';
 
     /// <summary>The resources that have records in any namespace, with one read for each.</summary>
@@ -39,7 +39,7 @@ internal sealed class PastNames(ObjectStorage storage, string space, Revision st
     }
 
     /// <summary>The next names after a position; none at the end.</summary>
-    /// <param name="kind">Null if it is not served.</param>
+    /// <param name="kind">Null if the kind is not served.</param>
     /// <param name="first">Records before this revision are not looked at.</param>
     public async ValueTask<ApiResult<List<PastPosition>>> ListAsync(
         PastPosition after, ServedKind? kind, Revision first)

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// be given is named, with the reason.
 /// </summary>
 internal sealed class PastNamespace(
-    ObjectStorage storage, ApiCall call, ChangeQuery query, HistoryRights rights, ServedKinds kinds)
+    ObjectStorage storage, ApiCall call, ChangeQuery query, ChangeLogRights rights, ServedKinds kinds)
 {
     private const int PageLength = 1 << 20;
 
@@ -235,7 +235,7 @@ internal sealed class PastNamespace(
 
         if (state.Last is not { } last || !GeneratedObjects.IsByComponent(last))
         {
-            return state is { Last: null, Present: { } present } && Authors.HasOnlyComponents(present);
+            return state is { Last: null, Present: { } present } && FieldAuthors.HasOnlyComponents(present);
         }
 
         ApiResult<ChangePage> read = await new ChangeReader(storage)

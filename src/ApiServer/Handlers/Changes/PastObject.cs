@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>Responds with one object as it was at a time.</summary>
 internal sealed class PastObject(
-    ObjectStorage storage, ApiCall call, ChangeQuery query, HistoryRights rights, ServedKinds kinds)
+    ObjectStorage storage, ApiCall call, ChangeQuery query, ChangeLogRights rights, ServedKinds kinds)
 {
     public async ValueTask<Response> ReadAsync(PastStates states)
     {

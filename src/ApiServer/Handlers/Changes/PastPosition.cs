@@ -8,7 +8,7 @@ internal sealed record PastPosition(Revision Start, string Resource, bool IsInRe
 {
     private const string Records = "records";
 
-    /// <summary>Null if it is not from <see cref="ToString"/>.</summary>
+    /// <summary>Null if the text is not from <see cref="ToString"/>.</summary>
     public static PastPosition? Parse(string text) =>
         text.Split('/', 4) is [var start, var resource, var part, var name]
         && long.TryParse(start, NumberStyles.None, CultureInfo.InvariantCulture, out long revision)

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -21,7 +21,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
     /// <summary>The time of the oldest change that a result so far was taken from.</summary>
     private DateTimeOffset _reliedOn = DateTimeOffset.MaxValue;
 
-    /// <summary>Set if the history does not reach back to the time.</summary>
+    /// <summary>Set if the change log does not reach back to the time.</summary>
     public StatusError? Expired { get; private set; }
 
     /// <summary>Null if no change is missing that could alter the results so far.</summary>
@@ -29,11 +29,11 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
         ? $"changes before {Format(_horizon)} may be missing from the history"
         : null;
 
-    /// <summary>Reads how far the history reaches. Null on success.</summary>
-    public async ValueTask<StatusError?> StartAsync(HistoryTrimmer history)
+    /// <summary>Reads how far the change log reaches. Null on success.</summary>
+    public async ValueTask<StatusError?> StartAsync(ChangeLogTrimmer changeLog)
     {
-        ApiResult<DateTimeOffset> people = await history.ReadHorizonAsync(ChangeSource.People, cancellation);
-        ApiResult<DateTimeOffset> others = await history.ReadHorizonAsync(ChangeSource.Controllers, cancellation);
+        ApiResult<DateTimeOffset> people = await changeLog.ReadHorizonAsync(ChangeSource.People, cancellation);
+        ApiResult<DateTimeOffset> others = await changeLog.ReadHorizonAsync(ChangeSource.Controllers, cancellation);
         if ((people.Error ?? others.Error) is { } error)
         {
             return error;
@@ -45,7 +45,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
             return null;
         }
 
-        // With older changes in it, the history only has a later gap, as after a full disk.
+        // With older changes in it, the change log only has a later gap, as after a full disk.
         ApiResult<bool> hasOlder = await _reader.HasChangeUntilAsync(ChangeKey.TimeOf(at), cancellation);
         Expired = hasOlder.Value
             ? null
@@ -53,7 +53,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
         return hasOlder.Error;
     }
 
-    /// <param name="kind">Null if it is not served.</param>
+    /// <param name="kind">Null if the kind is not served.</param>
     /// <param name="first">Changes before this revision are not looked at.</param>
     public async ValueTask<ApiResult<PastState>> FindAsync(ChangedObject changed, ServedKind? kind, Revision first)
     {
@@ -74,7 +74,11 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
             return await FindAfterDeletionAsync(last, kind, first);
         }
 
-        _reliedOn = last?.Date < _reliedOn ? last.Date : _reliedOn;
+        if (last?.Date < _reliedOn)
+        {
+            _reliedOn = last.Date;
+        }
+
         if (last is not null && await _reader.ReadStatesAsync(last.Record, cancellation) is { } states)
         {
             return new PastState(states.After) { Last = last };

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
@@ -106,7 +106,7 @@ internal sealed class PastVolumes(ObjectStorage storage, ServedKinds kinds, Chan
             + $"kubectl patch pv {name} -p 'spec: {{claimRef: {{uid: null}}}}'");
     }
 
-    /// <summary>Null if it cannot be read, which leaves a volume as good as gone.</summary>
+    /// <summary>Null if the value cannot be read, which leaves a volume as good as gone.</summary>
     private static T? Decode<T>(ServedKind kind, StoredValue stored)
         where T : KubernetesObject
     {

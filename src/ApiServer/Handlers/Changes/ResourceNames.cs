@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 
 namespace Keelson.ApiServer.Handlers.Changes;

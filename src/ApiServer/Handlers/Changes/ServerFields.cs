@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.Etcd;
 
 namespace Keelson.ApiServer.Handlers.Changes;

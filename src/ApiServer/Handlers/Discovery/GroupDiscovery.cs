@@ -5,7 +5,7 @@ namespace Keelson.ApiServer.Handlers.Discovery;
 /// <summary>The unaggregated documents: the list of groups, and one document for each version.</summary>
 internal sealed class GroupDiscovery(JsonWriter json)
 {
-    /// <param name="versions">Of the core group.</param>
+    /// <param name="versions">The versions of the core group.</param>
     /// <param name="address">The address that the client connected to.</param>
     public void WriteCoreGroup(IEnumerable<ServedGroupVersion> versions, string address) => json.Object(() =>
     {

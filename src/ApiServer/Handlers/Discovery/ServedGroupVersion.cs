@@ -12,7 +12,7 @@ internal sealed record ServedGroupVersion(string Group, string Name, IReadOnlyLi
     /// <summary>Groups with higher numbers come first; the highest among a group's versions counts.</summary>
     public int GroupPriority { get; init; } = GroupPriorities.Of(Group);
 
-    /// <summary>The same among the versions of its group.</summary>
+    /// <summary>The rank among the versions of its group.</summary>
     public int Priority { get; init; } = GroupPriorities.Of(Group, Name);
 
     /// <summary>For a version that another server serves: its resources, in place of <see cref="Resources"/>.</summary>

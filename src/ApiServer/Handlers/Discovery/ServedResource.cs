@@ -12,7 +12,7 @@ internal sealed class ServedResource
 
     private readonly IReadOnlyList<string> _verbs;
 
-    /// <param name="kind">Its description has the verbs that Kubernetes allows.</param>
+    /// <param name="kind">The kind's description has the verbs that Kubernetes allows.</param>
     /// <param name="verbs">The verbs that this server supports.</param>
     /// <param name="hasSubresource">Whether this server supports a subresource.</param>
     public ServedResource(KindDescription kind, IReadOnlyCollection<string> verbs, Func<string, bool> hasSubresource)
@@ -31,7 +31,7 @@ internal sealed class ServedResource
 
     public KindDescription Kind { get; }
 
-    /// <summary>Its definition is being deleted. The subresources keep their verbs.</summary>
+    /// <summary>The kind's definition is being deleted. The subresources keep their verbs.</summary>
     public bool IsTerminating { get; init; }
 
     /// <summary>A deletion responds with the object instead of a Status.</summary>

@@ -19,8 +19,8 @@ internal static class AggregatedSwagger
     /// The paths of one group version, and what they refer to. Null if the document is malformed, which must not spoil
     /// that of the whole cluster.
     /// </summary>
-    /// <param name="document">Of the server.</param>
-    /// <param name="version">The one that its APIService registers.</param>
+    /// <param name="document">The aggregated server's OpenAPI document.</param>
+    /// <param name="version">The group version that the server's APIService registers.</param>
     public static CachedDocument? Extract(DocumentNode document, ServedGroupVersion version)
     {
         var part = new DocumentObject();

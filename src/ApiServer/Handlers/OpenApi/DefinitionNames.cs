@@ -23,7 +23,9 @@ internal static class DefinitionNames
     /// <summary>"io.k8s.api.core.v1.Pod", for example.</summary>
     public static string Of(TypeTable table) => $"{PackageOf(table.Home)}.{table.Name}";
 
-    /// <summary>Of a kind or its list. Custom kinds have their group reversed: "com.example.v1.Widget".</summary>
+    /// <summary>
+    /// The name of a kind or its list. Custom kinds have their group reversed: "com.example.v1.Widget".
+    /// </summary>
     public static string Of(KindDescription kind, string name) => kind.Custom is null
         ? $"{PackageOf(kind.Table.Home)}.{name}"
         : $"{string.Join('.', Enumerable.Reverse(kind.Group.Split('.')))}.{kind.Version}.{name}";

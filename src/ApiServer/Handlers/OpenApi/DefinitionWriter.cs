@@ -18,7 +18,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
     private readonly HashSet<string> _named = [];
     private readonly Queue<Definition> _waiting = new();
 
-    /// <summary>Of the custom kinds in the document.</summary>
+    /// <summary>The schemas of the custom kinds in the document.</summary>
     public required CustomSchemas Custom { get; init; }
 
     public required FeatureSet Features { get; init; }
@@ -111,7 +111,7 @@ internal sealed class DefinitionWriter(JsonWriter json, SpecificationVersion ver
 
         if (table == DeleteOptions.Table || table == WatchEvent.Table)
         {
-            // These belong to every group and version.
+            // These types belong to every group and version.
             WriteKinds(table.Name, apiVersions);
         }
         else if (kind is not null)

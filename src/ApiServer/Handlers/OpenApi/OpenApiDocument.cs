@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// <summary>Writes an OpenAPI document for some group versions.</summary>
 internal static class OpenApiDocument
 {
-    /// <param name="version">Of the OpenAPI specification.</param>
+    /// <param name="version">The version of the OpenAPI specification.</param>
     /// <param name="described">The group versions to describe.</param>
     /// <param name="definitions">Writes the schemas.</param>
     /// <param name="others">Paths to describe that belong to no group version.</param>

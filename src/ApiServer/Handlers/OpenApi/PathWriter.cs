@@ -84,7 +84,7 @@ internal sealed class PathWriter(JsonWriter json, SpecificationVersion version, 
     [
         .. PathParameters.Where(place => operation.Path.Has($"{{{place.Name}}}")),
         .. operation.Path.IsConnection ? [] : new[] { Pretty },
-        .. operation.Parameters.Where(option => option.KnownSince <= definitions.Features.Version).Select(static field =>
+        .. operation.Parameters.Where(row => row.KnownSince <= definitions.Features.Version).Select(static field =>
             new Parameter(field.Name, field.Documentation, "query", ScalarForm.Of(field.Type).Type)),
     ];
 

@@ -27,7 +27,10 @@ internal static class RulesReviews
             rules.AddRange(step.Type == AuthorizerStep.Rbac ? policy.RulesOf(user, review.Spec.Namespace, out error)
                 : step.Type == AuthorizerStep.AlwaysAllow ? RoleAdmission.Everything
                 : []);
-            errors.AddRange(error.Length > 0 ? [error] : []);
+            if (error.Length > 0)
+            {
+                errors.Add(error);
+            }
         }
 
         // The response has an empty spec, as upstream's.

@@ -57,8 +57,8 @@ internal sealed class AuditTrail : IDisposable
     public Task RunAsync(CancellationToken stop) => _webhook?.RunAsync(stop) ?? Task.CompletedTask;
 
     /// <summary>Null if the request is not recorded.</summary>
-    /// <param name="info">What it asks for.</param>
-    /// <param name="user">Whose credentials it has; null if they were refused.</param>
+    /// <param name="info">What the request asks for.</param>
+    /// <param name="user">Whose credentials the request has; null if they were refused.</param>
     public AuditedRequest? Begin(HttpContext http, RequestInfo info, UserInfo? user)
     {
         if (_policy.Find(user, info) is not { } rule)

@@ -43,7 +43,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
         }
     }
 
-    /// <summary>After the stop it keeps sending queued events for a few seconds.</summary>
+    /// <summary>After the stop the sender keeps sending queued events for a few seconds.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         using var deadline = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.ApiServer.Pipeline.Audit;
 
 /// <summary>A request that the policy records, from its arrival to its end.</summary>
-/// <param name="info">What it asks for.</param>
+/// <param name="info">What the request asks for.</param>
 /// <param name="rule">The first of the policy's that matches.</param>
 internal sealed class AuditedRequest(HttpContext http, RequestInfo info, AuditRule rule)
 {
@@ -14,7 +14,9 @@ internal sealed class AuditedRequest(HttpContext http, RequestInfo info, AuditRu
 
     public AuditRule Rule => rule;
 
-    /// <summary>Its bodies, and errors that may quote them, are never recorded, whatever the policy says.</summary>
+    /// <summary>
+    /// The request's bodies, and errors that may quote them, are never recorded, whatever the policy says.
+    /// </summary>
     public bool IsSecret => IsSecretOf(info);
 
     public AuditLevel Level => LevelOf(info, rule);
@@ -23,7 +25,7 @@ internal sealed class AuditedRequest(HttpContext http, RequestInfo info, AuditRu
         wantsRequest: LevelOf(info, rule) >= AuditLevel.Request,
         wantsResponse: LevelOf(info, rule) == AuditLevel.RequestResponse && info.Verb != "watch");
 
-    /// <summary>Whose credentials it has; null if they were refused.</summary>
+    /// <summary>Whose credentials the request has; null if they were refused.</summary>
     public required UserInfo? User { get; init; }
 
     public required DateTimeOffset Received { get; init; }

@@ -7,8 +7,8 @@ using Keelson.ApiServer.Admission.Plugins;
 using Keelson.ApiServer.Admission.PodSecurity;
 using Keelson.ApiServer.Admission.Quotas;
 using Keelson.ApiServer.Authorization;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Extensions.CustomResources;
-using Keelson.ApiServer.History;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Services;
 using Keelson.ApiServer.Requests;
@@ -61,7 +61,8 @@ internal sealed class AdmissionStage : IDisposable
         {
             Features = context.Features,
             DropsUnsupportedFields = options.DropsUnsupportedFields,
-            Recorder = storage.History is { } history ? new ChangeRecorder(storage.Store, objects, history) : null,
+            Recorder =
+                storage.ChangeLog is { } changeLog ? new ChangeRecorder(storage.Store, objects, changeLog) : null,
             Claims = options.Admission.Runs("ResourceQuota") ? Quotas.Before(Addresses.Writer) : Addresses.Writer,
         };
         Writer.AddObservers(

@@ -133,9 +133,9 @@ internal sealed class DynamicAdmission : IAdmissionPlugin, IAttributesAdmission
 
     private async ValueTask<StatusError?> ValidateAsync(AdmissionAttributes attributes)
     {
-        var inspection = new Inspection(attributes, _services);
-        StatusError? refusal = (_runs.Policies ? await _policies.ValidateAsync(inspection) : null)
-            ?? (_runs.Validating ? await _webhooks.ValidateAsync(inspection) : null);
+        var pass = new AdmissionPass(attributes, _services);
+        StatusError? refusal = (_runs.Policies ? await _policies.ValidateAsync(pass) : null)
+            ?? (_runs.Validating ? await _webhooks.ValidateAsync(pass) : null);
         if (refusal is not null && attributes.Attempt is { ReliesOnCache: true } attempt
             && await IsCurrentAsync(attempt))
         {

@@ -75,7 +75,7 @@ internal sealed class FilterStage : IAsyncDisposable
         Metrics.Dispose();
     }
 
-    /// <summary>With flow control they only count requests, and guard the memory of responses.</summary>
+    /// <summary>With flow control the limits only count requests, and guard the memory of responses.</summary>
     private static InFlightLimits CreateLimits(ApiServerOptions options) => options.HasFlowControl
         ? new(int.MaxValue, int.MaxValue) { Unsent = options.UnsentAnswers }
         : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };

@@ -46,7 +46,7 @@ internal sealed class HandlerStage : IAsyncDisposable
         {
             Aggregator = Aggregator,
             Definitions = admission.Definitions.Catalog,
-            History = new HistoryApi(storage.Objects, storage.Kinds, storage.History),
+            ChangeLog = new ChangeLogApi(storage.Objects, storage.Kinds, storage.ChangeLog),
             Debug = new ZPages(options.Flags, time),
             Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),

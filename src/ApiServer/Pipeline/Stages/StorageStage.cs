@@ -1,4 +1,4 @@
-using Keelson.ApiServer.History;
+using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Pipeline.Metrics;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
@@ -29,16 +29,17 @@ internal sealed class StorageStage
             BuiltIn = BuiltIn,
             Takeover = new TakeoverCheck(Objects, BuiltIn, options.DropsUnsupportedFields, logger),
         };
-        History = options.History is not { Retention.Ticks: > 0 } history
+        ChangeLog = options.History is not { Retention.Ticks: > 0 } changeLog
             ? null
-            : new HistoryTrimmer(store, Objects, new HistoryBudget(history, options.StoreSpace), logger)
+            : new ChangeLogTrimmer(store, Objects, new ChangeLogBudget(changeLog, options.StoreSpace), logger)
             {
                 DescribeStore = options.StoreSpace is null ? options.DescribeStore : null,
             };
-        Cacher = new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger) { Ledger = History?.Ledger };
+        Cacher =
+            new Cacher(Objects, BuiltIn.All, options.EventWindowBytes, time, logger) { Ledger = ChangeLog?.Ledger };
         Kinds.Withdrawn += kinds => Cacher.Keep(new ServedKinds(kinds.All.Union(BuiltIn.All)));
         Counts = new ObjectCounts(context.Meter, Objects, Kinds);
-        Compactor = new HistoryCompactor(store, time, logger)
+        Compactor = new RevisionCompactor(store, time, logger)
         {
             Interval = options.CompactionInterval,
             BytesMax = options.HistoryBytesMax,
@@ -50,7 +51,7 @@ internal sealed class StorageStage
 
     public ClusterVersion Version { get; }
 
-    /// <summary>Of all versions.</summary>
+    /// <summary>The built-in kinds of all versions.</summary>
     public ServedKinds BuiltIn { get; }
 
     /// <summary>The built-in kinds and the custom ones, which change while the server runs.</summary>
@@ -60,12 +61,12 @@ internal sealed class StorageStage
 
     public ObjectStorage Objects { get; }
 
-    /// <summary>Null if no history is kept.</summary>
-    public HistoryTrimmer? History { get; }
+    /// <summary>Null if no change log is kept.</summary>
+    public ChangeLogTrimmer? ChangeLog { get; }
 
     public Cacher Cacher { get; }
 
     public ObjectCounts Counts { get; }
 
-    public HistoryCompactor Compactor { get; }
+    public RevisionCompactor Compactor { get; }
 }

@@ -7,8 +7,8 @@ using Keelson.Objects.Schemas;
 namespace Keelson.ApiServer.Registry.ManagedFields;
 
 /// <summary>The body of a server-side apply: a field manager's intent for an object.</summary>
-/// <param name="Value">It fits the kind's schema.</param>
-/// <param name="Forces">Fields of others are taken over instead of reported.</param>
+/// <param name="Value">The applied object, which fits the kind's schema.</param>
+/// <param name="Forces">Fields of other managers are taken over instead of reported.</param>
 internal sealed record AppliedConfiguration(JsonElement Value, bool Forces)
 {
     /// <summary>

@@ -16,7 +16,7 @@ internal static class FieldManager
     public const string Server = "kube-apiserver";
 
     /// <summary>Sets the managedFields of the object that a client sent.</summary>
-    /// <param name="value">With its defaults.</param>
+    /// <param name="value">The new object, with its defaults.</param>
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="write">Who writes, and how.</param>
     public static async ValueTask UpdateAsync(KubernetesObject value, KubernetesObject? before, ManagedWrite write)

@@ -15,7 +15,7 @@ internal static class LastApplied
 {
     private const string Manager = "kubectl";
 
-    /// <summary>Of all annotations of an object.</summary>
+    /// <summary>The size limit of all annotations of an object.</summary>
     private const int BytesMax = 256 * 1024;
 
     /// <summary>What kubectl applied earlier and nobody has changed since; it may take that without force.</summary>

@@ -9,7 +9,7 @@ internal static class ManagerNames
     public const int BytesMax = 128;
 
     /// <param name="asked">The parameter fieldManager; may be empty.</param>
-    /// <param name="userAgent">Its part before the version names the program.</param>
+    /// <param name="userAgent">The part before the version names the program.</param>
     public static string Of(string asked, string userAgent)
     {
         if (asked.Length > 0)

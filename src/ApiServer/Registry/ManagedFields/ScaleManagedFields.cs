@@ -50,7 +50,10 @@ internal static class ScaleManagedFields
             bool isKept = manager.Name.Applies
                 ? ofScale.Find(manager.Name) is not null
                 : after.Contains(In(ScaleVersion, manager.Name));
-            manager.Fields = isKept ? manager.Fields : manager.Fields.Except(path);
+            if (!isKept)
+            {
+                manager.Fields = manager.Fields.Except(path);
+            }
         }
 
         string version = before.Kind.ApiVersion;

@@ -55,7 +55,10 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
         {
             next = await PruneAsync(next.Value, last, managers, versions);
             // Pruning also takes an object or list that the manager now states as empty.
-            next = next.IsOK ? ValueMerge.Of(next.Value, applied.Value, write.Type) : next;
+            if (next.IsOK)
+            {
+                next = ValueMerge.Of(next.Value, applied.Value, write.Type);
+            }
         }
 
         if (!next.IsOK)
@@ -87,7 +90,11 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
 
         value ??= Decode(next.Value);
         IsUnchanged = JsonValues.AreEqual(live, next.Value);
-        own.Time = IsUnchanged ? own.Time : write.Now;
+        if (!IsUnchanged)
+        {
+            own.Time = write.Now;
+        }
+
         value.Metadata.ManagedFields = managers.ToEntries();
         LastApplied.Renew(value, applied, write);
         return value;

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Registry.Resources;
 /// </summary>
 internal static class GroupPriorities
 {
-    /// <summary>Of groups that are not listed; that of custom resources upstream.</summary>
+    /// <summary>The priority of groups that are not listed; that of custom resources upstream.</summary>
     private const int Other = 1000;
 
     private static readonly Dictionary<string, int> ByGroup = new(StringComparer.Ordinal)

@@ -7,7 +7,7 @@ namespace Keelson.ApiServer.Registry.Resources;
 /// The fields of an object that kube-apiserver has stored and that a write would lose: those of a newer version than
 /// the cluster's, those behind feature gates, and those that this program does not know.
 /// </summary>
-/// <param name="Paths">Of the fields; at least one.</param>
+/// <param name="Paths">The paths of the fields; at least one.</param>
 /// <param name="Needed">The oldest version that keeps them all; null if none does.</param>
 internal sealed record LostFields(IReadOnlyList<string> Paths, KubernetesVersion? Needed)
 {

@@ -15,7 +15,7 @@ internal sealed class ObjectReader(ObjectStorage storage)
         KindDescription kind, string ns, string name, CancellationToken cancellation) =>
         ReadAsync(kind, ns, name, isWhole: true, cancellation);
 
-    /// <summary>The same for a caller that needs only the metadata, less its managedFields.</summary>
+    /// <summary>Reads an object for a caller that needs only the metadata, less its managedFields.</summary>
     public ValueTask<ApiResult<KubernetesObject>> ReadMetadataAsync(
         KindDescription kind, string ns, string name, CancellationToken cancellation) =>
         ReadAsync(kind, ns, name, isWhole: false, cancellation);

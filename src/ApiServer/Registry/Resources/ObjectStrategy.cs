@@ -69,7 +69,7 @@ internal class ObjectStrategy
     {
     }
 
-    /// <summary>The same, for a kind whose treatment depends on the request.</summary>
+    /// <summary>Prepares an updated object of a kind whose treatment depends on the request.</summary>
     public virtual void PrepareUpdate(KubernetesObject value, KubernetesObject before, WriteRequest request) =>
         PrepareUpdate(value, before);
 
@@ -86,7 +86,7 @@ internal class ObjectStrategy
         throw new InvalidOperationException($"{value.Kind} has no part {request.Subresource}");
 
     /// <summary>Validates the whole object, or the part that a subresource may change.</summary>
-    /// <param name="value">As it would be stored.</param>
+    /// <param name="value">The object as it would be stored.</param>
     /// <param name="before">The stored object; null for a creation.</param>
     /// <param name="request">Names the subresource and the version.</param>
     public virtual IReadOnlyList<FieldFault> Check(
@@ -126,7 +126,7 @@ internal class ObjectStrategy
         false;
 
     /// <summary>Whether an update changes more than metadata and status, so that controllers have to act.</summary>
-    /// <param name="value">Its metadata is replaced for the comparison, and restored.</param>
+    /// <param name="value">The object's metadata is replaced for the comparison, and restored.</param>
     public virtual bool HasSpecChanged(KubernetesObject value, KubernetesObject before)
     {
         Objects.MetaV1.ObjectMeta own = value.Metadata;

@@ -13,7 +13,7 @@ internal sealed class ServedKinds
 
     public IEnumerable<ServedKind> All => _byPath.Values;
 
-    /// <summary>Those that a version of Kubernetes has.</summary>
+    /// <summary>The kinds that a version of Kubernetes has.</summary>
     public IEnumerable<ServedKind> Of(KubernetesVersion version) =>
         All.Where(kind => kind.Description.Since <= version);
 

@@ -60,7 +60,7 @@ internal class StorageCodec
     /// <summary>Encodes an object for the store, without its resourceVersion.</summary>
     public static ReadOnlyMemory<byte> Encode(KubernetesObject value) => Encode(value, value.Kind.Shape);
 
-    /// <summary>The same with another shape, for an object that readers must complete.</summary>
+    /// <summary>Encodes with another shape, for an object that readers must complete.</summary>
     protected static ReadOnlyMemory<byte> Encode(KubernetesObject value, string shape)
     {
         var output = new PooledBuffer();
@@ -87,7 +87,7 @@ internal class StorageCodec
 
     /// <summary>The bytes for the response to a write, from those that it stores.</summary>
     /// <param name="stored">From <see cref="EncodeAsync"/>.</param>
-    /// <param name="value">What they were made from.</param>
+    /// <param name="value">What the stored bytes were made from.</param>
     public virtual ValueTask<ApiResult<ReadOnlyMemory<byte>>> ToResponseAsync(
         ReadOnlyMemory<byte> stored, KubernetesObject value, WriteRequest request) => new(stored);
 
@@ -229,8 +229,8 @@ internal class StorageCodec
         : Decode(stored, revision);
 
     /// <summary>Writes a stored object as clients receive it.</summary>
-    /// <param name="revision">Of the object's last change.</param>
-    /// <param name="isItem">It is in a list, where built-in kinds say apiVersion and kind only once.</param>
+    /// <param name="revision">The revision of the object's last change.</param>
+    /// <param name="isItem">The object is in a list, where built-in kinds say apiVersion and kind only once.</param>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
     public void Serve(JsonWriter json, ReadOnlySpan<byte> stored, Revision revision, bool isItem = false)
     {

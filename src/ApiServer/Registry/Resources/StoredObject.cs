@@ -4,7 +4,7 @@ namespace Keelson.ApiServer.Registry.Resources;
 
 /// <summary>An object in its stored form.</summary>
 /// <param name="Value">The stored bytes; the provider says how long they are valid.</param>
-/// <param name="Revision">Of the last change; clients see it as resourceVersion.</param>
+/// <param name="Revision">The revision of the last change; clients see it as resourceVersion.</param>
 internal readonly record struct StoredObject(ServedKind Kind, ReadOnlyMemory<byte> Value, Revision Revision)
 {
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>

@@ -24,7 +24,9 @@ internal sealed class DefaultRange(
             : new AddressRanges(all, configured);
     }
 
-    /// <summary>Creates it if it is missing, and adds the second family if the options have gained one.</summary>
+    /// <summary>
+    /// Creates the default ServiceCIDR if it is missing, and adds the second family if the options have gained one.
+    /// </summary>
     public ValueTask<StatusError?> EnsureAsync(CancellationToken cancellation) =>
         objects.EnsureAsync("", AddressRanges.DefaultName, Correct, cancellation);
 

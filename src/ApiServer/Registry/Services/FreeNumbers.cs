@@ -11,7 +11,7 @@ internal readonly record struct FreeNumbers(int Count, int Reserved)
     private const int ReservedMin = 16;
 
     /// <summary>kubernetes, pkg/registry/core/service/ipallocator: calculateRangeOffset.</summary>
-    /// <param name="size">Of the whole network.</param>
+    /// <param name="size">The size of the whole network.</param>
     public static FreeNumbers OfAddresses(int count, int size) => Of(count, size / 16, 256);
 
     /// <summary>kubernetes, pkg/registry/core/service/portallocator: calculateRangeOffset.</summary>

@@ -23,7 +23,7 @@ internal sealed class NodePortAllocator(PortRange range, HashSet<int> taken, Fun
 
     public bool IsDryRun { get; init; }
 
-    /// <param name="service">Of a type that has node ports.</param>
+    /// <param name="service">A service of a type that has node ports.</param>
     /// <param name="before">Null for a new service.</param>
     public StatusError? Assign(Service service, ServiceSpec? before)
     {

@@ -10,8 +10,8 @@ namespace Keelson.ApiServer.Registry.Services;
 /// more ports than a transaction can have keys.
 /// </summary>
 /// <param name="Ports">A port appears once per service that has it; stored services may share one.</param>
-/// <param name="Revision">Of the key's last change.</param>
-/// <param name="AsOf">Of the store when it was read.</param>
+/// <param name="Revision">The revision of the key's last change.</param>
+/// <param name="AsOf">The revision of the store when it was read.</param>
 internal sealed record NodePortList(IReadOnlyList<int> Ports, Revision Revision, Revision AsOf)
 {
     private static readonly byte[] Key = "/registry/nodeports"u8.ToArray();

@@ -24,7 +24,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ServiceWriter _writer;
-    private readonly AddressBook _book;
+    private readonly IPAddressRecords _records;
     private readonly DefaultRange _range;
     private readonly ServiceRepair _repair;
     private readonly ServerLeases _servers;
@@ -40,11 +40,12 @@ internal sealed class ServiceAddresses : IAsyncDisposable
         var lifecycle = new ObjectLifecycle(time, options.Random);
         var services = new StoredObjects<Service>(storage, kinds, lifecycle);
         var addresses = new StoredObjects<IPAddress>(storage, kinds, lifecycle);
-        _book = new AddressBook(storage, addresses);
+        _records = new IPAddressRecords(storage, addresses);
         _range = new DefaultRange(new(storage, kinds, lifecycle), options.Ranges, time, logger);
-        _writer = new ServiceWriter(storage, _book);
-        var allocator = new ServiceAllocator(storage, _book, _range, options.Random) { NodePorts = options.NodePorts };
-        _repair = new ServiceRepair(storage, _book, allocator, _writer, logger)
+        _writer = new ServiceWriter(storage, _records);
+        var allocator =
+            new ServiceAllocator(storage, _records, _range, options.Random) { NodePorts = options.NodePorts };
+        _repair = new ServiceRepair(storage, _records, allocator, _writer, logger)
         {
             Services = services,
             Addresses = addresses,
@@ -102,7 +103,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
 
     private async ValueTask<StatusError?> TryStartAsync(CancellationTokenSource limit) =>
         await _range.EnsureAsync(limit.Token)
-        ?? await _book.FinishAllAsync(limit.Token)
+        ?? await _records.FinishAllAsync(limit.Token)
         ?? await _repair.AdoptAsync(() => limit.CancelAfter(ProgressTimeout), limit.Token);
 
     private async Task RunAsync(Func<Task> renew, KubernetesService service)
@@ -135,7 +136,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
                 ApiResult<List<IPEndPoint>> live = await _servers.RenewAsync(own, limit);
                 return live.Error
                     ?? await _range.EnsureAsync(limit)
-                    ?? await _book.FinishAllAsync(limit)
+                    ?? await _records.FinishAllAsync(limit)
                     ?? await service.EnsureAsync(live.Value!, limit);
             },
             Interval,

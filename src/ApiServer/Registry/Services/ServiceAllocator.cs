@@ -13,7 +13,8 @@ namespace Keelson.ApiServer.Registry.Services;
 /// Fills in the addresses and node ports of a service, and checks that those which it names are free (kubernetes,
 /// pkg/registry/core/service/storage/alloc.go). It only reads: <see cref="ServiceWriter"/> takes them.
 /// </summary>
-internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, DefaultRange ranges, RandomNames random)
+internal sealed class ServiceAllocator(
+    ObjectStorage storage, IPAddressRecords records, DefaultRange ranges, RandomNames random)
     : IAdmissionPlugin
 {
     /// <summary>
@@ -93,7 +94,7 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
             return null;
         }
 
-        ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), request.Write.Cancellation);
+        ApiResult<Found<IPAddress>> found = await records.FindAsync(address.ToString(), request.Write.Cancellation);
         return found.Value?.Value is null ? found.Error : Refuse(service, asked, "provided IP is already allocated");
     }
 
@@ -125,7 +126,7 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
                 : null;
         for (int guess = 1; (next ?? known.Choose(family, taken, random.NewNumber())) is { } address; guess++)
         {
-            ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), cancellation);
+            ApiResult<Found<IPAddress>> found = await records.FindAsync(address.ToString(), cancellation);
             if (found.Value?.Value is null)
             {
                 return found.IsOK ? address.ToString() : found.Error;
@@ -133,7 +134,7 @@ internal sealed class ServiceAllocator(ObjectStorage storage, AddressBook book, 
 
             taken.Add(address);
             next = null;
-            if (guess == GuessesMax && await book.CollectAsync(taken, cancellation) is { } error)
+            if (guess == GuessesMax && await records.CollectAsync(taken, cancellation) is { } error)
             {
                 return error;
             }

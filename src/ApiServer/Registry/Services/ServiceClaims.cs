@@ -33,7 +33,7 @@ internal static class ServiceClaims
         return found;
     }
 
-    /// <summary>Its node ports, that for health checks included; each once, whatever the protocols.</summary>
+    /// <summary>A service's node ports, the health check's included; each once, whatever the protocols.</summary>
     public static HashSet<int> PortsOf(ServiceSpec? spec) => spec is null || !ServiceFields.HasNodePorts(spec)
         ? []
         :

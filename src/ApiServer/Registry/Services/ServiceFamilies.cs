@@ -23,7 +23,7 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureS
     /// <summary>A headless service keeps its families if it omits them or gets a selector, as in 0.3.</summary>
     private bool KeepsFamilies => !features.Has(Feature.StrictServiceFamilies);
 
-    /// <param name="spec">Of a type that has addresses.</param>
+    /// <param name="spec">A spec of a type that has addresses.</param>
     /// <param name="before">Null for a new service.</param>
     /// <param name="errors">Receives why the cluster cannot have this service.</param>
     public void Decide(ServiceSpec spec, ServiceSpec? before, FieldFaults errors)

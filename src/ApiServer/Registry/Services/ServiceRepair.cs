@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Registry.Services;
 /// have run in between, and writes nothing if all is in order. Other servers may be serving meanwhile.
 /// </summary>
 internal sealed class ServiceRepair(
-    ObjectStorage storage, AddressBook book, ServiceAllocator allocator, ServiceWriter writer, ILogger logger)
+    ObjectStorage storage, IPAddressRecords records, ServiceAllocator allocator, ServiceWriter writer, ILogger logger)
 {
     private static readonly StatusError LostRace = StatusErrors.Unavailable("conflict with another API server");
 
@@ -33,7 +33,7 @@ internal sealed class ServiceRepair(
             return ports.Error;
         }
 
-        var survey = new ClaimSurvey();
+        var survey = new AddressAudit();
         StatusError? error = await Services.VisitAsync(survey.Add, ports.Value.AsOf, cancellation)
             ?? await Addresses.VisitAsync(survey.Add, ports.Value.AsOf, cancellation)
             ?? await RecordAsync(ports.Value, survey.Ports, cancellation);
@@ -81,7 +81,7 @@ internal sealed class ServiceRepair(
     {
         (string ns, string name) = AddressHolders.Split(holder);
         ApiResult<Found<Service>> service = await Services.FindAsync(ns, name, cancellation);
-        ApiResult<Found<IPAddress>> record = await book.FindAsync(address.ToString(), cancellation);
+        ApiResult<Found<IPAddress>> record = await records.FindAsync(address.ToString(), cancellation);
         if (!service.IsOK || !record.IsOK)
         {
             return service.Error ?? record.Error;
@@ -99,9 +99,9 @@ internal sealed class ServiceRepair(
             logger.AddressNamedTwice(address.ToString(), holder);
         }
 
-        ObjectWrite change = isNamed ? book.Assign(address, found, holder) : book.Release(found!, holder);
+        ObjectWrite change = isNamed ? records.Assign(address, found, holder) : records.Release(found!, holder);
         Revision read = StoredObjects<Service>.RevisionOf(service.Value.Value);
-        return ErrorOf(await book.WriteAsync(change, (Services.KeyOf(ns, name), read), cancellation));
+        return ErrorOf(await records.WriteAsync(change, (Services.KeyOf(ns, name), read), cancellation));
     }
 
     /// <summary>The service is not validated: it was stored under the rules of its time.</summary>

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Registry.Services;
 /// Stores a service in one transaction with the addresses and node ports that it allocates and releases. So none is
 /// allocated twice or leaked, however many servers write and at whatever point one fails.
 /// </summary>
-internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : IClaimWriter, IDisposable
+internal sealed class ServiceWriter(ObjectStorage storage, IPAddressRecords records) : IClaimWriter, IDisposable
 {
     /// <summary>
     /// Serializes this server's changes of the port list: of concurrent ones, all but one would fail.
@@ -35,7 +35,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
             return changes.Error;
         }
 
-        write = AddressBook.Join(write, changes.Value);
+        write = IPAddressRecords.Join(write, changes.Value);
         HashSet<int> oldPorts = ServiceClaims.PortsOf(before?.Spec);
         HashSet<int> newPorts = ServiceClaims.PortsOf(after);
         ApiResult<WriteOutcome> outcome = oldPorts.SetEquals(newPorts)
@@ -44,7 +44,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
         if (outcome is { IsOK: true, Value.Succeeded: true } && changes.Value is [_, var second])
         {
             // The service is already stored, so a failure here is ignored.
-            _ = await book.FinishAsync(ObjectKeys.NameIn(second.Key.Span), cancellation);
+            _ = await records.FinishAsync(ObjectKeys.NameIn(second.Key.Span), cancellation);
         }
 
         return outcome;
@@ -55,10 +55,11 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
     {
         List<NetworkAddress> old = ServiceClaims.AddressesOf(before);
         List<NetworkAddress> next = ServiceClaims.AddressesOf(after);
-        List<ObjectWrite> changes = [.. next.Except(old).Select(address => book.Assign(address, found: null, holder))];
+        List<ObjectWrite> changes =
+            [.. next.Except(old).Select(address => records.Assign(address, found: null, holder))];
         foreach (NetworkAddress address in old.Except(next))
         {
-            ApiResult<Found<IPAddress>> found = await book.FindAsync(address.ToString(), cancellation);
+            ApiResult<Found<IPAddress>> found = await records.FindAsync(address.ToString(), cancellation);
             if (!found.IsOK)
             {
                 return found.Error;
@@ -66,7 +67,7 @@ internal sealed class ServiceWriter(ObjectStorage storage, AddressBook book) : I
 
             if (found.Value.Value is { } value && AddressHolders.Of(value).Contains(holder))
             {
-                changes.Add(book.Release(value, holder));
+                changes.Add(records.Release(value, holder));
             }
         }
 

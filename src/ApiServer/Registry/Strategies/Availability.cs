@@ -23,7 +23,11 @@ internal sealed record Availability(string Status, string Reason, string Message
             (service.Status.Conditions ??= []).Add(condition = new APIServiceCondition { Type = Type });
         }
 
-        condition.LastTransitionTime = condition.Status == Status ? condition.LastTransitionTime : now;
+        if (condition.Status != Status)
+        {
+            condition.LastTransitionTime = now;
+        }
+
         (condition.Status, condition.Reason, condition.Message) = this;
         return service;
     }

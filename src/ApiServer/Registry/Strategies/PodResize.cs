@@ -16,7 +16,7 @@ internal static class PodResize
 
     private static readonly FieldPath Spec = FieldPath.Of("spec");
 
-    /// <summary>Such a pod is validated as it was sent, and always refused.</summary>
+    /// <summary>A resize that adds or removes containers is validated as it was sent, and always refused.</summary>
     public static bool ChangesCounts(PodSpec spec, PodSpec before) =>
         (spec.Containers?.Count ?? 0) != (before.Containers?.Count ?? 0)
         || (spec.InitContainers?.Count ?? 0) != (before.InitContainers?.Count ?? 0);
@@ -79,7 +79,8 @@ internal static class PodResize
     }
 
     private static string? Validate(Pod pod, Pod before, FeatureSet features) =>
-        !features.Has(Feature.InPlacePodLevelResourcesVerticalScaling) && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
+        !features.Has(Feature.InPlacePodLevelResourcesVerticalScaling)
+        && (PodRequests.HasPodLevel(before.Spec) || PodRequests.HasPodLevel(pod.Spec))
             ? "pods with pod-level resources cannot be resized"
         : PodStrategy.IsStatic(before) ? "static pods cannot be resized"
         : before.Spec.Os?.Name == "windows" ? "windows pods cannot be resized"
@@ -119,7 +120,8 @@ internal static class PodResize
             Container container = containers[index];
             Container old = before[index];
             bool isInitial = name == "initContainers";
-            if (isInitial && container.RestartPolicy != Sidecar && !errors.Features.Has(Feature.InPlacePodVerticalScalingInitContainers))
+            if (isInitial && container.RestartPolicy != Sidecar
+                && !errors.Features.Has(Feature.InPlacePodVerticalScalingInitContainers))
             {
                 if (!container.DeepEquals(old))
                 {

@@ -135,8 +135,11 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
     /// <summary>Clients that do not send observedGeneration must not reset it.</summary>
     private static void KeepObserved(PodStatus status, PodStatus before)
     {
-        status.ObservedGeneration =
-            status.ObservedGeneration == 0 ? before.ObservedGeneration : status.ObservedGeneration;
+        if (status.ObservedGeneration == 0)
+        {
+            status.ObservedGeneration = before.ObservedGeneration;
+        }
+
         // Conditions of the same type are paired in their order.
         List<PodCondition> unpaired = [.. before.Conditions ?? []];
         foreach (PodCondition condition in status.Conditions ?? [])
@@ -144,8 +147,10 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
             if (unpaired.Find(other => other.Type == condition.Type) is { } old)
             {
                 unpaired.Remove(old);
-                condition.ObservedGeneration =
-                    condition.ObservedGeneration == 0 ? old.ObservedGeneration : condition.ObservedGeneration;
+                if (condition.ObservedGeneration == 0)
+                {
+                    condition.ObservedGeneration = old.ObservedGeneration;
+                }
             }
         }
     }

@@ -20,7 +20,8 @@ internal sealed class ResourceSliceStrategy : ObjectStrategy
     public override void PrepareUpdate(KubernetesObject value, KubernetesObject before) => SetTimes(value, before);
 
     public override IEnumerable<string> Warn(KubernetesObject value, FeatureSet features) =>
-        features.Has(Feature.DriverNameWarning) && ((ResourceSlice)value).Spec.Driver is var name && name.Any(char.IsUpper)
+        features.Has(Feature.DriverNameWarning)
+        && ((ResourceSlice)value).Spec.Driver is var name && name.Any(char.IsUpper)
             ? [$"spec.driver: driver names should be lowercase; \"{name}\" contains uppercase characters"]
             : [];
 

@@ -19,8 +19,15 @@ internal static class ServiceFields
     {
         if (spec.ClusterIP == before.ClusterIP || (HasAddress(before) && HasAddress(spec)))
         {
-            spec.ClusterIP = spec.ClusterIP.Length > 0 ? spec.ClusterIP : before.ClusterIP;
-            spec.ClusterIPs = spec.ClusterIPs is { Count: > 0 } ? spec.ClusterIPs : before.ClusterIPs;
+            if (spec.ClusterIP.Length == 0)
+            {
+                spec.ClusterIP = before.ClusterIP;
+            }
+
+            if (spec.ClusterIPs is not { Count: > 0 })
+            {
+                spec.ClusterIPs = before.ClusterIPs;
+            }
         }
 
         if (spec.ClusterIP != before.ClusterIP && AreEqual(spec.ClusterIPs, before.ClusterIPs))
@@ -72,9 +79,14 @@ internal static class ServiceFields
         DropTrafficPolicy(spec);
     }
 
-    /// <summary>Upstream stores it for an ExternalName, but hides it from every reader.</summary>
-    public static void DropTrafficPolicy(ServiceSpec spec) =>
-        spec.InternalTrafficPolicy = HasAddress(spec) ? spec.InternalTrafficPolicy : null;
+    /// <summary>Upstream stores the policy for an ExternalName, but hides it from every reader.</summary>
+    public static void DropTrafficPolicy(ServiceSpec spec)
+    {
+        if (!HasAddress(spec))
+        {
+            spec.InternalTrafficPolicy = null;
+        }
+    }
 
     public static bool HasAddress(ServiceSpec spec) => spec.Type != "ExternalName";
 

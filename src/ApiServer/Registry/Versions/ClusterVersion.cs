@@ -83,7 +83,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
         }
         else if (options.ValidatesStrictly == false)
         {
-            logger.ValidationNotRelaxed();
+            logger.ValidationNotRelaxed("lenient");
         }
 
         await TryAsync(() => RaiseAsync(stopping));

@@ -128,7 +128,7 @@ internal sealed class VersionStore(IKeyValueStore store)
     }
 }
 
-/// <param name="Version">Of the cluster.</param>
-/// <param name="Modified">Of its key; zero if there is none.</param>
+/// <param name="Version">The version of the cluster.</param>
+/// <param name="Modified">The last change of the version's key; zero if there is no key.</param>
 /// <param name="ReadAt">The store's revision.</param>
 internal sealed record StoredVersion(KubernetesVersion Version, Revision Modified, Revision ReadAt);

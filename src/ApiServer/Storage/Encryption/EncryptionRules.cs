@@ -15,7 +15,7 @@ internal sealed class EncryptionRules
     /// </summary>
     private const int FoldersMax = 10_000;
 
-    /// <summary>Of a group and a plural.</summary>
+    /// <summary>The greatest length of a group and a plural.</summary>
     private const int FolderBytesMax = 320;
 
     private readonly ConcurrentDictionary<string, ProviderChain?> _byFolder = new(StringComparer.Ordinal);
@@ -37,7 +37,7 @@ internal sealed class EncryptionRules
                  select (Name: ResourceName.Parse(name), Key: key)).ToLookup(entry => entry.Name, entry => entry.Key);
     }
 
-    /// <summary>Of the file.</summary>
+    /// <summary>The hash of the file.</summary>
     public string Hash { get; }
 
     public IReadOnlyList<KmsProvider> Plugins => _plugins;

@@ -16,7 +16,7 @@ internal sealed class GcmCipher(byte[] secret) : IValueCipher
     {
         byte[] all = new byte[NonceBytes + plain.Length + TagBytes];
         RandomNumberGenerator.Fill(all.AsSpan(..NonceBytes));
-        // Threads cannot share one.
+        // Threads cannot share an AesGcm.
         using var aes = new AesGcm(secret, TagBytes);
         aes.Encrypt(
             all.AsSpan(..NonceBytes), plain.Span, all.AsSpan(NonceBytes..^TagBytes), all.AsSpan(^TagBytes), key);

@@ -37,7 +37,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
         return CallAsync("Decrypt", (client, options) => client.DecryptAsync(request, options));
     }
 
-    /// <summary>As Go names it.</summary>
+    /// <summary>As Go names the code.</summary>
     private static string NameOf(StatusCode code) => code == StatusCode.Cancelled ? "Canceled" : $"{code}";
 
     private async Task<(T? Response, string? Error)> CallAsync<T>(
@@ -49,7 +49,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
             HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
             DisposeHttpClient = true,
         });
-        // gRPC compares it with the machine's clock.
+        // gRPC compares the deadline with the machine's clock.
         DateTime deadline = TimeProvider.System.GetUtcNow().UtcDateTime
             .AddTicks(Math.Min(settings.ReadTimeout().Ticks, TimeoutMax.Ticks));
         long began = Stopwatch.GetTimestamp();

@@ -16,10 +16,10 @@ internal sealed record KmsSettings
     /// <summary>The timeout of each call, as a Go duration.</summary>
     public string? Timeout { get; set; }
 
-    /// <summary>Only v1 has it.</summary>
+    /// <summary>Only KMS v1 has this setting.</summary>
     public int? Cachesize { get; set; }
 
-    /// <summary>Zero if it is invalid. The default is upstream's.</summary>
+    /// <summary>Zero if the timeout is invalid. The default is upstream's.</summary>
     public TimeSpan ReadTimeout() => GoDuration.TryParse(Timeout ?? "3s", out TimeSpan timeout) ? timeout : default;
 
     /// <summary>

@@ -11,7 +11,7 @@ internal sealed class NamedKey
     /// <summary>In base64.</summary>
     public string? Secret { get; set; }
 
-    /// <summary>Null if it is not base64. Like Go, this accepts line breaks but no spaces.</summary>
+    /// <summary>Null if the secret is not base64. Like Go, this accepts line breaks but no spaces.</summary>
     public byte[]? Decode() => Secret is not null && !Secret.AsSpan().ContainsAny(' ', '\t') && Base64.IsValid(Secret)
         ? Convert.FromBase64String(Secret)
         : null;

@@ -10,7 +10,7 @@ internal sealed class ProviderKey(string provider, string key, IValueCipher ciph
 {
     public static ProviderKey Identity { get; } = new("", "", IdentityCipher.Instance);
 
-    /// <summary>As metrics name it.</summary>
+    /// <summary>As metrics name the provider.</summary>
     public string Provider { get; } = provider.Length == 0 ? "identity" : provider;
 
     public byte[] Prefix { get; } = Encoding.UTF8.GetBytes(provider + key);

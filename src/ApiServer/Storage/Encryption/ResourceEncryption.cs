@@ -32,7 +32,7 @@ internal sealed class ResourceEncryption : IValueTransformer
     private string? _refusal;
 
     /// <param name="options">Null if nothing is encrypted.</param>
-    /// <param name="kinds">Those that are built in.</param>
+    /// <param name="kinds">The kinds that are built in.</param>
     /// <exception cref="FormatException">The configuration is invalid.</exception>
     public ResourceEncryption(
         EncryptionOptions? options, ServedKinds kinds, Meter meter, TimeProvider time, ILogger logger)
@@ -82,7 +82,13 @@ internal sealed class ResourceEncryption : IValueTransformer
 
     /// <inheritdoc cref="EncryptionOptions.IsOwn"/>
     /// <exception cref="FormatException">The configuration is invalid.</exception>
-    public void ReloadOwn() => _rules = _options is { IsOwn: true } ? Read() ?? _rules : _rules;
+    public void ReloadOwn()
+    {
+        if (_options is { IsOwn: true } && Read() is { } rules)
+        {
+            _rules = rules;
+        }
+    }
 
     /// <summary>
     /// A file that is invalid, or names a plugin that does not work, changes nothing (apiserver,
@@ -101,7 +107,12 @@ internal sealed class ResourceEncryption : IValueTransformer
                 return;
             }
 
-            EncryptionRules next = _waiting = _waiting?.Hash == hash ? _waiting : Load(text);
+            if (_waiting?.Hash != hash)
+            {
+                _waiting = Load(text);
+            }
+
+            EncryptionRules next = _waiting;
             if (await FindErrorAsync(next) is { } error)
             {
                 Refuse(error);

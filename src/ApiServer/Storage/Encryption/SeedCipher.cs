@@ -8,7 +8,7 @@ namespace Keelson.ApiServer.Storage.Encryption;
 /// </summary>
 internal sealed class SeedCipher(byte[] seed) : IValueCipher
 {
-    /// <summary>Of the seed at least, of the random bytes, and of the key.</summary>
+    /// <summary>The seed's least length, and the length of the random bytes and of the key.</summary>
     public const int Bytes = 32;
 
     public Transformed Encrypt(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> plain)

@@ -26,7 +26,7 @@ internal sealed record AuthorityBundle(Authority Signer, X509Certificate2Collect
             }
             catch (Exception exception) when (exception is ArgumentException or CryptographicException)
             {
-                // It belongs to another certificate.
+                // The key belongs to another certificate.
             }
         }
 
@@ -48,7 +48,7 @@ internal sealed record AuthorityBundle(Authority Signer, X509Certificate2Collect
     public bool HasSignedClient(X509Certificate2 certificate, DateTimeOffset now) =>
         Trusted.Any(ca => Authority.Of(ca).HasSigned(certificate, Authority.ClientAuthentication, now));
 
-    /// <summary>Whether one that no longer signs, or not yet, has issued the certificate.</summary>
+    /// <summary>Whether a CA that no longer signs, or not yet, has issued the certificate.</summary>
     public bool HasOutdated(X509Certificate2 certificate) =>
         certificate.Issuer != Signer.Certificate.Subject && Trusted.Any(ca => ca.Subject == certificate.Issuer);
 }

@@ -124,7 +124,7 @@ internal sealed class BundleTrust
             : failures.HasFlag(X509ChainStatusFlags.NotValidForUsage)
                 ? throw Refuse("certificate specifies an incompatible key usage")
             : (failures & ~Unanchored) == 0 && HasAnchor(chain) ? true
-            // OpenSSL took it for self-signed, and checked the signature with the certificate's own key.
+            // OpenSSL took the certificate for self-signed, and checked the signature with the certificate's own key.
             : (failures & ~(Unanchored | X509ChainStatusFlags.NotSignatureValid)) == 0 && IsSigned(presented) ? true
             : throw Refuse("certificate signed by unknown authority");
     }

@@ -18,7 +18,7 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
 
     /// <param name="wanted">The service and its port.</param>
     /// <param name="service">Null if there is none.</param>
-    /// <param name="slices">Those of the service.</param>
+    /// <param name="slices">The EndpointSlices of the service.</param>
     public static ResolvedService Of(ServiceReference wanted, Service? service, IReadOnlyList<EndpointSlice> slices)
     {
         string name = $"service/{wanted.Name} in \"{wanted.Namespace}\"";

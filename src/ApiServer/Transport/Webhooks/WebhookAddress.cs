@@ -10,7 +10,7 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
 {
     private const int HttpsPort = 443;
 
-    /// <summary>Null to call it without credentials.</summary>
+    /// <summary>Null to call the webhook without credentials.</summary>
     public WebhookUser? User { get; private init; }
 
     public static WebhookAddress Of(Objects.AdmissionregistrationV1.WebhookClientConfig config) =>
@@ -55,7 +55,11 @@ internal sealed record WebhookAddress(string Url, ServiceReference? Service, byt
 
         // Uri would read leading zeros as octal.
         string name = host.Split(':')[0];
-        host = IPText.TryParse(name, out var address) ? $"{address}{host[name.Length..]}" : host;
+        if (IPText.TryParse(name, out var address))
+        {
+            host = $"{address}{host[name.Length..]}";
+        }
+
         List<string> kept = [];
         string path = string.Concat(rest).Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
         foreach (string segment in path.Split('/'))

@@ -43,7 +43,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     /// <param name="review">JSON.</param>
     /// <param name="timeout">For everything, from looking for the service to the response's last byte.</param>
     /// <param name="bytesMax">A longer response is an error.</param>
-    /// <param name="cancellation">Of the client's request.</param>
+    /// <param name="cancellation">The cancellation of the client's request.</param>
     public async Task<WebhookReply> PostAsync(
         WebhookAddress address,
         ReadOnlyMemory<byte> review,

@@ -68,10 +68,10 @@ internal sealed class CompiledRule
     /// <summary>The steps that compiling took.</summary>
     public long Steps { get; }
 
-    /// <summary>It is a transition rule.</summary>
+    /// <summary>Whether this is a transition rule.</summary>
     public bool UsesOldSelf => Program?.Uses(OldSelf) == true;
 
-    /// <summary>How errors name it.</summary>
+    /// <summary>How errors name the rule.</summary>
     public string Title => (Source.Message.Length > 0 ? Source.Message : Source.Rule).Trim();
 
     /// <summary>The rules of a served schema, compiled on first use.</summary>

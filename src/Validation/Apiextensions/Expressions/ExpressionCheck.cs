@@ -202,7 +202,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
     }
 
     /// <param name="Value">A part of the object.</param>
-    /// <param name="Before">Its old value, if the two can be correlated.</param>
+    /// <param name="Before">The old value, if the two can be correlated.</param>
     /// <param name="Field">Null for the object itself.</param>
     /// <param name="Nearest">
     /// This part, or its nearest ancestor that has an old value. Never the whole object, whose metadata changes.

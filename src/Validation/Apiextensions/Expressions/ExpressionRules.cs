@@ -33,9 +33,9 @@ internal sealed class ExpressionRules
 
     private ExpressionRules(FieldFaults errors) => _errors = errors;
 
-    /// <param name="field">Where it stands in the definition.</param>
+    /// <param name="field">Where the schema stands in the definition.</param>
     /// <param name="sound">Only there are rules compiled.</param>
-    public static void Check(Schema root, FieldPath field, SoundParts sound, FieldFaults errors)
+    public static void Check(Schema root, FieldPath field, ValidSchemaParts sound, FieldFaults errors)
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
@@ -66,7 +66,8 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(RuleLocation location, SoundParts sound, CelBudget budget, FieldFaults errors)
+    private static void CheckDefaults(
+        RuleLocation location, ValidSchemaParts sound, CelBudget budget, FieldFaults errors)
     {
         if (location.View.Schema.Default is { } value && sound.Contains(location.Field.Child("default")))
         {
@@ -239,7 +240,7 @@ internal sealed class ExpressionRules
             root, Excess($"{Name} estimated rule cost total for entire OpenAPIv3 schema", total, TotalCostMax));
     }
 
-    /// <param name="Field">Where it stands in the definition.</param>
+    /// <param name="Field">Where the schema stands in the definition.</param>
     /// <param name="CountMax">
     /// How many of its values an object can have; null if a list or a map above has no limit.
     /// </param>

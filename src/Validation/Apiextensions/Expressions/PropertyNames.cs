@@ -35,7 +35,15 @@ internal static class PropertyNames
         for (int offset = 0; offset < field.Length;)
         {
             (string? plain, string? escaped) = Array.Find(Marks, mark => field.AsSpan(offset).StartsWith(mark.Escaped));
-            _ = plain is null ? name.Append(field[offset]) : name.Append(plain);
+            if (plain is null)
+            {
+                name.Append(field[offset]);
+            }
+            else
+            {
+                name.Append(plain);
+            }
+
             offset += escaped?.Length ?? 1;
         }
 

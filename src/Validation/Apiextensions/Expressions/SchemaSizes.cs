@@ -22,7 +22,7 @@ internal sealed class SchemaSizes
     /// <summary>How often a value can occur in a request.</summary>
     public long CountMax(SchemaView view) => RequestBytesMax / (BytesMin(view) + 1);
 
-    /// <param name="self">Of the first step.</param>
+    /// <param name="self">The schema of the first step.</param>
     /// <param name="path">As the estimator of costs names a value.</param>
     public Estimate? At(SchemaView self, string[] path)
     {
@@ -65,7 +65,7 @@ internal sealed class SchemaSizes
             static choice =>
                 choice is DocumentScalar { Kind: ScalarKind.Text } text ? Encoding.UTF8.GetByteCount(text.Text) : 0);
 
-    /// <summary>Of the shortest JSON that is a valid value.</summary>
+    /// <summary>The length of the shortest JSON that is a valid value.</summary>
     private long BytesMin(SchemaView view) => (view.Schema.Type, view.Schema.Format) switch
     {
         (SchemaType.Object, _) when view.HasFields => _bytesMin.TryGetValue(view, out long known)

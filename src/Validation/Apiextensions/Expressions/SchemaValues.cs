@@ -86,7 +86,10 @@ internal static partial class SchemaValues
             foreach ((string[] names, long nanoseconds) in Units)
             {
                 bool isUnit = names.Contains(word) || word.StartsWith(names[^1], StringComparison.Ordinal);
-                total = isUnit ? (total ?? 0) + (Int128)count * nanoseconds : total;
+                if (isUnit)
+                {
+                    total = (total ?? 0) + (Int128)count * nanoseconds;
+                }
             }
         }
 

@@ -6,7 +6,7 @@ namespace Keelson.Validation.Apiextensions.Expressions;
 
 /// <summary>A schema as rules see it (apiserver, pkg/cel/common/schemas.go).</summary>
 /// <param name="Schema">Structural.</param>
-/// <param name="IsResource">Its values have an apiVersion, a kind and names in their metadata.</param>
+/// <param name="IsResource">The schema's values have an apiVersion, a kind and names in their metadata.</param>
 internal readonly record struct SchemaView(Schema Schema, bool IsResource)
 {
     private static readonly Schema Text = new() { Type = SchemaType.String };
@@ -20,7 +20,7 @@ internal readonly record struct SchemaView(Schema Schema, bool IsResource)
     /// <summary>The names of its members are fields, and escaped; those of a map are keys.</summary>
     public bool HasFields => Schema.Values is null;
 
-    /// <summary>Of the items of a list, or the values of a map.</summary>
+    /// <summary>The schema of the items of a list, or the values of a map.</summary>
     public SchemaView? Element => (Schema.Items ?? Schema.Values) is { } element ? Of(element) : null;
 
     /// <summary>Rules cannot see values without a type, or lists and maps of such values.</summary>
@@ -80,7 +80,11 @@ internal readonly record struct SchemaView(Schema Schema, bool IsResource)
 
     private CelType? FieldType(string owner, string field)
     {
-        field = ReservedWords.Contains(field) ? $"__{field}__" : field;
+        if (ReservedWords.Contains(field))
+        {
+            field = $"__{field}__";
+        }
+
         return Field(field)?.ToType($"{owner}.{field}");
     }
 }
