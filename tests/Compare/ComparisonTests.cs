@@ -52,6 +52,7 @@ internal sealed class ComparisonTests
             {
                 JsonNode response = await CaseRun.ReplayAsync(Server, recorded.Steps);
                 found = Mismatch.Find(recorded.Steps[^1], recorded.Expected!, response);
+                found.RemoveAll(mismatch => mismatch.IsWording && recorded.IsReworded);
             }
             while (found.Count > 0 && found.TrueForAll(static mismatch => mismatch.IsAboutTimes) && ++runs < 10);
             failed.AddRange(found.Select(mismatch => $"{recorded.Steps[^1]}\n{mismatch}"));

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Keelson.Compare.Cases;
 using Keelson.Compare.Running;
+using NUnit.Framework;
 
 namespace Keelson.Compare;
 

@@ -24,7 +24,7 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <param name="rbac">Grants nothing until the watch cache has read the roles.</param>
     /// <param name="authorizer">Decides by the policy, among others.</param>
     /// <param name="authentication">Identifies clients.</param>
-    /// <param name="version">Decides which forms of impersonation there are.</param>
+    /// <param name="features">Decides which forms of impersonation there are.</param>
     /// <param name="time">Limits how long the start may take.</param>
     public AccessControl(
         RbacCache rbac,

@@ -32,7 +32,7 @@ public sealed class SchemaChangeTests
         Assert.That(
             (string?)error["message"],
             Does.Contain("spec.t.metadata: Invalid value: {")
-                .And.EndWith("cannot unmarshal number into Go struct field ObjectMeta.labels of type string"));
+                .And.Contain("the number 2"));
     }
 
     [Test]

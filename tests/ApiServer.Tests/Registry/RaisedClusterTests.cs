@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.ApiServer.Tests.Extensions;
 using Keelson.Etcd;
 using Keelson.StoreServer;
 

@@ -143,7 +143,7 @@ public sealed class VersionedRuleTests(int minor)
     [TestCase(2, "Other", "m", "needs 2 healthy pods and has 2 currently")]
     [TestCase(3, "Other", "m", "does not allow evicting pods currently (Other): m")]
     [TestCase(4, "SyncFailed", "", "does not allow evicting pods currently")]
-    public async Task Eviction_GivesTheBudgetsReason_From35(int healthy, string reason, string message, string cause)
+    public async Task Eviction_GivesTheBudgetsReason(int healthy, string reason, string message, string cause)
     {
         const string Budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
         string name = $"guarded-{healthy}";
@@ -157,7 +157,7 @@ public sealed class VersionedRuleTests(int minor)
 
         (_, string body, _) = await SendAsync("POST", $"{Pods}/{name}/eviction",
             $"{{'apiVersion':'policy/v1','kind':'Eviction','metadata':{{'name':'{name}'}}}}");
-        Assert.That(body, Does.Contain(minor >= 35 ? $"{name} {cause}\"" : $"{name} needs 2 healthy pods"));
+        Assert.That(body, Does.Contain($"{name} {cause}\""));
     }
 
     [Test]

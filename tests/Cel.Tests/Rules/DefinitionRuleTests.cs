@@ -9,8 +9,8 @@ public sealed class DefinitionRuleTests
 
     [TestCase("`rule`:` `", "rule: Required value: rule is not specified")]
     [TestCase("`rule`:`self >\\n0`", "message: Required value: message must be specified if rule contains line breaks")]
-    [TestCase("`rule`:`self`", "\"OptionalOldSelf\":null}: cel expression must evaluate to a bool")]
-    [TestCase("`rule`:`self > 'a'`", "{\"Rule\":\"self \\u003e 'a'\",")]
+    [TestCase("`rule`:`self`", "{\"rule\":\"self\"}: cel expression must evaluate to a bool")]
+    [TestCase("`rule`:`self > 'a'`", "{\"rule\":\"self > 'a'\"}")]
     [TestCase("`rule`:`self == int('x')`", "program instantiation failed: type conversion error")]
     [TestCase(
         "`rule`:`[self].sort() == []`", "compilation failed: ERROR: <input>:1:12: undeclared reference to 'sort'")]

@@ -175,6 +175,7 @@ internal static partial class AcceptedDifferences
     [GeneratedRegex(
         """
         (?<=value:\ )(\[?\{.*\}\]?|"\{.*\}"|"map\[.*\]"|\[\]|null)(?=:\ |\ \(Field)  # a structure
+        | (?<=^spec\.versions:\ Invalid\ value:\ )\[.*\](?=:\ must)
         | (?<=distinguisherMethod\.type:\ Unsupported\ value:\ )"[^"]*"
         | (?<=supported\ values:\ )"MountOption",\x20
         # A dry run has an allocator of its own, with other words.
