@@ -2,7 +2,6 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Rules;
-using Keelson.Validation;
 
 namespace Keelson.ApiServer.Registry;
 

@@ -3,7 +3,6 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.Objects.Rules;
 using Keelson.Objects.Warnings;
-using Keelson.Validation;
 using Keelson.Validation.Apiextensions;
 using Keelson.Validation.Warnings;
 

@@ -1,7 +1,5 @@
 using System.Text;
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Codecs;
-using Keelson.Objects.Json;
 
 namespace Keelson.Validation.Apiextensions;
 

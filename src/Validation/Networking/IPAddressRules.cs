@@ -1,4 +1,3 @@
-using Keelson.Objects.Json;
 using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Validation.Networking;

@@ -1,5 +1,3 @@
-using Keelson.Objects.Codecs;
-using Keelson.Objects.Json;
 using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Validation.Networking;

@@ -1,4 +1,3 @@
-using Keelson.Objects.Json;
 using Keelson.Objects.RbacV1;
 
 namespace Keelson.Validation.Rbac;

@@ -1,8 +1,5 @@
-using System.Text;
 using Keelson.Cel;
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Json;
-using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Validation.Apiextensions.Expressions;
