@@ -19,7 +19,7 @@ internal static class ApiFlags
         DefineVersion("A new cluster defaults to the newest; an existing one is raised to it, for good.");
 
     private static readonly Option<string> Validation = Define.Flag<string>(
-        "--validation", "strict or lenient, for a cluster from Keelson 0.3.0 or kube-apiserver. The choice is stored.")
+        "--validation", "Make a cluster from Keelson 0.3.0 or kube-apiserver strict or lenient from now on.")
         .Accepting(static text => text is "strict" or "lenient", "strict or lenient");
 
     private static readonly Option<bool> DropsFields = Define.Flag<bool>(
