@@ -31,8 +31,8 @@ internal sealed class CelEnvironment
     }
 
     /// <summary>A version allows new expressions what the one before it can evaluate.</summary>
-    public static CelEnvironment ForNewIn(KubernetesVersion version) =>
-        version > KubernetesVersion.V134 ? ForStored : ForNew;
+    public static CelEnvironment ForNewIn(FeatureSet features) =>
+        features.Has(Feature.CelListExtension) ? ForStored : ForNew;
 
     /// <param name="name">May have dots, as authorizer.requestResource has.</param>
     /// <param name="type">Dyn for JSON without a schema.</param>
@@ -73,7 +73,11 @@ internal sealed class CelEnvironment
     private Expr? Check(string source, Checker checker, SourceErrors errors)
     {
         Expr root = Parser.Parse(source, errors, _macros);
-        root = errors.Count == 0 ? checker.CheckAll(root) : root;
+        if (errors.Count == 0)
+        {
+            root = checker.CheckAll(root);
+        }
+
         if (errors.Count == 0)
         {
             LiteralRules.Check(root, errors);

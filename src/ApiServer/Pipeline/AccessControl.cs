@@ -24,19 +24,19 @@ internal sealed class AccessControl : IAsyncDisposable
     /// <param name="rbac">Grants nothing until the watch cache has read the roles.</param>
     /// <param name="authorizer">Decides by the policy, among others.</param>
     /// <param name="authentication">Identifies clients.</param>
-    /// <param name="version">Decides which forms of impersonation there are.</param>
+    /// <param name="features">Decides which forms of impersonation there are.</param>
     /// <param name="time">Limits how long the start may take.</param>
     public AccessControl(
         RbacCache rbac,
         Authorizer authorizer,
         RequestAuthenticator authentication,
-        EffectiveVersion version,
+        ServedFeatures features,
         TimeProvider time)
     {
         _rbac = rbac;
         _authentication = authentication;
         _authorizer = authorizer;
-        _impersonation = new Impersonation(_authorizer, version);
+        _impersonation = new Impersonation(_authorizer, features);
         _time = time;
     }
 
@@ -87,9 +87,9 @@ internal sealed class AccessControl : IAsyncDisposable
         CheckAsync(AccessRequest.Of(user, info), audit: null, cancellation);
 
     /// <summary>Null if the request is allowed.</summary>
-    /// <param name="user">Whom it acts as.</param>
-    /// <param name="info">What it asks for.</param>
-    /// <param name="http">Has its label selector.</param>
+    /// <param name="user">Whom the request acts as.</param>
+    /// <param name="info">What the request asks for.</param>
+    /// <param name="http">Has the request's label selector.</param>
     /// <param name="audit">Gets the decision and its reason; null if the request is not recorded.</param>
     public ValueTask<StatusError?> CheckAsync(
         UserInfo user, RequestInfo info, HttpRequest http, AuditNotes? audit, CancellationToken cancellation) =>

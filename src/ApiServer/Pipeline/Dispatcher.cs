@@ -24,7 +24,7 @@ internal sealed class Dispatcher
     private readonly KindCatalog _kinds;
     private readonly HandlerServices _services;
     private readonly DocumentCache _builtInCache = new();
-    private readonly Derived<ServedDocuments> _documents;
+    private readonly PerKindSetCache<ServedDocuments> _documents;
     private readonly HealthHandler _health;
     private readonly ResourceHandlers _handlers;
     private readonly ReviewDispatcher _reviews;
@@ -38,9 +38,9 @@ internal sealed class Dispatcher
         _reviews = reviews;
         _health = new HealthHandler(services.Storage);
         _components = new ComponentStatuses(services.Storage);
-        Negotiation = new Negotiation(services.Time) { Version = services.Writer.Version };
+        Negotiation = new Negotiation(services.Time) { Features = services.Writer.Features };
         _tokens = new TokenDocuments(services.Tokens.Signer);
-        _documents = new Derived<ServedDocuments>(Describe);
+        _documents = new PerKindSetCache<ServedDocuments>(Describe);
     }
 
     /// <summary>Selects the response format.</summary>
@@ -51,7 +51,7 @@ internal sealed class Dispatcher
 
     public required ResourceMetricsApi Usage { get; init; }
 
-    public required HistoryApi History { get; init; }
+    public required ChangeLogApi ChangeLog { get; init; }
 
     public required ZPages Debug { get; init; }
 
@@ -62,7 +62,7 @@ internal sealed class Dispatcher
 
     public required DefinitionCatalog Definitions { get; init; }
 
-    private KubernetesVersion Version => _services.Writer.Version.Current;
+    private FeatureSet Features => _services.Writer.Features.Current;
 
     public bool IsCustom(RequestInfo info) =>
         info.Group.Contains('.', StringComparison.Ordinal) && Find(info)?.Description.Custom is not null;
@@ -81,7 +81,7 @@ internal sealed class Dispatcher
         if (info.IsResource && !BuiltInGroups.Contains(info.Group)
             && await _services.Storage.ReadRevisionAsync(cancellation) is { IsOK: true, Value.Revision: var now })
         {
-            await Freshness.WaitAsync(_services.Cacher, now, cancellation);
+            await RevisionWait.WaitAsync(_services.Cacher, now, cancellation);
         }
 
         if (!info.IsResource || ReviewDispatcher.Find(info) is null)
@@ -99,7 +99,7 @@ internal sealed class Dispatcher
         }
 
         if ((await _reviews.HandleAsync(call) ?? await _components.HandleAsync(call) ?? await Usage.HandleAsync(call)
-            ?? await History.HandleAsync(call)) is { } computed)
+            ?? await ChangeLog.HandleAsync(call)) is { } computed)
         {
             return computed;
         }
@@ -140,8 +140,9 @@ internal sealed class Dispatcher
             return info.Name.Contains("%2F", StringComparison.OrdinalIgnoreCase) ? StatusErrors.NoSuchPath : bad;
         }
 
-        ApiDeprecation? deprecation =
-            kind.Deprecation.Length > 0 ? new(kind.Deprecation) : ApiDeprecation.OfBeta(kind.Description, Version);
+        ApiDeprecation? deprecation = kind.Deprecation.Length > 0
+            ? new(kind.Deprecation)
+            : ApiDeprecation.OfBeta(kind.Description, call.Features);
         deprecation?.AddTo(call.Http);
         return await handler.HandleAsync(call, kind);
     }
@@ -168,7 +169,7 @@ internal sealed class Dispatcher
         var described = new ServedGroups(ListResources(isForDiscovery: false));
         return new ServedDocuments(
             new ServedGroups([.. ListResources(isForDiscovery: true), .. ResourceMetricsApi.Resources]),
-            new OpenApiDocuments(described, _services.Storage, _builtInCache) { Served = Version });
+            new OpenApiDocuments(described, _services.Storage, _builtInCache) { Features = Features });
     }
 
     private async ValueTask<Response> DescribeAsync(ApiCall call)
@@ -184,7 +185,7 @@ internal sealed class Dispatcher
             return StatusErrors.MethodNotAllowed;
         }
 
-        if ((Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), Version)
+        if ((Debug.Find(call.Info.Path, call.Http.Request.Headers.Accept.ToString(), call.Features)
             ?? Dumps?.Find(call.Info.Path, call.Http.Request)) is { } page)
         {
             return page;
@@ -196,7 +197,7 @@ internal sealed class Dispatcher
         return call.Info.Path.Trim('/') switch
         {
             "" => discovery.DescribePaths(),
-            "version" => ServedApi.Describe(Version),
+            "version" => ServedApi.Describe(call.Features.Version),
             StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),

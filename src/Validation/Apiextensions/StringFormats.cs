@@ -23,7 +23,7 @@ internal static partial class StringFormats
     private const string Phrase = $@"(?>({Atom}|\.|{Quoted})({Atom}|[. \t]|{Quoted}|{Comment})*)";
 
     /// <summary>Null for a format that is not checked. Hyphens in its name do not count.</summary>
-    public static Func<string, bool>? Find(string format, KubernetesVersion version) => format.Replace("-", "") switch
+    public static Func<string, bool>? Find(string format, FeatureSet features) => format.Replace("-", "") switch
     {
         "bsonobjectid" => static text => text.Length == 24 && text.All(char.IsAsciiHexDigit),
         "uri" => static text => CelUrl.Parse(text, isRequest: true) is CelUrl,
@@ -50,9 +50,12 @@ internal static partial class StringFormats
         "duration" => static text => SchemaValues.ParseDuration(text) is not null,
         "datetime" => static text => text.Split('t', 'T') is [var day, var time, ..] && IsDate(day)
             && TimeOfDay().IsMatch(time),
-        // These came with 1.34, but a version checks only the formats of the one before it, to allow a downgrade.
-        "k8sshortname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfDnsLabel(text).Count == 0,
-        "k8slongname" when version >= KubernetesVersion.V135 => static text => Names.FaultsOfSubdomain(text).Count == 0,
+        // These formats came with 1.34, but a version checks only the formats of the one before it, to allow a
+        // downgrade.
+        "k8sshortname" when features.Has(Feature.NameFormats) =>
+            static text => Names.FaultsOfDnsLabel(text).Count == 0,
+        "k8slongname" when features.Has(Feature.NameFormats) =>
+            static text => Names.FaultsOfSubdomain(text).Count == 0,
         _ => null,
     };
 
@@ -98,7 +101,7 @@ internal static partial class StringFormats
             : digits.Select(static (digit, index) => digit * (index % 2 == 0 ? 1 : 3)).Sum() % 10) == 0;
     }
 
-    /// <summary>Of a known issuer, and with the check digit of Luhn's algorithm.</summary>
+    /// <summary>A number of a known issuer, and with the check digit of Luhn's algorithm.</summary>
     private static bool IsCardNumber(string text)
     {
         string digits = string.Concat(text.Where(char.IsAsciiDigit));

@@ -1,7 +1,5 @@
 using System.Text;
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Codecs;
-using Keelson.Objects.Json;
 
 namespace Keelson.Validation.Apiextensions;
 
@@ -9,7 +7,7 @@ namespace Keelson.Validation.Apiextensions;
 /// Schema, subresources, columns and selectable fields of a definition's versions. A part that is equal in all of them
 /// is checked once.
 /// </summary>
-/// <param name="before">The stored one; null if it is new.</param>
+/// <param name="before">The stored spec; null if it is new.</param>
 internal sealed class VersionRules(
     CustomResourceDefinitionSpec spec, CustomResourceDefinitionSpec? before, FieldFaults errors)
 {
@@ -35,10 +33,6 @@ internal sealed class VersionRules(
         Columns = 4,
         Selectable = 8,
     }
-
-    /// <summary>The versions as upstream's errors show them, but without their large parts.</summary>
-    public FieldValue ErrorValue =>
-        FieldValue.Of(spec.Versions, static (json, all) => ListCodec.WriteJson(json, all, WriteVersion));
 
     public void CheckEach()
     {
@@ -110,21 +104,6 @@ internal sealed class VersionRules(
     private static bool IsPrintable(Rune letter) => letter.Value == ' ' || Rune.GetUnicodeCategory(letter)
         is not ((>= UnicodeCategory.SpaceSeparator and <= UnicodeCategory.PrivateUse)
             or UnicodeCategory.OtherNotAssigned);
-
-    private static void WriteVersion(JsonWriter json, CustomResourceDefinitionVersion version)
-    {
-        json.Raw("{\"Name\":"u8);
-        json.Text(version.Name);
-        foreach ((string name, bool value) in (ReadOnlySpan<(string, bool)>)
-            [("Served", version.Served), ("Storage", version.Storage), ("Deprecated", version.Deprecated)])
-        {
-            json.Property(name);
-            json.Bool(value);
-        }
-
-        json.Raw(",\"DeprecationWarning\":null,\"Schema\":null,\"Subresources\":null"u8);
-        json.Raw(",\"AdditionalPrinterColumns\":null,\"SelectableFields\":null}"u8);
-    }
 
     private CustomResourceDefinitionVersion? FindBefore(CustomResourceDefinitionVersion version) =>
         _before[version.Name].FirstOrDefault();

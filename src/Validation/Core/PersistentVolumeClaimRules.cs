@@ -29,7 +29,7 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
 
     protected override void CheckChange(PersistentVolumeClaim value, PersistentVolumeClaim before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         if (before.Spec is { DataSource: null or { ApiGroup: null }, DataSourceRef: null or { ApiGroup: null } })
         {
             CheckGroups(value.Spec, Spec, errors);
@@ -141,7 +141,11 @@ internal sealed class PersistentVolumeClaimRules : RulesOf<PersistentVolumeClaim
     {
         PersistentVolumeClaimSpec before = claimBefore.Spec;
         PersistentVolumeClaimSpec rest = value.Spec.Clone();
-        rest.VolumeName = before.VolumeName.Length == 0 ? "" : rest.VolumeName;
+        if (before.VolumeName.Length == 0)
+        {
+            rest.VolumeName = "";
+        }
+
         if (before.StorageClassName is null
             && (OldClassOf(claimBefore) is not { } old || old == rest.StorageClassName))
         {

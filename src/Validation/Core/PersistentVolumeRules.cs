@@ -77,7 +77,7 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
 
     protected override void CheckChange(PersistentVolume value, PersistentVolume before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         PersistentVolumeSpec source = PersistentSourceRules.OnlySource(value.Spec);
         PersistentVolumeSpec sourceBefore = PersistentSourceRules.OnlySource(before.Spec);
         if (source.Csi is not null && sourceBefore.Csi is { ControllerExpandSecretRef: null })
@@ -115,7 +115,10 @@ internal sealed class PersistentVolumeRules : RulesOf<PersistentVolume>
         VolumeNodeAffinity renamed = before.Clone();
         foreach ((NodeSelectorRequirement old, NodeSelectorRequirement next) in LabelsOf(renamed).Zip(LabelsOf(value)))
         {
-            old.Key = next.Key == SuccessorOf(old.Key) ? next.Key : old.Key;
+            if (next.Key == SuccessorOf(old.Key))
+            {
+                old.Key = next.Key;
+            }
         }
 
         return value?.DeepEquals(renamed) == true;

@@ -12,7 +12,7 @@ internal static class DeviceClaimRules
     public static void Check(DeviceClaim claim, FieldPath field, FieldFaults errors)
     {
         HashSet<string> names = NamesOf(claim);
-        var shape = new SetShape<DeviceRequest>(DeviceRules.ItemsMax, each => each.Name, "name");
+        var shape = new KeyedListLimits<DeviceRequest>(DeviceRules.ItemsMax, each => each.Name, "name");
         DeviceRules.CheckSet(claim.Requests, shape, field.Child("requests"), errors, (request, path) =>
             CheckRequest(request, path, errors));
         FieldPath constraints = field.Child("constraints");
@@ -35,11 +35,10 @@ internal static class DeviceClaimRules
 
     private static void CheckConstraint(DeviceConstraint constraint, FieldPath field, FieldFaults errors)
     {
-        if (constraint is { MatchAttribute: null, DistinctAttribute: null } && errors.Version >= KubernetesVersion.V136)
+        if (constraint is { MatchAttribute: null, DistinctAttribute: null }
+            && errors.Features.Has(Feature.DRAConsumableCapacity))
         {
-            // Upstream's words, although none is set.
-            errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required, but "
-                + "multiple fields are set");
+            errors.Required(field, "exactly one of \"matchAttribute\" or \"distinctAttribute\" is required");
         }
         else if (constraint.MatchAttribute is not null || constraint.DistinctAttribute is null)
         {

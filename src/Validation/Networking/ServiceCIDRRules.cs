@@ -1,5 +1,3 @@
-using Keelson.Objects.Codecs;
-using Keelson.Objects.Json;
 using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Validation.Networking;
@@ -18,7 +16,8 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         }
         else if (ranges.Count > 2)
         {
-            errors.Invalid(Ranges, FieldValue.Of(value.Spec, WriteAsGo), "may only hold up to 2 values");
+            errors.Invalid(
+                Ranges, FieldValue.Of(value.Spec, ServiceCIDRSpec.WriteJson), "may only hold up to 2 values");
             return;
         }
 
@@ -59,13 +58,5 @@ internal sealed class ServiceCIDRRules : RulesOf<ServiceCIDR>
         {
             CheckWhole(value, errors);
         }
-    }
-
-    /// <summary>Upstream prints the Go structure, whose field names differ from those in JSON.</summary>
-    private static void WriteAsGo(JsonWriter json, ServiceCIDRSpec spec)
-    {
-        json.Raw("{\"CIDRs\":"u8);
-        StringsCodec.WriteJson(json, spec.Cidrs ?? []);
-        json.Raw("}"u8);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
     /// <summary>A driver's entry is immutable; it can only be added or removed.</summary>
     protected override void CheckChange(CSINode value, CSINode before, FieldFaults errors)
     {
-        CheckWholeTwice(value, errors);
+        CheckWhole(value, errors);
         Dictionary<string, CSINodeDriver> old = new(StringComparer.Ordinal);
         foreach (CSINodeDriver driver in before.Spec.Drivers ?? [])
         {
@@ -48,7 +48,11 @@ internal sealed class CSINodeRules : RulesOf<CSINode>
     private static CSINodeDriver WithMutableOf(CSINodeDriver before, CSINodeDriver driver, FieldFaults errors)
     {
         CSINodeDriver old = before.Clone();
-        old.Allocatable = errors.Version >= KubernetesVersion.V135 ? driver.Allocatable : old.Allocatable;
+        if (errors.Features.Has(Feature.MutableCSINodeAllocatableCount))
+        {
+            old.Allocatable = driver.Allocatable;
+        }
+
         return old;
     }
 

@@ -24,7 +24,7 @@ internal sealed class PodTopologyLabels(ObjectStorage storage) : IAdmissionPlugi
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
         if (request is { Value: Pod pod } and ({ IsCreate: true } or { Write.Subresource: PodBinding.Subresource })
-            && request.Write.Version >= KubernetesVersion.V135)
+            && request.Write.Features.Has(Feature.PodTopologyLabelsAdmission))
         {
             foreach ((string key, string value) in _nodes.GetValueOrDefault(pod.Spec.NodeName, []))
             {
@@ -45,7 +45,11 @@ internal sealed class PodTopologyLabels(ObjectStorage storage) : IAdmissionPlugi
         };
         bool isRead =
             await pages.VisitAsync(stored => Put(nodes, ObjectKeys.NameIn(stored.Key.Span), stored.Value.Span)) is null;
-        _nodes = isRead ? nodes : _nodes;
+        if (isRead)
+        {
+            _nodes = nodes;
+        }
+
         return isRead;
     }
 

@@ -6,7 +6,7 @@ namespace Keelson.ApiServer.Handlers.OpenApi;
 /// <summary>Writes an OpenAPI document for some group versions.</summary>
 internal static class OpenApiDocument
 {
-    /// <param name="version">Of the OpenAPI specification.</param>
+    /// <param name="version">The version of the OpenAPI specification.</param>
     /// <param name="described">The group versions to describe.</param>
     /// <param name="definitions">Writes the schemas.</param>
     /// <param name="others">Paths to describe that belong to no group version.</param>
@@ -27,7 +27,7 @@ internal static class OpenApiDocument
             json.Object("info", () =>
             {
                 json.Text("title", isCustom ? "Kubernetes CRD Swagger" : "Kubernetes");
-                json.Text("version", isCustom ? "v0.1.0" : definitions.Served.ToGitVersion());
+                json.Text("version", isCustom ? "v0.1.0" : definitions.Features.Version.ToGitVersion());
             });
             json.Object("paths", () =>
             {

@@ -26,7 +26,7 @@ internal sealed class FilterStage : IAsyncDisposable
         Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
         Signer.Use(keys);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
-        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Version, time)
+        Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Features, time)
         {
             DefaultRoles = () => new(writer, storage.BuiltIn, time, logger),
         };
@@ -75,7 +75,7 @@ internal sealed class FilterStage : IAsyncDisposable
         Metrics.Dispose();
     }
 
-    /// <summary>With flow control they only count requests, and guard the memory of responses.</summary>
+    /// <summary>With flow control the limits only count requests, and guard the memory of responses.</summary>
     private static InFlightLimits CreateLimits(ApiServerOptions options) => options.HasFlowControl
         ? new(int.MaxValue, int.MaxValue) { Unsent = options.UnsentAnswers }
         : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };

@@ -1,8 +1,5 @@
-using System.Text;
 using Keelson.Cel;
 using Keelson.Objects.ApiextensionsV1;
-using Keelson.Objects.Json;
-using Keelson.Objects.Patches;
 using Keelson.Objects.Schemas;
 
 namespace Keelson.Validation.Apiextensions.Expressions;
@@ -33,9 +30,9 @@ internal sealed class ExpressionRules
 
     private ExpressionRules(FieldFaults errors) => _errors = errors;
 
-    /// <param name="field">Where it stands in the definition.</param>
+    /// <param name="field">Where the schema stands in the definition.</param>
     /// <param name="sound">Only there are rules compiled.</param>
-    public static void Check(Schema root, FieldPath field, SoundParts sound, FieldFaults errors)
+    public static void Check(Schema root, FieldPath field, ValidSchemaParts sound, FieldFaults errors)
     {
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
@@ -66,7 +63,8 @@ internal sealed class ExpressionRules
     private static ulong Times(ulong cost, ulong count) => ulong.CreateSaturating((UInt128)cost * count);
 
     /// <summary>A default must be valid both as a new value and as an unchanged one.</summary>
-    private static void CheckDefaults(RuleLocation location, SoundParts sound, CelBudget budget, FieldFaults errors)
+    private static void CheckDefaults(
+        RuleLocation location, ValidSchemaParts sound, CelBudget budget, FieldFaults errors)
     {
         if (location.View.Schema.Default is { } value && sound.Contains(location.Field.Child("default")))
         {
@@ -151,35 +149,7 @@ internal sealed class ExpressionRules
         errors.InvalidIf(field, path, RuleFieldPath.Resolve(path, schema) is null ? "must be a valid path" : null);
     }
 
-    /// <summary>As upstream prints its internal form: with Go's JSON encoder, which escapes HTML characters.</summary>
-    private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(
-        FieldValue.Of(rule, Write).Text,
-        static (json, text) => json.Raw(Encoding.UTF8.GetBytes(GoText.EscapeHtml(text))));
-
-    private static void Write(JsonWriter json, ValidationRule rule)
-    {
-        json.BeginObject();
-        foreach ((string name, string? text) in (ReadOnlySpan<(string, string?)>)
-        [
-            ("Rule", rule.Rule), ("Message", rule.Message), ("MessageExpression", rule.MessageExpression),
-            ("Reason", rule.Reason), ("FieldPath", rule.FieldPath),
-        ])
-        {
-            json.Property(name);
-            if (text is null)
-            {
-                json.Raw("null"u8);
-            }
-            else
-            {
-                json.Text(text);
-            }
-        }
-
-        json.Property("OptionalOldSelf");
-        json.Raw(rule.OptionalOldSelf is not { } isOptional ? "null"u8 : isOptional ? "true"u8 : "false"u8);
-        json.EndObject();
-    }
+    private static FieldValue ToFieldValue(ValidationRule rule) => FieldValue.Of(rule, ValidationRule.WriteJson);
 
     private static string Excess(string what, ulong cost, ulong costMax)
     {
@@ -206,7 +176,7 @@ internal sealed class ExpressionRules
         for (int index = 0; index < location.View.Schema.Rules.Count && _steps <= StepsMax; index++)
         {
             var rule = new CompiledRule(
-                location.View.Schema.Rules[index], location.View, CelEnvironment.ForNewIn(_errors.Version));
+                location.View.Schema.Rules[index], location.View, CelEnvironment.ForNewIn(_errors.Features));
             _steps += rule.Steps;
             CheckCompiled(rule, location, field.At(index));
         }
@@ -267,7 +237,7 @@ internal sealed class ExpressionRules
             root, Excess($"{Name} estimated rule cost total for entire OpenAPIv3 schema", total, TotalCostMax));
     }
 
-    /// <param name="Field">Where it stands in the definition.</param>
+    /// <param name="Field">Where the schema stands in the definition.</param>
     /// <param name="CountMax">
     /// How many of its values an object can have; null if a list or a map above has no limit.
     /// </param>
