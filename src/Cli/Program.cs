@@ -1,9 +1,6 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using Keelson.ApiServer;
 using Keelson.Cli.Commands;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.StoreServer.Logging;
 
@@ -48,11 +45,12 @@ internal static class Program
             return await RunApiServerAsync(args, isUpstream);
         }
 
-        int code = await RunConfiguredAsync(args);
+        RootCommand root = CreateCommands();
+        int code = await RunAsync(root, args);
         while (StopSignals.TakeRestart() is { } reason)
         {
             await Console.Error.WriteLineAsync($"starting again: {reason}");
-            code = await RunConfiguredAsync(MasterFlags.WithoutOneTimeFlags(args));
+            code = await RunAsync(root, new MachineFlags(root).ForRestart(args));
         }
 
         return code;
@@ -62,7 +60,7 @@ internal static class Program
     {
         var root = new RootCommand("Keelson runs a Kubernetes cluster and an etcd-compatible key-value store")
         {
-            SetupCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
+            SetupCommand.Create().InGroup(HelpGroup.Cluster),
             UpCommand.Create().InGroup(HelpGroup.Cluster),
             StatusCommand.Create().InGroup(HelpGroup.Cluster),
             DashboardCommand.Create().InGroup(HelpGroup.Cluster),
@@ -72,11 +70,11 @@ internal static class Program
             RotateCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),
-            InstallCommand.Create(RunConfiguredAsync).InGroup(HelpGroup.Cluster),
+            InstallCommand.Create().InGroup(HelpGroup.Cluster),
             UninstallCommand.Create().InGroup(HelpGroup.Cluster),
             EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
             TokenCommand.Create().InGroup(HelpGroup.Machines),
-            JoinCommand.Create(RunAsync).InGroup(HelpGroup.Machines),
+            JoinCommand.Create().InGroup(HelpGroup.Machines),
             LeaveCommand.Create().InGroup(HelpGroup.Machines),
             ReconnectCommand.Create().InGroup(HelpGroup.Machines),
             StoreCommand.Create().InGroup(HelpGroup.Store),
@@ -119,50 +117,24 @@ internal static class Program
         }
     }
 
-    private static async Task<int> RunConfiguredAsync(string[] args)
+    private static async Task<int> RunAsync(Command root, string[] args)
     {
+        if (!MachineFlags.ReadsFile(args))
+        {
+            return await RunAsync(SubcommandOrder.Parse(root, args));
+        }
+
         try
         {
-            args = ConfigFile.Expand(args, CreateCommands);
+            return await RunAsync(new MachineFlags(root).Merge(args[0], FlagSet.Parse(args[1..])));
         }
         catch (Exception exception) when (exception is FormatException or IOException)
         {
             await Console.Error.WriteLineAsync(exception.Message);
             return exception is FormatException ? ExitCode.Usage : ExitCode.Failure;
         }
-
-        return await RunAsync(args);
     }
 
-    private static async Task<int> RunAsync(string[] args)
-    {
-        ParseResult result = SubcommandOrder.Parse(CreateCommands(), args);
-        // System.CommandLine returns 1 for every error; here invalid arguments return 2.
-        return await (result.Errors.Count > 0 ? ReportUsageAsync(result) : RunAsync(result));
-    }
-
-    private static async Task<int> RunAsync(ParseResult result)
-    {
-        // Otherwise it is --help or --version.
-        bool runsCommand = result.Action == result.CommandResult.Command.Action;
-        if (runsCommand && PathChecks.FindEmpty(result) is { } empty)
-        {
-            await Console.Error.WriteLineAsync(empty);
-            return ExitCode.Usage;
-        }
-
-        if (runsCommand && PathChecks.FindUnusable(result) is { } unusable)
-        {
-            await Console.Error.WriteLineAsync($"did not start: {unusable}");
-            return ExitCode.Failure;
-        }
-
-        return await result.InvokeAsync(Running);
-    }
-
-    private static async Task<int> ReportUsageAsync(ParseResult result)
-    {
-        await result.InvokeAsync();
-        return ExitCode.Usage;
-    }
+    private static async Task<int> RunAsync(ParseResult result) =>
+        await LineChecks.ReportAsync(result) ?? await result.InvokeAsync(Running);
 }

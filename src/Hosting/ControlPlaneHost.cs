@@ -166,7 +166,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 StoreSpace = store.Space,
                 DescribeStore = _options.Store.IsInMemory
                     ? null
-                    : StoreReporting.OfMaster(Directory, _options.ClusterFlags, _context.Time),
+                    : StoreReporting.OfMaster(Directory, _options.Cluster, _context.Time),
                 HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
                 MasterName = _options.Address is null ? null : _options.Name,
                 ListMasters = async () =>
@@ -265,12 +265,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         SaveMachineFile(url);
         ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _metrics, _context));
         RuleComparison? rules = _options.HoldsElections
-            ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.ClusterFlags, _context.Time))
+            ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.Cluster.Flags, _context.Time))
             : null;
         (Admin, Components, KeyValues) = (components.Admin, components, store);
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
-        _services.Push(new MasterChores(_options, components, _context));
+        _services.Push(new ControlPlaneTasks(_options, components, _context));
         _services.Push(_options.RotatesKeys ? new MasterKeys(_options, store, Admin, ReloadKeysAsync, _context) : null);
     }
 
@@ -295,7 +295,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     /// <summary>Records the master's address and flags in its file, for other commands on this machine.</summary>
     private void SaveMachineFile(Uri server)
     {
-        HintFile.Flags.Write(Directory, _options.ClusterFlags);
+        HintFile.Flags.Write(Directory, _options.Cluster.Flags.ToWords());
         ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
         if (_options.StartArguments is { } arguments)
         {
@@ -313,7 +313,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],
                 Introducers = _machine?.Introducers ?? [],
-                Flags = _options.ClusterFlags,
+                Flags = _options.Cluster.Flags.ToWords(),
             };
             (machine.HasJoined ? machine : machine.At(machine.Address)).Write(Directory);
         }

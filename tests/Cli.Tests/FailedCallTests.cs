@@ -1,10 +1,11 @@
 using System.Net.Sockets;
-using Keelson.Cli.Output;
 using Keelson.Client.Connections;
 using Keelson.Etcd.Client;
 using Keelson.Hosting.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Proxies;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Serving;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Cli.Tests;

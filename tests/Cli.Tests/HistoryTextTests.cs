@@ -1,6 +1,5 @@
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
 using Keelson.Client.History;
+using Keelson.Tools.Changes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Cli.Tests;

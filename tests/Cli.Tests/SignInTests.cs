@@ -1,10 +1,10 @@
 using System.Buffers;
 using System.Net;
-using Keelson.Cli.Flags;
 using Keelson.Etcd;
 using Keelson.Etcd.Mirroring;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
+using Keelson.Tools.Migration;
 
 namespace Keelson.Cli.Tests;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Cli.Flags;
-using Keelson.Cli.Migration;
 using Keelson.Etcd.Mirroring;
 using Keelson.Hosting.Stores;
+using Keelson.Tools.Migration;
 
 namespace Keelson.Cli.Tests;
 

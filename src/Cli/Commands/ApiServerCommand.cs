@@ -1,14 +1,12 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;
 

@@ -1,10 +1,6 @@
-using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
-using Keelson.Base.Codec;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Objects;
@@ -16,10 +12,10 @@ internal static class ApiServerFlags
 {
     private static readonly Option<int> Port = Define.Port<int>(
         "--secure-port", "HTTPS port of the API server; 0 picks a free port.")
-        .WithDefault(ApiFlags.DefaultPort);
+        .WithDefault(ClusterSettings.DefaultApiPort);
 
     private static readonly Option<string> Directory =
-        Define.Text("--data-dir", "./data", "Directory for certificates and admin.kubeconfig.");
+        Define.Text("--data-dir", "./data", "Directory for certificates and admin.kubeconfig.").AsPath(PathKind.Folder);
 
     private static readonly Option<string> Level = Define.LogLevel();
 
@@ -29,9 +25,7 @@ internal static class ApiServerFlags
 
     private static readonly Option<string> Timeout = Define.Text(
         "--request-timeout", "1m0s", "Timeout of requests, except watches and streams.")
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan time) && time.TotalHours is > 0 and <= 24,
-            "a duration of at most 24h, such as 90s");
+        .AcceptingDuration(static time => time.TotalHours is > 0 and <= 24, "a duration of at most 24h, such as 90s");
 
     private static readonly string[] AddressTypeNames =
         ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"];

@@ -1,9 +1,6 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
+using Keelson.Tools.Progress;
 
 namespace Keelson.Cli.Commands;
 

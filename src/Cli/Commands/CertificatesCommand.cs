@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
 
@@ -34,8 +31,8 @@ internal static class CertificatesCommand
 
     private static async Task<int> RunAsync(string directory)
     {
-        IReadOnlyList<CertificateFacts> all =
-            CertificateSurvey.Read(directory, MachineDirectory.Read(directory), MachineDirectory.ReadFlags(directory));
+        IReadOnlyList<CertificateFacts> all = CertificateSurvey.Read(
+            directory, MachineDirectory.Read(directory), MachineDirectory.ReadSettings(directory));
         DateTimeOffset now = TimeProvider.System.GetUtcNow();
         await Console.Out.WriteLineAsync(string.Join('\n', Format(all, now)));
         if (all.All(each => each.Error is null && now < each.End))

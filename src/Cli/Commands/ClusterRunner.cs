@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using Keelson.Cli.Flags;
 using Keelson.Client;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;

@@ -1,13 +1,9 @@
-using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
 using Keelson.Controllers;
 using Keelson.Controllers.Balancers;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Commands;
 
@@ -23,7 +19,7 @@ internal static class ControllersCommand
         var options = new KubeconfigFlags(Components.Controllers);
         var evictions = new EvictionFlags();
         var signing = new SigningFlags();
-        var roots = Define.Flag<string?>("--root-ca-file", "CA bundle with which pods verify the API server.");
+        var roots = Define.File("--root-ca-file", "CA bundle with which pods verify the API server.");
         Option<IReadOnlyList<IPNetwork>?> range = ClusterCidrFlag.Create(
             "CIDR for pods, or one per IP family, comma-separated. If set, each node is assigned a podCIDR.");
         Option<BalancerAddresses?> pool = BalancerRangeFlag.Create("If not set, none are assigned.");

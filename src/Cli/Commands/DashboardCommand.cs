@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Client.Connections;
 using Keelson.Dashboard;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
 using Keelson.StoreServer.Proxies;
 
 namespace Keelson.Cli.Commands;

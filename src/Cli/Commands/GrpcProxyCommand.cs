@@ -1,7 +1,4 @@
-using System.CommandLine;
 using System.Net.Security;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
 using Keelson.Etcd.Client;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Logging;

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Client.Connections;
+using Keelson.Tools.Changes;
 
 namespace Keelson.Cli.Commands;
 
@@ -48,7 +45,7 @@ internal static class HistoryCommand
             HelpGroup.Common, [Namespace, AllNamespaces, Since, Until, At, Controllers, Limit, Output, .. User.All]);
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() =>
         {
-            HistoryRequest request = Read(flags);
+            ChangeLogRequest request = Read(flags);
             return ToolRunner.RunOnClusterAsync(() => RunAsync(request, flags));
         }));
         return command.WithExamples("""
@@ -70,10 +67,10 @@ internal static class HistoryCommand
         .Accepting(static text => PastTime.Parse(text, TimeProvider.System) is not null, PastTime.Expected);
 
     /// <exception cref="FormatException">The arguments contradict each other.</exception>
-    private static HistoryRequest Read(ParseResult flags)
+    private static ChangeLogRequest Read(ParseResult flags)
     {
         string[] words = [.. (flags.GetValue(Target) ?? []).SelectMany(static word => word.Split('/'))];
-        var request = new HistoryRequest(words.ElementAtOrDefault(0) ?? "", words.ElementAtOrDefault(1) ?? "")
+        var request = new ChangeLogRequest(words.ElementAtOrDefault(0) ?? "", words.ElementAtOrDefault(1) ?? "")
         {
             Since = flags.GetValue(Since) is { } since ? PastTime.Parse(since, TimeProvider.System) : null,
             Until = flags.GetValue(Until) is { } until ? PastTime.ParseEnd(until, TimeProvider.System) : null,
@@ -88,7 +85,7 @@ internal static class HistoryCommand
         return error is null ? request : throw new FormatException(error);
     }
 
-    private static string? FindContradiction(HistoryRequest request, ParseResult flags) => request switch
+    private static string? FindContradiction(ChangeLogRequest request, ParseResult flags) => request switch
     {
         { At: null, Format: "yaml" } => "changes are listed as table, diff or json: yaml needs --at",
         { At: null } => null,
@@ -99,7 +96,7 @@ internal static class HistoryCommand
         _ => null,
     };
 
-    private static async Task RunAsync(HistoryRequest request, ParseResult flags)
+    private static async Task RunAsync(ChangeLogRequest request, ParseResult flags)
     {
         ServerAccess access = User.Read(flags);
         string space = flags.GetValue(AllNamespaces) ? ""
@@ -107,7 +104,7 @@ internal static class HistoryCommand
             : access.Namespace.Length > 0 ? access.Namespace
             : "default";
         bool hasColors = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
-        var run = new HistoryRun(
+        var run = new ChangeLogPrinter(
             UserFlags.Connect(access),
             request with { Namespace = space },
             new ChangeText(TimeZoneInfo.Local, hasColors),

@@ -1,9 +1,4 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Migration;
-using Keelson.Cli.Output;
+using Keelson.Tools.Migration;
 
 namespace Keelson.Cli.Commands;
 
@@ -26,7 +21,7 @@ internal static class ImportCommand
     };
 
     private static readonly Option<string?> DataDirectory =
-        Define.Flag<string?>("--data-dir", "Import into this new data directory, with all revisions.");
+        Define.Folder("--data-dir", "Import into this new data directory, with all revisions.");
 
     private static readonly Option<string?> Target =
         Define.Flag<string?>("--to", "Import the latest values and the leases into this running server.");

@@ -1,8 +1,4 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
-using Keelson.Cli.Units;
+using Keelson.Tools.Units;
 
 namespace Keelson.Cli.Commands;
 
@@ -21,31 +17,22 @@ internal static class InstallCommand
         Arity = ArgumentArity.ZeroOrMore,
     };
 
-    private static readonly Option<bool> OnlyPrints = new("--print")
-    {
-        Description = "Print the unit instead of installing it.",
-        Arity = ArgumentArity.Zero,
-    };
+    private static readonly Option<bool> OnlyPrints =
+        Define.Switch("--print", "Print the unit instead of installing it.");
 
-    private static readonly Option<bool> Removes = new("--remove")
-    {
-        Description = "Remove the unit. Data is kept.",
-        Arity = ArgumentArity.Zero,
-    };
+    private static readonly Option<bool> Removes = Define.Switch("--remove", "Remove the unit. Data is kept.");
 
     private static readonly Option<string> Folder =
         Define.Text("--unit-dir", UnitFolder.Default, "Directory for the unit file.");
 
-    /// <param name="run">Runs another command line of this program, and returns its exit code.</param>
-    public static Command Create(Func<string[], Task<int>> run)
+    public static Command Create()
     {
         var command = new Command("install", "Install a command as a systemd service")
         {
             Role, Args, OnlyPrints, Removes, Folder,
         };
         command.SetAction((flags, _) =>
-            ToolRunner.RunWithUsageAsync(
-                () => flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags, run)));
+            ToolRunner.RunWithUsageAsync(() => flags.GetValue(Removes) ? RemoveAsync(flags) : InstallAsync(flags)));
         return command.WithExamples("""
             # Install a master as a service
             keelson install up --data-dir /var/lib/keelson --bind-address 0.0.0.0
@@ -75,22 +62,21 @@ internal static class InstallCommand
         return ExitCode.Success;
     }
 
-    private static async Task<int> InstallAsync(ParseResult flags, Func<string[], Task<int>> run)
+    private static async Task<int> InstallAsync(ParseResult flags)
     {
         string role = flags.GetRequiredValue(Role);
-        string[] words = flags.GetValue(Args) ?? [];
-        var line = new UnitPlanner(flags.RootCommandResult.Command);
-        UnitPlan plan = line.Read(role, words);
+        var typed = FlagSet.Parse(flags.GetValue(Args) ?? []);
+        UnitPlan plan = new UnitPlanner(flags.RootCommandResult.Command).Read(role, typed);
         if (flags.GetValue(OnlyPrints))
         {
             await Console.Out.WriteAsync(UnitFile.Of(plan));
-            await NoteAsync(plan, line.Unusable);
+            await NoteAsync(plan, plan.FindUnusablePath());
             return ExitCode.Success;
         }
 
         UnitFolder folder = FolderOf(flags);
         bool wasThere = File.Exists(folder.PathOf(role));
-        int code = await new UnitInstaller(folder, run).InstallAsync(plan, words, line.Unusable);
+        int code = await new UnitInstaller(folder, UpFlags.Shared).InstallAsync(plan);
         if (code != ExitCode.Success)
         {
             return code;

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Keelson.Base.Codec;
-using Keelson.Cli.Flags;
 using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Commands;

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Membership;
 
 namespace Keelson.Cli.Commands;
@@ -18,12 +14,8 @@ internal static class LeaveCommand
         };
         Option<string> directory = Define.DataDirectory();
         Option<string> timeout = Define.Duration("--timeout", "5m", "How long to wait for the drain.");
-        var force = new Option<bool>("--force")
-        {
-            Description =
-                "Only delete this machine's keys and store data. The machine must be stopped.",
-            Arity = ArgumentArity.Zero,
-        };
+        var force =
+            Define.Switch("--force", "Only delete this machine's keys and store data. The machine must be stopped.");
         var command = new Command("leave", "Drain a machine and remove it from the cluster (run on a master)")
         {
             name, directory, timeout, force,

@@ -1,9 +1,6 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Migration;
-using Keelson.Cli.Output;
 using Keelson.Etcd.Mirroring;
+using Keelson.Tools.Migration;
+using Keelson.Tools.Progress;
 
 namespace Keelson.Cli.Commands;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Hosting.Clients;
@@ -18,9 +16,11 @@ internal static class ProxyCommand
         var network = new NetworkFlags(hasAll: false, hasPages: true);
         Option<string> name = Define.NodeName();
         Option<string> data =
-            Define.Text("--root-dir", "/var/lib/keelson", "Directory for pod IP allocations, with --pod-network.");
+            Define.Text("--root-dir", "/var/lib/keelson", "Directory for pod IP allocations, with --pod-network.")
+                .AsPath(PathKind.Folder);
         Option<string> resolver =
-            Define.Text("--resolv-conf", "", "Resolver file with the upstream DNS servers. Defaults to the host's.");
+            Define.Text("--resolv-conf", "", "Resolver file with the upstream DNS servers. Defaults to the host's.")
+                .AsPath(PathKind.FileOrNone);
         var command = new Command("proxy", "Run the Service proxy, in place of kube-proxy")
         {
             name, data, resolver,

@@ -1,8 +1,4 @@
-using System.CommandLine;
-using Keelson.Base.Codec;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
-using Keelson.Hosting.Machines;
+using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;
 
@@ -20,22 +16,8 @@ internal static class ReconnectCommand
         {
             masters, directory,
         };
-        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => RunAsync(
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => ClusterAccess.ReconnectAsync(
             flags.FindDataDirectory(directory), ServerList.Parse(flags.GetRequiredValue(masters)))));
         return command;
-    }
-
-    private static Task RunAsync(string directory, string[] masters)
-    {
-        MachineFile machine = MachineDirectory.Read(directory)
-            ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
-        if (Array.Find(masters, static master => !IPText.TryParseEndPoint(master, out _)) is { } name)
-        {
-            throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
-        }
-
-        HintFile.Contacts.Write(directory, masters);
-        return Console.Out.WriteLineAsync(
-            $"{machine.Name} now also looks for its cluster at {string.Join(", ", masters)}; its pods keep running");
     }
 }

@@ -1,13 +1,5 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
-using Keelson.Client;
-using Keelson.Etcd.Client;
-using Keelson.Hosting.Flags;
 using Keelson.Hosting.Keys;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Stores;
+using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;
 
@@ -20,8 +12,6 @@ internal static class RotateCommand
           users        their certificates, and copied tokens of service accounts, must be issued again
           backups      older ones have the old keys: make a new one with `keelson backup`
         """;
-
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     public static Command Create() =>
         new("rotate", "Replace keys while the cluster runs (run on a master)") { OfCAs(), OfSecretsKey() };
@@ -57,46 +47,10 @@ internal static class RotateCommand
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(async () =>
         {
             var wait = new RotationWait(ProcessHost.Console, flags.ReadDuration(timeout), CancellationToken.None);
-            await RunAsync(flags.FindDataDirectory(directory, isRemoving: true), kind, readChoices(flags), wait);
+            await LocalRotation.RunAsync(
+                flags.FindDataDirectory(directory, isRemoving: true), kind, readChoices(flags), wait);
             await Console.Out.WriteLineAsync(done);
         }));
         return command;
-    }
-
-    private static async Task RunAsync(string directory, RotationKind kind, RotationChoices choices, RotationWait wait)
-    {
-        IReadOnlyList<string> flags = ReadFlags(directory, kind);
-        StoreConnection[] contacts = StoreConnection.Open(directory, flags, RequestTimeout);
-        try
-        {
-            var responses = await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
-            StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
-                ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
-            var store = new EtcdClient(contact.Channel, new EtcdCallOptions { Timeout = RequestTimeout });
-            await new KeyRotation(new RotationStore(store), wait, directory)
-            {
-                Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),
-                ListMasters = () => MasterNames.ListAsync(directory, store, TimeProvider.System),
-                Choices = choices,
-            }.RunAsync(kind);
-        }
-        finally
-        {
-            Array.ForEach(contacts, static contact => contact.Dispose());
-        }
-    }
-
-    private static IReadOnlyList<string> ReadFlags(string directory, RotationKind kind)
-    {
-        if (MachineDirectory.Read(directory) is { IsMaster: false } node)
-        {
-            throw new IOException(
-                $"{directory} belongs to the node {node.Name}: run this on a master, such as {node.Servers[0]}");
-        }
-
-        IReadOnlyList<string> flags = MachineDirectory.ReadFlags(directory);
-        return kind == RotationKind.SecretsKey && FlagLine.Find(flags, EncryptionFlags.FileFlag) is { } file
-            ? throw new IOException($"this cluster has its keys in {file}: rotate them there, as in Kubernetes")
-            : flags;
     }
 }

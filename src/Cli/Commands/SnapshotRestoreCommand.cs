@@ -1,11 +1,9 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
+using Keelson.Tools.Progress;
 
 namespace Keelson.Cli.Commands;
 
@@ -21,7 +19,7 @@ internal static class SnapshotRestoreCommand
     private static readonly Argument<string> FileArgument = new("file") { Description = "Snapshot file." };
 
     private static readonly Option<string?> DataDirectory =
-        Define.Flag<string?>("--data-dir", "Data directory to create. Defaults to <name>.etcd.");
+        Define.Folder("--data-dir", "Data directory to create. Defaults to <name>.etcd.");
 
     private static readonly Option<string?> WalDirectory =
         Define.Flag<string?>("--wal-dir", "Dedicated directory for the write-ahead log.");

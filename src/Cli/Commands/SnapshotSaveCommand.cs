@@ -1,8 +1,6 @@
-using System.CommandLine;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Migration;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Stores;
+using Keelson.Tools.Migration;
+using Keelson.Tools.Progress;
 
 namespace Keelson.Cli.Commands;
 

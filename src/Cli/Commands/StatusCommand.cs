@@ -1,9 +1,5 @@
-using System.CommandLine;
-using Keelson.Base.Codec;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Status;
+using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;
 
@@ -21,9 +17,8 @@ internal static class StatusCommand
         Option<string> directory = Define.DataDirectory();
         Option<string> timeout = Define.Text(
             "--timeout", "3s", "Timeout for each server. If not set, slow servers are queried again.")
-            .Accepting(
-                static text => GoDuration.TryParse(text, out TimeSpan time)
-                    && time is { Ticks: > 0, TotalHours: <= 1 },
+            .AcceptingDuration(
+                static time => time is { Ticks: > 0, TotalHours: <= 1 },
                 "a duration of up to an hour, such as 500ms or 10s");
         var command = new Command("status", "Show cluster health and suggest fixes; exit with 0 if healthy")
         {
@@ -32,6 +27,7 @@ internal static class StatusCommand
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
             IReadOnlyList<Finding> findings = await DiagnoseAsync(
+                new MachineFlags(flags.RootCommandResult.Command).All,
                 flags.FindDataDirectory(directory),
                 flags.ReadDuration(timeout),
                 mayRepeat: flags.GetResult(timeout) is { Implicit: true });
@@ -47,7 +43,8 @@ internal static class StatusCommand
             """);
     }
 
-    private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(string directory, TimeSpan timeout, bool mayRepeat)
+    private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(
+        Option[] options, string directory, TimeSpan timeout, bool mayRepeat)
     {
         MachineFacts facts = await new MachineSurvey(directory, timeout, TimeProvider.System).RunAsync();
         if (mayRepeat && MachineDiagnosis.MayBeBusy(facts))
@@ -57,7 +54,9 @@ internal static class StatusCommand
             facts = await new MachineSurvey(directory, PatientTimeout, TimeProvider.System).RunAsync();
         }
 
-        Finding[] settings = FormerMachine.In(directory).Unit is { } unit ? OverriddenKeys.Find(unit) : [];
+        Finding[] settings = FormerMachine.In(directory).Unit is { } unit
+            ? OverriddenKeys.Find(unit, flag => options.FindNamed(flag)?.FindPathKind())
+            : [];
         return [.. MachineDiagnosis.Of(facts), .. settings];
     }
 }

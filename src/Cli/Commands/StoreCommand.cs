@@ -1,10 +1,10 @@
 using System.Collections;
-using System.CommandLine;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
+using Keelson.Base.Identity;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
+using Keelson.Tools.Serving;
+using Keelson.Tools.Stores;
 
 namespace Keelson.Cli.Commands;
 
@@ -42,15 +42,26 @@ internal static class StoreCommand
         && (arguments.Length == 1 || arguments[1].StartsWith('-') || !Create().Subcommands.Any(
             command => command.Name == arguments[1]));
 
-    /// <summary>For the list of commands in the help text.</summary>
-    public static Command Create() =>
-        new(Name, "Run the etcd-compatible store, or manage its data")
+    /// <summary>The tools for a store's data. The server itself does not go through this parser.</summary>
+    public static Command Create()
+    {
+        var revision = Define.Flag<long>("--rev", "Last revision to hash; 0 for the latest.")
+            .Between(0, long.MaxValue, "a revision");
+        Command hash = OnDirectory(
+            new("hashkv", "Print the hash of a stopped store's key history") { revision },
+            (directory, flags) => StoppedStore.HashAsync(directory, new Revision(flags.GetValue(revision))));
+        Command verify = OnDirectory(
+            new("verify", "Check a stopped store for corruption, without changing it"),
+            static (directory, _) => StoppedStore.VerifyAsync(directory));
+        Command inspect = OnDirectory(
+            new("inspect", "Show the files, sizes and revisions of a stopped store"),
+            static (directory, _) => StoppedStore.InspectAsync(directory));
+        var snapshot = new Command("snapshot", "Manage snapshots in etcd's format")
         {
-            SnapshotCommand.Create(),
-            HashKVCommand.Create(),
-            VerifyCommand.Create(),
-            InspectCommand.Create(),
+            SnapshotSaveCommand.Create(), SnapshotStatusCommand.Create(), SnapshotRestoreCommand.Create(),
         };
+        return new(Name, "Run the etcd-compatible store, or manage its data") { snapshot, hash, verify, inspect };
+    }
 
     public static async Task<int> RunAsync(string[] arguments)
     {
@@ -71,6 +82,14 @@ internal static class StoreCommand
             default:
                 throw new System.Diagnostics.UnreachableException();
         }
+    }
+
+    private static Command OnDirectory(Command command, Func<string, ParseResult, Task<int>> run)
+    {
+        var directory = new Argument<string>("data-dir") { Description = "Data directory of a stopped store." };
+        command.Add(directory);
+        command.SetAction((flags, _) => ToolRunner.RunAsync(() => run(flags.GetRequiredValue(directory), flags)));
+        return command;
     }
 
     private static async Task ReportAsync(OptionsReading.Refuse refuse)

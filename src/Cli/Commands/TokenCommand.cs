@@ -1,23 +1,13 @@
-using System.CommandLine;
-using System.Net;
-using Keelson.Base.Codec;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Hosting.Membership;
-using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
+using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;
 
 /// <summary><c>keelson token</c>: the join commands for other machines.</summary>
 internal static class TokenCommand
 {
-    public static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
-
-    private static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
-
     public static Command Create() =>
         new("token", "Manage join tokens (run on a master)") { OfCreate(), OfList(), OfDelete() };
 
@@ -27,16 +17,15 @@ internal static class TokenCommand
         var forMaster = Define.Flag<bool>("--master", "Create a token for masters instead of nodes.");
         var ttl = Define.Flag<string>(
             "--ttl", "Token lifetime; 0 never expires. Defaults to 24h, or 2h with --master.")
-            .Accepting(
-                static text => GoDuration.TryParse(text, out TimeSpan time) && time >= TimeSpan.Zero,
-                "0 or a duration such as 30m or 48h");
+            .AcceptingDuration(static time => time >= TimeSpan.Zero, "0 or a duration such as 30m or 48h");
         var command = new Command("create", "Create a token and print the join command") { directory, forMaster, ttl };
-        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => CreateAsync(
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => ClusterAccess.PrintJoinAsync(
             Open(flags, directory),
+            UpFlags.Shared,
             flags.GetValue(forMaster),
             flags.GetValue(ttl) is not null ? flags.ReadDuration(ttl)
-                : flags.GetValue(forMaster) ? MasterTtl
-                : NodeTtl)));
+                : flags.GetValue(forMaster) ? ClusterAccess.MasterTtl
+                : ClusterAccess.NodeTtl)));
         return command.WithExamples("""
             # Print a join command for nodes
             keelson token create
@@ -75,23 +64,4 @@ internal static class TokenCommand
 
     private static LocalMaster Open(ParseResult flags, Option<string> directory) =>
         LocalMaster.Open(flags.FindDataDirectory(directory), TimeProvider.System);
-
-    private static async Task CreateAsync(LocalMaster master, bool isForMaster, TimeSpan ttl)
-    {
-        await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(UpFlags.Shared, isForMaster, ttl));
-        string server = master.Machine.Servers[0];
-        if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
-        {
-            await Console.Error.WriteLineAsync(
-                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "
-                + "machine has no default gateway, with its address as --advertise-address.");
-        }
-
-        var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };
-        if ((await master.Admin.ListAsync<Node>("", simulated)).Items.Count > 0)
-        {
-            await Console.Error.WriteLineAsync(
-                "This cluster has simulated nodes, whose pods run nothing; `keelson up --simulated-nodes 0` has none.");
-        }
-    }
 }

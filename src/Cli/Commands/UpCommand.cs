@@ -1,13 +1,8 @@
-using System.CommandLine;
 using System.Security.Cryptography;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.Client;
-using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Runtime;
-using Keelson.StoreServer;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;
 
@@ -18,7 +13,7 @@ internal static class UpCommand
     {
         var command = new Command("up", "Start a Kubernetes cluster in one process");
         UpFlags.AddTo(command);
-        command.SetAction((flags, _) => RunAsync(flags));
+        command.SetAction((flags, _) => RunAsync(flags, joined: null));
         return command.WithExamples("""
             # Start a cluster with three simulated nodes
             keelson up
@@ -28,11 +23,19 @@ internal static class UpCommand
             """);
     }
 
-    private static async Task<int> RunAsync(ParseResult flags)
+    /// <param name="joined">The settings of a master that has joined; null for a first master.</param>
+    public static async Task<int> RunAsync(ParseResult flags, MachineSettings? joined)
     {
         try
         {
-            return await RunAsync(flags, UpFlags.Read(flags));
+            ControlPlaneOptions options = UpFlags.Read(flags, joined ?? ReadSettings(flags));
+            if (UpFlags.Validate(flags, options) is { } error)
+            {
+                await Console.Error.WriteLineAsync(error);
+                return ExitCode.Usage;
+            }
+
+            return await MasterRunner.RunAsync(options);
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
             or RuntimeException or CryptographicException or ApiException)
@@ -42,68 +45,15 @@ internal static class UpCommand
         }
     }
 
-    private static async Task<int> RunAsync(ParseResult flags, ControlPlaneOptions options)
+    /// <summary>The start arguments have only the typed flags, since the next start reads the file again.</summary>
+    private static MachineSettings ReadSettings(ParseResult flags)
     {
-        string directory = options.DataDirectory;
-        if (File.Exists(Path.Combine(directory, "identity")))
+        MachineSettings settings = UpFlags.ReadSettings(flags);
+        string[] typed = Environment.GetCommandLineArgs()[1..];
+        return settings with
         {
-            await Console.Error.WriteLineAsync(
-                $"{directory} is a store's own directory, as earlier versions had it; now it belongs into "
-                + $"{directory}/store: mv {directory} {directory}.old && mkdir {directory} && "
-                + $"mv {directory}.old {directory}/store");
-            return ExitCode.Failure;
-        }
-
-        if (UpFlags.Validate(flags, options) is { } error)
-        {
-            await Console.Error.WriteLineAsync(error);
-            return ExitCode.Usage;
-        }
-
-        UnsetClock.PrepareCAs(directory, TimeProvider.System.GetUtcNow());
-        using var process = new ProcessHost("StoreServer", options.Store.LogLevel);
-        try
-        {
-            return await ServeAsync(options, process);
-        }
-        catch (OperationCanceledException) when (process.Signals.Received.IsCompleted)
-        {
-            return ExitCode.Success;
-        }
-        catch (StoreStartException exception) when (exception.HasLeftCluster)
-        {
-            // systemd treats an exit before this as a failure, and would restart it.
-            process.NotifyReady();
-            await ReportLeftAsync(options);
-            return ExitCode.Success;
-        }
-        catch (StoreStartException)
-        {
-            string advice = options.HasJoined ? "" : "; --data-dir and --store-port choose another directory and port";
-            await Console.Error.WriteLineAsync($"did not start: see the reason above{advice}");
-            return ExitCode.Failure;
-        }
+            StartArguments = FlagSet.Parse(typed[1..])
+                .ToStartArguments(typed[0], settings.DataDirectory, flags.CommandResult.Command.Options),
+        };
     }
-
-    private static async Task<int> ServeAsync(ControlPlaneOptions options, ProcessHost process)
-    {
-        await using var host = await ControlPlaneHost.StartAsync(options, process.Context, process.Signals.Token);
-        await Console.Out.WriteLineAsync(ReadyMessage.Of(host.Server, options, host.StoreAddresses));
-        process.NotifyReady();
-        Task<string> signal = process.Signals.Received;
-        bool isSignaled = await Task.WhenAny(signal, host.Ended) == signal;
-        if (!isSignaled && !host.HasLeftCluster)
-        {
-            return ExitCode.Failure;
-        }
-
-        // A removed master exits with success too, so that service managers do not restart it.
-        await host.StopAsync(isSignaled ? await signal : StoreNode.RemovedReason);
-        await (host.HasLeftCluster ? ReportLeftAsync(options) : Task.CompletedTask);
-        return ExitCode.Success;
-    }
-
-    private static Task ReportLeftAsync(ControlPlaneOptions options) => Console.Error.WriteLineAsync(
-        "this master has left its cluster; "
-        + $"`keelson leave --force --data-dir {options.DataDirectory}` removes its keys");
 }

@@ -1,13 +1,9 @@
-using System.CommandLine;
 using System.Net;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Help;
 using Keelson.Controllers.Balancers;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Scheduling;
-using Keelson.Hosting.Stores;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Commands;
@@ -24,13 +20,13 @@ internal static class UpFlags
     private static readonly Option<bool> WithoutProvisioner = ControllersCommand.WithoutProvisioner();
 
     private static readonly RemoteStoreFlags RemoteStore = new(Define.Flag<string>(
-        StoreEndpoints.FlagName, "Comma-separated URLs of an external etcd or Keelson store to use."));
+        FlagNames.StoreUrls, "Comma-separated URLs of an external etcd or Keelson store to use."));
 
     private static readonly Option<string> DataDirectory = Define.DataDirectory();
 
     private static readonly Option<int> Port = Define.Port<int>(
-        "--api-port", "HTTPS port of the API server; 0 picks a free port.")
-        .WithDefault(ApiFlags.DefaultPort)
+        FlagNames.ApiPort, "HTTPS port of the API server; 0 picks a free port.")
+        .WithDefault(ClusterSettings.DefaultApiPort)
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<int?> StorePort = Define.Port<int?>(
@@ -40,7 +36,7 @@ internal static class UpFlags
     private static readonly Option<string> Runtime = NodeCommand.RuntimeEndpoint("");
 
     private static readonly Option<bool> KeepsPods =
-        Define.Flag<bool>("--keep-pods", "Leave pods running on exit. The next start adopts them.");
+        Define.Flag<bool>(FlagNames.KeepPods, "Leave pods running on exit. The next start adopts them.");
 
     private static readonly Option<int> Nodes = new Option<int>("--simulated-nodes")
     {
@@ -53,29 +49,29 @@ internal static class UpFlags
         .Between(0, SimulatedDevices.CountMax, $"0 to {SimulatedDevices.CountMax}");
 
     private static readonly Option<string?> Scheduling = Define.Flag<string?>(
-        "--scheduler-config", "Path to a KubeSchedulerConfiguration. Give every master the same.");
+        "--scheduler-config", "Path to a KubeSchedulerConfiguration. Give every master the same.")
+        .AsPath(PathKind.SchedulerConfig);
 
     private static readonly Option<bool> WithoutControllers =
-        Define.Flag<bool>("--disable-controllers", "Do not run the controllers.").Shared(FlagSharing.Masters);
+        Define.Flag<bool>(FlagNames.DisableControllers, "Do not run the controllers.").Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> WithoutScheduler =
-        Define.Flag<bool>("--disable-scheduler", "Do not run the scheduler.").Shared(FlagSharing.Masters);
+        Define.Flag<bool>(FlagNames.DisableScheduler, "Do not run the scheduler.").Shared(FlagSharing.Masters);
 
     private static readonly Option<IReadOnlyList<IPNetwork>?> Pods = ClusterCidrFlag.Create(
         $"CIDR for pods, or one per IP family, comma-separated. Defaults to {ControlPlaneOptions.DefaultPodRange}.");
 
     private static readonly NetworkFlags Network = new(hasAll: true, hasPages: false);
-    private static readonly NodePodFlags NodePods =
-        new(isServer: static flags => Systemd.IsService || MasterFlags.ReadJoined(flags), takesOver: false);
+    private static readonly NodePodFlags NodePods = new(isServer: Systemd.IsService, takesOver: false);
 
     /// <summary>The flags that joining machines inherit.</summary>
-    public static SharedFlags Shared => field ??= FlagInheritance.Of(UpCommand.Create());
+    public static SharedFlags Shared => field ??= FlagTraits.SharedOf(UpCommand.Create());
 
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
-        command.AddFlags(HelpGroup.Common, ConfigFile.CreateFlag());
-        command.AddFlags(HelpGroup.Network, Pods, Balancers, AddressTrackingFlag.JoinedDirectory);
+        command.AddFlags(HelpGroup.Common, Define.Config());
+        command.AddFlags(HelpGroup.Network, Pods, Balancers);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
         command.AddFlags(HelpGroup.Controllers, Scheduling, Devices);
@@ -86,27 +82,32 @@ internal static class UpFlags
         MasterStoreFlags.AddTo(command);
         AutoscalerFlags.AddTo(command);
         MasterFlags.AddTo(command);
-        ChoreFlags.AddTo(command);
+        MasterTaskFlags.AddTo(command);
         RemoteStore.AddTo(command, HelpGroup.Store);
     }
 
+    /// <summary>The settings of a first master.</summary>
+    public static MachineSettings ReadSettings(ParseResult flags) =>
+        new(ReadDirectory(flags), IsMaster: true, flags.ReadGiven());
+
+    /// <param name="flags">The parser's values for the settings.</param>
     /// <exception cref="IOException">A certificate for the external store cannot be read.</exception>
-    public static ControlPlaneOptions Read(ParseResult flags)
+    public static ControlPlaneOptions Read(ParseResult flags, MachineSettings settings)
     {
-        string directory = ReadDirectory(flags);
+        bool hasJoined = settings.Join is not null;
         var options = new ControlPlaneOptions
         {
-            DataDirectory = directory,
+            DataDirectory = settings.DataDirectory,
             Name = MasterFlags.ReadName(flags),
             Listen = new IPEndPoint(ApiAddressFlags.ReadBound(flags), flags.GetRequiredValue(Port)),
-            Address = MasterFlags.FindAddress(flags),
+            Address = MasterFlags.FindAddress(flags, hasJoined),
             ConfigureApiServer =
                 api => api.WithFlags(flags) with { AdvertisedAddress = MasterFlags.FindAdvertised(flags) },
             Store = ReadStore(flags),
             ExternalStore = RemoteStore.ReadServers(flags).Length > 0 ? RemoteStore.Read(flags) : null,
             StorePort = flags.GetValue(StorePort),
             PeerPort = MasterFlags.ReadPeerPort(flags),
-            HasJoined = MasterFlags.ReadJoined(flags),
+            HasJoined = hasJoined,
             HasControllers = !flags.GetValue(WithoutControllers),
             HasScheduler = !flags.GetValue(WithoutScheduler),
             HasProvisioner = !flags.GetValue(WithoutProvisioner),
@@ -118,15 +119,14 @@ internal static class UpFlags
             BalancerPool = flags.GetValue(Balancers) ?? DefaultPool(flags.GetRequiredValue(Runtime)),
             CloudConfig = flags.GetValue(CloudFlags.Config),
             Autoscalers = AutoscalerFlags.Read(flags),
-            SharedFlags = FlagInheritance.Of(flags.CommandResult.Command),
-            ClusterFlags = FlagInheritance.Read(flags),
+            SharedFlags = FlagTraits.SharedOf(flags.CommandResult.Command),
+            Cluster = new ClusterSettings(flags.ReadShared()),
+            StartArguments = hasJoined ? null : settings.StartArguments,
         };
-        bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags);
-        return options.WithChores(flags) with
+        bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags, hasJoined);
+        return options.WithTasks(flags) with
         {
-            AddressTracking = AddressTrackingFlag.Read(flags, directory, hasDefaultAddress),
-            StartArguments =
-                options.HasJoined ? null : StartCommandHint.Of(directory, Environment.GetCommandLineArgs()[1..]),
+            AddressTracking = settings.JoinedTracking ?? AddressTracking.Of(settings.DataDirectory, hasDefaultAddress),
         };
     }
 
@@ -134,12 +134,12 @@ internal static class UpFlags
     public static string? Validate(ParseResult flags, ControlPlaneOptions options) =>
         ServiceRangeFlags.FindOverlap(flags, options.PodRanges)
         ?? BalancerRangeFlag.FindOverlap(options.BalancerPool, [.. options.PodRanges, .. ServiceRangeFlags.Read(flags)])
-        ?? ChoreFlags.FindError(flags, options)
+        ?? MasterTaskFlags.FindError(flags, options)
         ?? options.ExternalStore switch
         {
             null when MasterStore.OnSocket(options).Validate() is { Count: > 0 } errors => string.Join('\n', errors),
             not null when MasterStoreFlags.FindGiven(flags) is { } name =>
-                $"{name} is for the built-in store: with {StoreEndpoints.FlagName}, give it to that store",
+                $"{name} is for the built-in store: with {FlagNames.StoreUrls}, give it to that store",
             _ => null,
         };
 

@@ -1,14 +1,11 @@
-using System.CommandLine;
 using Keelson.ApiServer.Access.Options;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
 /// <summary>Authentication and authorization for an API server, with kube-apiserver's flags.</summary>
 internal static class AccessFlags
 {
-    private static readonly Option<string?> Authentication = Define.Flag<string?>(
+    private static readonly Option<string?> Authentication = Define.File(
         "--authentication-config", "AuthenticationConfiguration file with JWT issuers. Reloaded on change.")
         .Shared(FlagSharing.ComparedFile, isReloaded: static _ => true);
 
@@ -16,7 +13,7 @@ internal static class AccessFlags
         "--anonymous-auth", "Set to false to reject anonymous requests, even for health and version.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> TokenWebhook = Define.Flag<string?>(
+    private static readonly Option<string?> TokenWebhook = Define.File(
         "--authentication-token-webhook-config-file", "Kubeconfig of a TokenReview webhook.")
         .Shared(FlagSharing.ComparedKubeconfig);
 
@@ -27,7 +24,7 @@ internal static class AccessFlags
         "--authentication-token-webhook-cache-ttl", "2m0s", "How long to cache the token webhook's responses.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> Authorization = Define.Flag<string?>(
+    private static readonly Option<string?> Authorization = Define.File(
         "--authorization-config", "AuthorizationConfiguration file. Reloaded on change.")
         .Shared(FlagSharing.ComparedFile, isReloaded: static _ => true);
 
@@ -36,7 +33,7 @@ internal static class AccessFlags
         "Ordered list of authorizers: Node, RBAC, Webhook, AlwaysAllow, AlwaysDeny. Defaults to Node,RBAC.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> Webhook = Define.Flag<string?>(
+    private static readonly Option<string?> Webhook = Define.File(
         "--authorization-webhook-config-file", "Kubeconfig of the SubjectAccessReview webhook for the Webhook mode.")
         .Shared(FlagSharing.ComparedKubeconfig);
 
@@ -61,19 +58,9 @@ internal static class AccessFlags
         command.AddFlags(HelpGroup.RequestHeaders, RequestHeaderFlags.All);
         command.AddFlags(HelpGroup.Access, [TokenWebhook, TokenVersion, TokenTtl, .. ofModes]);
         command.AddFlags(HelpGroup.ServiceAccounts, ServiceAccountFlags.All);
-        command.Validators.Add(flags =>
-        {
-            string? Conflict(Option file, Option[] others) =>
-                flags.FindGiven(file) is not null && flags.FindGiven(others) is { } other
-                    ? $"{file.Name} and {other.Name} are mutually exclusive: use the file"
-                    : null;
-            if ((Conflict(Authentication, OidcFlags.All) ?? Conflict(Authorization, ofModes)
-                ?? OidcFlags.Validate(flags) ?? RequestHeaderFlags.Validate(flags)
-                ?? ServiceAccountFlags.Validate(flags)) is { } error)
-            {
-                flags.AddError(error);
-            }
-        });
+        command.AddCheck(flags =>
+            FindConflict(flags, Authentication, OidcFlags.All) ?? FindConflict(flags, Authorization, ofModes)
+            ?? OidcFlags.Validate(flags) ?? RequestHeaderFlags.Validate(flags) ?? ServiceAccountFlags.Validate(flags));
     }
 
     public static AccessOptions Read(ParseResult flags) => new()
@@ -94,6 +81,11 @@ internal static class AccessFlags
             flags.ReadDuration(DeniedTtl)),
         ReadKubeconfig = WebhookKubeconfig.Read,
     };
+
+    private static string? FindConflict(CommandResult flags, Option file, Option[] others) =>
+        flags.FindGiven(file) is not null && flags.FindGiven(others) is { } other
+            ? $"{file.Name} and {other.Name} are mutually exclusive: use the file"
+            : null;
 
     private static Option<string> Version(string name) => Define.Text(
         name, "v1beta1", "API version sent to the webhook: v1 or v1beta1.")

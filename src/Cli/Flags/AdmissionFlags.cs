@@ -1,7 +1,4 @@
-using System.CommandLine;
 using Keelson.ApiServer;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -16,7 +13,7 @@ internal static class AdmissionFlags
         "--disable-admission-plugins",
         $"Admission plugins to turn off: {string.Join(", ", AdmissionOptions.DefaultPlugins)}.");
 
-    private static readonly Option<string?> File = Define.Flag<string?>(
+    private static readonly Option<string?> File = Define.File(
         "--admission-control-config-file", "AdmissionConfiguration file with the settings of plugins.")
         .Shared(FlagSharing.ComparedFile);
 

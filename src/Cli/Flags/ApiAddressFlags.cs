@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.Base.Codec;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -10,11 +8,11 @@ namespace Keelson.Cli.Flags;
 internal static class ApiAddressFlags
 {
     public static Option<string> Bound { get; } = Define.Text(
-        "--bind-address", "127.0.0.1", "IP address to listen on. Use 0.0.0.0 or :: to accept other machines.")
+        FlagNames.BindAddress, "127.0.0.1", "IP address to listen on. Use 0.0.0.0 or :: to accept other machines.")
         .Accepting(IsAddress, "an IP address");
 
     public static Option<string> Advertised { get; } = Define.Flag<string>(
-        "--advertise-address", "IP address to advertise to clients and other machines.")
+        FlagNames.AdvertiseAddress, "IP address to advertise to clients and other machines.")
         .Accepting(IsAddress, "an IP address");
 
     public static Option<string[]> Names { get; } = CreateNames();

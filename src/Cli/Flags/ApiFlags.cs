@@ -1,7 +1,4 @@
-using System.CommandLine;
 using Keelson.ApiServer;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
@@ -9,9 +6,7 @@ namespace Keelson.Cli.Flags;
 /// <summary>The flags of the API server that <c>keelson up</c> and <c>keelson apiserver</c> share.</summary>
 internal static class ApiFlags
 {
-    public const int DefaultPort = 6443;
-
-    private static readonly Option<string?> TokenFile = Define.Flag<string?>(
+    private static readonly Option<string?> TokenFile = Define.File(
         "--token-auth-file", "CSV file of static tokens: token,user,uid,\"group1,group2\".")
         .Shared(FlagSharing.ComparedFile);
 

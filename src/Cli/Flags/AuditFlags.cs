@@ -1,7 +1,4 @@
-using System.CommandLine;
 using Keelson.ApiServer.Audit;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Flags;
@@ -9,13 +6,14 @@ namespace Keelson.Cli.Flags;
 /// <summary>The audit log of an API server, by the flags of kube-apiserver.</summary>
 internal static class AuditFlags
 {
-    private static readonly Option<string?> Policy = Define.Flag<string?>(
+    private static readonly Option<string?> Policy = Define.File(
         "--audit-policy-file", "Audit policy file (audit.k8s.io/v1).")
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string?> LogPath = Define.Flag<string?>(
         "--audit-log-path", "Audit log file; - for standard output.")
-        .Shared(FlagSharing.OptionalLog);
+        .AsPath(PathKind.Log)
+        .Shared(FlagSharing.Optional);
 
     private static readonly Option<int> Megabytes = Number(
         "--audit-log-maxsize", 100, "Size in megabytes at which the log is rotated; 0 means 100.")
@@ -31,7 +29,7 @@ internal static class AuditFlags
     private static readonly Option<bool> Compresses =
         Define.Flag<bool>("--audit-log-compress", "Compress rotated logs with gzip.").Shared(FlagSharing.Optional);
 
-    private static readonly Option<string?> Webhook = Define.Flag<string?>(
+    private static readonly Option<string?> Webhook = Define.File(
         "--audit-webhook-config-file", "Kubeconfig of a webhook that receives audit events.")
         .Shared(FlagSharing.ComparedKubeconfig);
 

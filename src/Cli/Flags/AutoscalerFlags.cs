@@ -1,9 +1,5 @@
-using System.CommandLine;
 using System.Globalization;
-using Keelson.Base.Codec;
-using Keelson.Cli.Help;
 using Keelson.Controllers.Autoscalers;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -12,10 +8,8 @@ internal static class AutoscalerFlags
 {
     private static readonly Option<string> Interval = Define.Text(
         "--horizontal-pod-autoscaler-sync-period", "15s", "Interval at which autoscalers read their metrics.")
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan time)
-                && time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromDays(1),
-            "a duration from 1s to 24h")
+        .AcceptingDuration(
+            static time => time >= TimeSpan.FromSeconds(1) && time <= TimeSpan.FromDays(1), "a duration from 1s to 24h")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<string> Window = Define.Duration(

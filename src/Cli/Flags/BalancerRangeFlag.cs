@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.Controllers.Balancers;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 

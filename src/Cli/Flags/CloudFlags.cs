@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Flags;
@@ -8,7 +7,8 @@ internal static class CloudFlags
 {
     public static Option<string?> Config { get; } = Define.Flag<string?>(
         "--cloud-config",
-        "Configuration file of the local cloud provider: zones, addresses, routes and load balancing.");
+        "Configuration file of the local cloud provider: zones, addresses, routes and load balancing.")
+        .AsPath(PathKind.CloudConfig);
 
     public static Option<string> Provider { get; } = Define.Text(
         "--cloud-provider", "", "Set to external to taint the node until a cloud provider initializes it.")

@@ -1,8 +1,4 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Net;
-using Keelson.Base.Codec;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -11,27 +7,20 @@ internal static class ClusterCidrFlag
 {
     /// <summary>Its value is null if it is not given, and otherwise has one network or one of each family.</summary>
     public static Option<IReadOnlyList<IPNetwork>?> Create(string description) =>
-        new Option<IReadOnlyList<IPNetwork>?>("--cluster-cidr")
+        new Option<IReadOnlyList<IPNetwork>?>(FlagNames.PodRanges)
         {
             Description = description,
             Arity = ArgumentArity.ExactlyOne,
             CustomParser = Read,
         }.Shared(FlagSharing.Masters);
 
-    private static List<IPNetwork>? Read(ArgumentResult given)
+    private static IPNetwork[]? Read(ArgumentResult given)
     {
-        List<IPNetwork> ranges = [];
-        foreach (string part in given.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries))
+        IPNetwork[]? ranges = ClusterRanges.ParseOnePerFamily(given.Tokens[0].Value);
+        if (ranges is null)
         {
-            if (!IPText.TryParseNetwork(IPText.Expand(part), out IPNetwork range)
-                || ranges.Exists(other => other.BaseAddress.AddressFamily == range.BaseAddress.AddressFamily))
-            {
-                given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16, "
-                    + "or one of each family such as 10.244.0.0/16,fd00:10:244::/56");
-                return null;
-            }
-
-            ranges.Add(range);
+            given.AddError($"--cluster-cidr: \"{given.Tokens[0].Value}\" is not one range such as 10.244.0.0/16, "
+                + "or one of each family such as 10.244.0.0/16,fd00:10:244::/56");
         }
 
         return ranges;

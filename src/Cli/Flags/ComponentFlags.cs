@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
 using Keelson.Hosting.ControlPlane;
 
 namespace Keelson.Cli.Flags;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using Keelson.Base.Codec;
@@ -12,9 +11,11 @@ internal static class Define
 {
     public const string DefaultDataDirectory = "./data";
 
-    public static string MachineName => Environment.MachineName.ToLowerInvariant();
-
     public static Option<T> Flag<T>(string name, string description) => new(name) { Description = description };
+
+    /// <summary>A switch that takes no value, so that the next word remains an argument.</summary>
+    public static Option<bool> Switch(string name, string description, params string[] aliases) =>
+        new(name, aliases) { Description = description, Arity = ArgumentArity.Zero };
 
     public static Option<T> WithDefault<T>(this Option<T> option, T value)
     {
@@ -23,9 +24,19 @@ internal static class Define
     }
 
     public static Option<string> DataDirectory() =>
-        Text("--data-dir", DefaultDataDirectory, "Data directory of this machine.");
+        Text(FlagNames.DataDirectory, DefaultDataDirectory, "Data directory of this machine.").AsPath(PathKind.Folder);
 
-    public static Option<string> NodeName() => Text("--hostname-override", MachineName, "Name of the node.")
+    public static Option<string> Config() => Text(
+        ConfigFile.Flag, ConfigFile.DefaultPath, "YAML file with further flags, by their names. Empty reads none.")
+        .AsPath(PathKind.Unchecked);
+
+    public static Option<string?> File(string name, string description) =>
+        Flag<string?>(name, description).AsPath(PathKind.ExistingFile);
+
+    public static Option<string?> Folder(string name, string description) =>
+        Flag<string?>(name, description).AsPath(PathKind.Folder);
+
+    public static Option<string> NodeName() => Text(FlagNames.NodeName, MachineSettings.HostName, "Name of the node.")
         .Accepting(static name => !string.IsNullOrWhiteSpace(name), "a name, or is left out for the host's");
 
     public static Option<string> LogLevel()
@@ -59,9 +70,8 @@ internal static class Define
     /// <summary>A duration in whole seconds, in the syntax of Kubernetes' programs; some accept zero.</summary>
     public static Option<string> Duration(string name, string initial, string description) => Text(
         name, initial, description)
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan duration)
-                && (duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1)),
+        .AcceptingDuration(
+            static duration => duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1),
             "0 or a duration of at least 1s, such as 90s, 5m or 1h30m");
 
     public static Option<string> Text(string name, string initial, string description) =>
@@ -82,6 +92,20 @@ internal static class Define
         });
         return option;
     }
+
+    public static Option<string> AcceptingDuration(
+        this Option<string> option, Predicate<TimeSpan> isValid, string expected) =>
+        option.Accepting(text => GoDuration.TryParse(text, out TimeSpan duration) && isValid(duration), expected);
+
+    /// <summary>Checks flags that depend on each other. The function returns null if they agree.</summary>
+    public static void AddCheck(this Command command, Func<CommandResult, string?> findError) =>
+        command.Validators.Add(flags =>
+        {
+            if (findError(flags) is { } error)
+            {
+                flags.AddError(error);
+            }
+        });
 
     /// <summary>Why a text cannot be parsed; null if it can.</summary>
     public static string? FindError<T>(Func<T> parse)

@@ -1,19 +1,15 @@
-using System.CommandLine;
 using Keelson.ApiServer.Encryption;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
 /// <summary>Encryption at rest, by the flags of kube-apiserver.</summary>
 internal static class EncryptionFlags
 {
-    public const string FileFlag = "--encryption-provider-config";
     public const string ReloadFlag = "--encryption-provider-config-automatic-reload";
 
-    private static readonly Option<string?> File = Define.Flag<string?>(
-        FileFlag, "EncryptionConfiguration file for encryption at rest.")
-        .Shared(FlagSharing.ComparedFile, isReloaded: static flags => FlagLine.IsTrue(flags, ReloadFlag));
+    private static readonly Option<string?> File = Define.File(
+        FlagNames.EncryptionFile, "EncryptionConfiguration file for encryption at rest.")
+        .Shared(FlagSharing.ComparedFile, isReloaded: static flags => flags.IsOn(ReloadFlag));
 
     private static readonly Option<bool> Reloads = Define.Flag<bool>(
         ReloadFlag, "Reload the encryption configuration when it changes.")
@@ -27,7 +23,7 @@ internal static class EncryptionFlags
             if (flags.GetResult(File) is null && flags.GetResult(Reloads) is { Implicit: false } given
                 && given.Tokens.All(static word => !bool.TryParse(word.Value, out bool isOn) || isOn))
             {
-                flags.AddError($"{ReloadFlag} needs {FileFlag}");
+                flags.AddError($"{ReloadFlag} needs {FlagNames.EncryptionFile}");
             }
         });
     }

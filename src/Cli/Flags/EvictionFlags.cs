@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
 using Keelson.Controllers.NodeLifecycle;
 
 namespace Keelson.Cli.Flags;

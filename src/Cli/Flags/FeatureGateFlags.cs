@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
-
 namespace Keelson.Cli.Flags;
 
 /// <summary>Flags that may be repeated and take lists with commas, and flags that depend on others.</summary>

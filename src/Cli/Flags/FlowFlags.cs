@@ -1,7 +1,4 @@
-using System.CommandLine;
 using Keelson.ApiServer;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
-using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Flags;
 
@@ -11,8 +9,7 @@ namespace Keelson.Cli.Flags;
 /// </summary>
 internal static class IdleFlags
 {
-    private const string Runtime = "--container-runtime-endpoint";
-    private const string Store = StoreEndpoints.FlagName;
+    private const string Store = FlagNames.StoreUrls;
 
     /// <summary>A flag, and those that mean nothing without it.</summary>
     private static readonly (string Topic, string Needed, string[] Flags)[] Needs =
@@ -50,7 +47,7 @@ internal static class IdleFlags
 
         (bool IsIdle, string Topic, string Cause, string[] Flags)[] parts =
         [
-            (options.Node is null, "node", $"without {Runtime}", OfNode),
+            (options.Node is null, "node", $"without {FlagNames.Runtime}", OfNode),
             (options.SimulatedNodes == 0, "node", "without simulated nodes", ["--simulated-devices"]),
             (!options.HasScheduler, "scheduler", "with --disable-scheduler", ["--scheduler-config"]),
             (!options.HasControllers, "cloud", "with --disable-controllers", ["--cloud-config"]),

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Authentication;
 using Keelson.ApiServer;
-using Keelson.Cli.Help;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
@@ -12,11 +10,14 @@ internal static class KeyFileFlags
 {
     private const string Tls13 = "VersionTLS13";
 
-    private static readonly Option<string?> Folder = Define.Flag<string?>(
+    private static readonly Option<string?> Folder = Define.Folder(
         "--cert-dir", "Directory with apiserver.crt and apiserver.key, which are made if both are missing.");
 
-    private static readonly FilePair Serving =
-        new("--tls-cert-file", "--tls-private-key-file", "Serving certificate; takes precedence over --cert-dir.");
+    private static readonly FilePair Serving = new(
+        "--tls-cert-file",
+        "--tls-private-key-file",
+        "Serving certificate; takes precedence over --cert-dir.",
+        PathKind.FileOrNone);
 
     private static readonly FilePair NodeClient =
         new("--kubelet-client-certificate", "--kubelet-client-key", "Client certificate for calls to nodes.");
@@ -25,13 +26,14 @@ internal static class KeyFileFlags
         new("--proxy-client-cert-file", "--proxy-client-key-file", "Client certificate for aggregated APIs.");
 
     private static readonly Option<string?> ClientCAs =
-        Define.Flag<string?>("--client-ca-file", "CA bundle for verifying the certificates of users.");
+        Define.Flag<string?>("--client-ca-file", "CA bundle for verifying the certificates of users.")
+            .AsPath(PathKind.FileOrNone);
 
     private static readonly Option<string?> NodeCAs =
-        Define.Flag<string?>("--kubelet-certificate-authority", "CA bundle for verifying nodes.");
+        Define.File("--kubelet-certificate-authority", "CA bundle for verifying nodes.");
 
     private static readonly Option<string?> TokenKey =
-        Define.Flag<string?>("--service-account-signing-key-file", "RSA or ECDSA key for signing tokens.");
+        Define.File("--service-account-signing-key-file", "RSA or ECDSA key for signing tokens.");
 
     private static readonly Option<string?> OldestVersion =
         Define.Flag<string?>("--tls-min-version", "Oldest TLS version that clients may use.")
@@ -74,10 +76,13 @@ internal static class KeyFileFlags
         CipherSuites = CipherSuiteNames.PolicyOf(flags.ReadList(Suites)),
     };
 
-    private sealed class FilePair(string certificateFlag, string keyFlag, string description)
+    private sealed class FilePair(string certificateFlag, string keyFlag, string description, PathKind? kind = null)
     {
-        private readonly Option<string?> _certificate = Define.Flag<string?>(certificateFlag, description);
-        private readonly Option<string?> _key = Define.Flag<string?>(keyFlag, $"Private key for {certificateFlag}.");
+        private readonly Option<string?> _certificate =
+            Define.File(certificateFlag, description).AsPath(kind ?? PathKind.ExistingFile);
+
+        private readonly Option<string?> _key =
+            Define.File(keyFlag, $"Private key for {certificateFlag}.").AsPath(kind ?? PathKind.ExistingFile);
 
         public void AddTo(Command command, HelpGroup group)
         {

@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Microsoft.Extensions.Logging;
@@ -11,7 +9,7 @@ namespace Keelson.Cli.Flags;
 internal sealed class KubeconfigFlags(string manager)
 {
     private readonly Option<string?> _kubeconfig =
-        Define.Flag<string?>("--kubeconfig", "Path to a kubeconfig. Defaults to $KUBECONFIG or ~/.kube/config.");
+        Define.File("--kubeconfig", "Path to a kubeconfig. Defaults to $KUBECONFIG or ~/.kube/config.");
 
     private readonly Option<string> _servers = Define.Flag<string>(
         "--server", "Comma-separated API servers (HOST:PORT) to fail over between. Overrides the kubeconfig.")
@@ -33,16 +31,6 @@ internal sealed class KubeconfigFlags(string manager)
     /// <exception cref="FormatException">The configuration is invalid, or there is none.</exception>
     public ApiClient Connect(ClientOptions access) => ApiClient.Connect(access).WithFieldManager(manager);
 
-    private static bool AreServers(string text)
-    {
-        try
-        {
-            _ = new ApiServers(text);
-            return text.Length > 0;
-        }
-        catch (FormatException)
-        {
-            return false;
-        }
-    }
+    private static bool AreServers(string text) =>
+        text.Length > 0 && Define.FindError(() => new ApiServers(text)) is null;
 }

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;

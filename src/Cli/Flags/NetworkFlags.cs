@@ -1,8 +1,5 @@
-using System.CommandLine;
 using System.Net;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 
 namespace Keelson.Cli.Flags;
@@ -24,10 +21,12 @@ internal sealed class NetworkFlags
     private readonly Option<string> _metrics;
 
     private readonly Option<string> _configuration =
-        Define.Text("--cni-conf-dir", "", "CNI configuration directory. Defaults to the runtime's.");
+        Define.Text("--cni-conf-dir", "", "CNI configuration directory. Defaults to the runtime's.")
+            .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _programs =
-        Define.Text("--cni-bin-dir", "", "CNI plugin directory. Defaults to the runtime's.");
+        Define.Text("--cni-bin-dir", "", "CNI plugin directory. Defaults to the runtime's.")
+            .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _servers = Define.Text(
         "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")

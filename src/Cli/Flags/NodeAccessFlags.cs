@@ -1,5 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
 using Keelson.Hosting;
 
 namespace Keelson.Cli.Flags;
@@ -10,7 +8,8 @@ internal sealed class NodeAccessFlags
     public const string Bootstrap = "--bootstrap-kubeconfig";
 
     private readonly Option<string?> _bootstrap = Define.Flag<string?>(
-        Bootstrap, "Kubeconfig with a bootstrap token, used to write --kubeconfig if that is missing or expired.");
+        Bootstrap, "Kubeconfig with a bootstrap token, used to write --kubeconfig if that is missing or expired.")
+        .AsPath(PathKind.OptionalFile);
 
     private readonly Option<bool> _rotates = Define.Flag<bool>(
         "--rotate-certificates", "Renew the bootstrapped client certificate before it expires.")

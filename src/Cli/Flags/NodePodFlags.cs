@@ -1,6 +1,3 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
-using Keelson.Cli.Help;
 using Keelson.Hosting.Nodes;
 
 namespace Keelson.Cli.Flags;
@@ -8,34 +5,35 @@ namespace Keelson.Cli.Flags;
 /// <summary>How a node treats its pods. The names are the kubelet's where it has the same setting.</summary>
 internal sealed class NodePodFlags
 {
-    public const string TakeOver = "--take-over-runtime";
-
     private readonly Option<string> _logs =
-        Define.Text("--pod-logs-dir", "", "Directory for container logs. Defaults to /var/log/pods for root.");
+        Define.Text("--pod-logs-dir", "", "Directory for container logs. Defaults to /var/log/pods for root.")
+            .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _resolver =
-        Define.Text("--resolv-conf", "", "Resolver file for pods. Defaults to the host's.");
+        Define.Text("--resolv-conf", "", "Resolver file for pods. Defaults to the host's.").AsPath(PathKind.FileOrNone);
 
     private readonly Option<string> _sysctls = Define.Text(
         "--allowed-unsafe-sysctls", "", "Unsafe sysctls that pods may set, such as kernel.msg*,net.core.somaxconn.");
 
     private readonly Option<string> _manifests =
-        Define.Text("--pod-manifest-path", "", "Directory of static pod manifests.");
+        Define.Text("--pod-manifest-path", "", "Directory of static pod manifests.").AsPath(PathKind.Unchecked);
 
     private readonly Option<bool> _seccomp = Define.Flag<bool>(
         "--seccomp-default", "Use the runtime's default seccomp profile for containers that name none.");
 
     private readonly Option<string?> _providers = Define.Flag<string?>(
-        "--image-credential-provider-config", "CredentialProviderConfig file, or a directory of such files.");
+        "--image-credential-provider-config", "CredentialProviderConfig file, or a directory of such files.")
+        .AsPath(PathKind.Unchecked);
 
     private readonly Option<string?> _providerPrograms =
-        Define.Flag<string?>("--image-credential-provider-bin-dir", "Directory of the credential providers' programs.");
+        Define.Flag<string?>("--image-credential-provider-bin-dir", "Directory of the credential providers' programs.")
+            .AsPath(PathKind.Unchecked);
 
-    private readonly Option<string?> _archives = Define.Flag<string?>(
+    private readonly Option<string?> _archives = Define.Folder(
         "--images-dir",
         "Directory of image archives to import at the start. Defaults to images in the data directory.");
 
-    private readonly Option<string?> _hosts = Define.Flag<string?>(
+    private readonly Option<string?> _hosts = Define.Folder(
         "--registry-hosts-dir", "Directory in containerd's registry.config_path, if the node cannot find it.");
 
     private readonly Option<string> _shutdown = Define.Duration(
@@ -52,17 +50,17 @@ internal sealed class NodePodFlags
     /// Whether eviction and image removal have the kubelet's defaults. Otherwise they are off unless a flag says so:
     /// the machine may be somebody's workstation.
     /// </param>
-    /// <param name="takesOver">The default of <see cref="TakeOver"/>.</param>
-    public NodePodFlags(Func<SymbolResult, bool> isServer, bool takesOver)
+    /// <param name="takesOver">The default of <see cref="FlagNames.TakeOver"/>.</param>
+    public NodePodFlags(bool isServer, bool takesOver)
     {
         _resources = new NodeResourceFlags(isServer);
         _providers.Validators.Add(ValidateProviders);
-        _images = new Option<int>("--image-gc-high-threshold")
-        {
-            Description = "Disk usage in percent at which unused images are removed; 0 disables it.",
-            DefaultValueFactory = flags => isServer(flags) ? 85 : 0,
-        }.Between(0, 100, "0 to 100");
-        _takesOver = Define.Flag<bool>(TakeOver, "Start even if the runtime has another node's pods, and remove them.")
+        _images = Define.Flag<int>(
+            "--image-gc-high-threshold", "Disk usage in percent at which unused images are removed; 0 disables it.")
+            .WithDefault(isServer ? MachineSettings.ServerImagePercent : 0)
+            .Between(0, 100, "0 to 100");
+        _takesOver = Define.Flag<bool>(
+            FlagNames.TakeOver, "Start even if the runtime has another node's pods, and remove them.")
             .WithDefault(takesOver);
     }
 

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
-using Keelson.Cli.Help;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.Objects;
@@ -10,9 +7,6 @@ namespace Keelson.Cli.Flags;
 /// <summary>What a node offers to pods, and when it evicts them. The names are the kubelet's.</summary>
 internal sealed class NodeResourceFlags
 {
-    private const string ServerThresholds = "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,"
-        + "imagefs.available<15%,imagefs.inodesFree<5%";
-
     private const string Thresholds = "thresholds such as memory.available<100Mi,nodefs.available<10%";
 
     private readonly Option<string[]> _labels = Items(
@@ -53,9 +47,9 @@ internal sealed class NodeResourceFlags
         .WithDefault(0).Between(int.MinValue, int.MaxValue, "a number of seconds");
 
     /// <param name="isServer">Whether eviction has the kubelet's default. Otherwise it is off.</param>
-    public NodeResourceFlags(Func<SymbolResult, bool> isServer)
+    public NodeResourceFlags(bool isServer)
     {
-        _hard.DefaultValueFactory = flags => isServer(flags) ? ServerThresholds : "";
+        _hard.WithDefault(isServer ? MachineSettings.ServerEviction : "");
         ValidateTogether(_soft, _periods, static (soft, periods) =>
             new() { EvictionSoft = string.Join(',', soft), EvictionSoftGrace = string.Join(',', periods) });
         ValidateTogether(_system, _own, static (system, own) => Define.FindError(() => Sum([.. system, .. own])) is null

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using System.Net;
 using Keelson.ApiServer.Access;
-using Keelson.Cli.Help;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 
@@ -20,13 +18,15 @@ internal sealed class NodeServerFlags
         .Accepting(ApiAddressFlags.IsAddress, "an IP address");
 
     private readonly Option<string> _callers =
-        Define.Text("--client-ca-file", "", "CA bundle for client certificates. If not set, only tokens are accepted.");
+        Define.Text("--client-ca-file", "", "CA bundle for client certificates. If not set, only tokens are accepted.")
+            .AsPath(PathKind.FileOrNone);
 
     private readonly Option<string> _certificate =
-        Define.Text("--tls-cert-file", "", "Serving certificate. If not set, one is generated at each start.");
+        Define.Text("--tls-cert-file", "", "Serving certificate. If not set, one is generated at each start.")
+            .AsPath(PathKind.FileOrNone);
 
     private readonly Option<string> _key =
-        Define.Text("--tls-private-key-file", "", "Private key for --tls-cert-file.");
+        Define.Text("--tls-private-key-file", "", "Private key for --tls-cert-file.").AsPath(PathKind.FileOrNone);
 
     public NodeServerFlags()
     {

@@ -1,7 +1,4 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using Keelson.ApiServer.Access.Options;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -16,7 +13,7 @@ internal static class OidcFlags
         "--oidc-client-id", "Client ID that tokens must have as their audience.")
         .Shared(FlagSharing.ComparedValue);
 
-    private static readonly Option<string?> CAFile = Define.Flag<string?>(
+    private static readonly Option<string?> CAFile = Define.File(
         "--oidc-ca-file", "CA bundle for verifying the issuer. Defaults to the host's.")
         .Shared(FlagSharing.ComparedFile);
 

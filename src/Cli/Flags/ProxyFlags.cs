@@ -1,12 +1,10 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
-using Keelson.Cli.Output;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Proxies;
+using Keelson.Tools.Migration;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Flags;
@@ -33,9 +31,7 @@ internal sealed class ProxyFlags
 
     public static Option<string> Duration(string name, string initial, string description) => Define.Text(
         name, initial, description)
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan duration) && duration >= TimeSpan.Zero,
-            "a duration such as 500ms, 30s or 1m");
+        .AcceptingDuration(static duration => duration >= TimeSpan.Zero, "a duration such as 500ms, 30s or 1m");
 
     /// <summary>Creates the command with the subcommand "start", as in etcd.</summary>
     public Command Create(string name, string description, Command start)

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Net;
-using Keelson.Cli.Help;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
@@ -23,7 +21,8 @@ internal sealed class ProxyServingFlags
         Pass("--tls-min-version", "Minimum TLS version: TLS1.2 or TLS1.3."),
         Pass("--tls-max-version", "Maximum TLS version: TLS1.2 or TLS1.3."),
         Pass("--self-signed-cert-validity", "Validity of the --auto-tls certificate, in years."),
-        Pass("--data-dir", "Directory for the --auto-tls certificate. Defaults to default.proxy."),
+        (Define.Folder("--data-dir", "Directory for the --auto-tls certificate. Defaults to default.proxy."),
+            "--data-dir"),
         Pass("--metrics-addr", "Extra URL that serves only health and metrics.", "--listen-metrics-urls"),
         Pass("--max-send-bytes", "Maximum request size in bytes. Defaults to 2 MiB.", "--max-request-bytes"),
         Pass("--max-concurrent-streams", "Maximum concurrent streams per connection."),

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Runtime;
 
@@ -9,8 +6,6 @@ namespace Keelson.Cli.Flags;
 /// <summary>How a node reaches registries. Each flag may be repeated, and takes HOST=VALUE.</summary>
 internal sealed class RegistryFlags
 {
-    public const string Login = "--registry-login";
-
     private const string Https = "https://";
 
     private readonly Option<string[]> _mirrors = Create(
@@ -24,21 +19,15 @@ internal sealed class RegistryFlags
         "--registry-ca",
         "CA of a registry or mirror (HOST=FILE).",
         "HOST=FILE with the absolute path of an existing file",
-        static path => Path.IsPathRooted(path) && File.Exists(path));
+        static path => Path.IsPathRooted(path) && File.Exists(path))
+        .AsPath(PathKind.FilesByHost);
 
     private readonly Option<string[]> _logins = Create(
-        Login,
+        "--registry-login",
         "Login for a registry or mirror (HOST=USER:PASSWORD). Set it in the configuration file.",
         "HOST=USER:PASSWORD",
-        static text => text.Split(':', 2) is [[_, ..], [_, ..]]);
-
-    /// <summary>The words without logins, for places where others may read them.</summary>
-    public static string[] WithoutLogins(IEnumerable<string> words) =>
-    [
-        .. from pair in words.Zip(words.Prepend(""))
-           where FlagLine.NameOf(pair.First) != Login && pair.Second != Login
-           select pair.First,
-    ];
+        static text => text.Split(':', 2) is [[_, ..], [_, ..]])
+        .Secret();
 
     public void AddTo(Command command) => command.AddFlags(HelpGroup.Node, _mirrors, _cas, _logins);
 
@@ -86,7 +75,7 @@ internal sealed class RegistryFlags
                 }
 
                 // The text of a login may be a password, and is never shown.
-                string found = name == Login ? "" : $", not \"{item}\"";
+                string found = option.IsSecret() ? "" : $", not \"{item}\"";
                 if (item.Split('=', 2) is not [var key, var value] || !isValid(value))
                 {
                     result.AddError($"{name} takes {expected}{found}");

@@ -1,7 +1,3 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc.Certificates;
 
@@ -14,16 +10,16 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
     private readonly Option<string> _servers =
         servers.Accepting(StoreEndpoints.AreValid, StoreEndpoints.Expected).Shared(FlagSharing.Masters);
 
-    private readonly Option<string?> _caFile = Define.Flag<string?>(
-        "--etcd-cafile", "CA bundle for verifying the external store.")
+    private readonly Option<string?> _caFile = Define.File(
+        FlagNames.StoreCAFile, "CA bundle for verifying the external store.")
         .Shared(FlagSharing.CopiedFile);
 
-    private readonly Option<string?> _certificate = Define.Flag<string?>(
-        "--etcd-certfile", "Client certificate for the external store.")
+    private readonly Option<string?> _certificate = Define.File(
+        FlagNames.StoreCertificateFile, "Client certificate for the external store.")
         .Shared(FlagSharing.CopiedFile);
 
     private readonly Option<string?> _key =
-        Define.Flag<string?>("--etcd-keyfile", "Private key for --etcd-certfile.").Shared(FlagSharing.CopiedFile);
+        Define.File(FlagNames.StoreKeyFile, "Private key for --etcd-certfile.").Shared(FlagSharing.CopiedFile);
 
     public string Name => _servers.Name;
 
@@ -31,13 +27,7 @@ internal sealed class RemoteStoreFlags(Option<string> servers)
     {
         command.AddFlags(groupOfServers, _servers);
         command.AddFlags(HelpGroup.Store, _caFile, _certificate, _key);
-        command.Validators.Add(result =>
-        {
-            if (ValidateTls(result) is { } error)
-            {
-                result.AddError(error);
-            }
-        });
+        command.AddCheck(ValidateTls);
     }
 
     /// <summary>Empty for none.</summary>

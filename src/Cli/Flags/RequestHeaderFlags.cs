@@ -1,14 +1,11 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using Keelson.ApiServer.Access.Options;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
 /// <summary>A proxy in front of an API server that names users in headers, by the flags of kube-apiserver.</summary>
 internal static class RequestHeaderFlags
 {
-    private static readonly Option<string?> CAFile = Define.Flag<string?>(
+    private static readonly Option<string?> CAFile = Define.File(
         "--requestheader-client-ca-file", "CA bundle for verifying an authenticating proxy.")
         .Shared(FlagSharing.ComparedFile);
 

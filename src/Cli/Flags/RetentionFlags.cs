@@ -1,8 +1,5 @@
-using System.CommandLine;
 using Keelson.ApiServer;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using Keelson.ApiServer.Tokens;
 using Keelson.Base.Codec;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -22,6 +19,7 @@ internal static class ServiceAccountFlags
 
     private static readonly Option<string[]> KeyFiles = Define.Flag<string[]>(
         "--service-account-key-file", "Extra keys or certificates for verifying tokens. Can be repeated.")
+        .AsPath(PathKind.Unchecked)
         .Shared(FlagSharing.ComparedFile);
 
     private static readonly Option<string> Keys = Define.Flag<string>(
@@ -33,9 +31,8 @@ internal static class ServiceAccountFlags
 
     private static readonly Option<string> LifetimeMax = Define.Text(
         "--service-account-max-token-expiration", "0", "Maximum token lifetime; 0 for no limit.")
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan lifetime) && lifetime.TotalHours is 0 or >= 1,
-            "0 for no limit, or a duration of at least 1h")
+        .AcceptingDuration(
+            static lifetime => lifetime.TotalHours is 0 or >= 1, "0 for no limit, or a duration of at least 1h")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<bool> Extends = Define.Flag<bool>(

@@ -1,11 +1,7 @@
-using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Addresses;
-using Keelson.Base.Codec;
-using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
 
 namespace Keelson.Cli.Flags;
 
@@ -19,7 +15,7 @@ internal static class ServiceRangeFlags
     private const int HostBitsMax = 64;
 
     public static Option<string> Addresses { get; } = Define.Text(
-        "--service-cluster-ip-range",
+        FlagNames.ServiceRanges,
         ClusterRanges.DefaultServices,
         "CIDR for Service cluster IPs, or one per IP family, comma-separated.")
         .Accepting(
@@ -32,7 +28,7 @@ internal static class ServiceRangeFlags
         .Accepting(static text => PortRange.TryParse(text, out _), "ports from 1 to 65535, such as 30000-32767")
         .Shared(FlagSharing.Masters);
 
-    public static List<IPNetwork> Read(ParseResult flags) => Parse(flags.GetRequiredValue(Addresses))!;
+    public static IPNetwork[] Read(ParseResult flags) => Parse(flags.GetRequiredValue(Addresses))!;
 
     public static ApiServerOptions WithServiceRanges(this ApiServerOptions options, ParseResult flags)
     {
@@ -49,22 +45,8 @@ internal static class ServiceRangeFlags
         .FirstOrDefault();
 
     /// <summary>Null if the text is invalid.</summary>
-    private static List<IPNetwork>? Parse(string text)
-    {
-        List<IPNetwork> networks = [];
-        foreach (string part in text.Split(',', StringSplitOptions.TrimEntries))
-        {
-            if (!IPText.TryParseNetwork(IPText.Expand(part), out IPNetwork network) || !IsUsable(network)
-                || networks.Exists(other => other.BaseAddress.AddressFamily == network.BaseAddress.AddressFamily))
-            {
-                return null;
-            }
-
-            networks.Add(network);
-        }
-
-        return networks;
-    }
+    private static IPNetwork[]? Parse(string text) =>
+        ClusterRanges.ParseOnePerFamily(text) is { } networks && networks.All(IsUsable) ? networks : null;
 
     private static bool IsUsable(IPNetwork network)
     {

@@ -1,9 +1,6 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
-using Keelson.Base.Codec;
-using Keelson.Cli.Help;
 using Keelson.Controllers.Certificates;
 
 namespace Keelson.Cli.Flags;
@@ -20,7 +17,7 @@ internal sealed class SigningFlags
     private readonly Option<string> _lifetime =
         Period("--cluster-signing-duration", "Maximum validity of signed certificates.");
 
-    private readonly Option<string?> _tokenKey = Define.Flag<string?>(
+    private readonly Option<string?> _tokenKey = Define.File(
         "--service-account-private-key-file",
         "The API server's key, for signing the tokens in service account Secrets.");
 
@@ -77,17 +74,16 @@ internal sealed class SigningFlags
 
     private static Option<string> Period(string name, string description) => Define.Text(
         name, "8760h0m0s", description)
-        .Accepting(
-            static text => GoDuration.TryParse(text, out TimeSpan period) && period >= TimeSpan.FromSeconds(1),
-            "a duration of at least 1s, such as 90m or 720h");
+        .AcceptingDuration(
+            static period => period >= TimeSpan.FromSeconds(1), "a duration of at least 1s, such as 90m or 720h");
 
     private sealed class KeyPairFlags(string signer, string what)
     {
         public Option<string?> Certificate { get; } =
-            Define.Flag<string?>($"--cluster-signing-{signer}cert-file", $"CA certificate {what}.");
+            Define.File($"--cluster-signing-{signer}cert-file", $"CA certificate {what}.");
 
         public Option<string?> Key { get; } =
-            Define.Flag<string?>($"--cluster-signing-{signer}key-file", $"RSA or ECDSA private key {what}.");
+            Define.File($"--cluster-signing-{signer}key-file", $"RSA or ECDSA private key {what}.");
 
         /// <summary>Null if neither flag is given.</summary>
         public X509Certificate2? Load(ParseResult flags)

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Keelson.Cli.Flags;
 
 /// <summary>

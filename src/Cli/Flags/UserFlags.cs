@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Status;
 
@@ -10,7 +9,7 @@ internal sealed class UserFlags
     /// <summary>A person is waiting, so a dead connection has to be noticed soon.</summary>
     private static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(10);
 
-    private readonly Option<string?> _kubeconfig = Define.Flag<string?>(
+    private readonly Option<string?> _kubeconfig = Define.File(
         "--kubeconfig", "Path to a kubeconfig. Defaults to $KUBECONFIG, ~/.kube/config, or this master's.");
 
     private readonly Option<string?> _context = Define.Flag<string?>("--context", "Context of the kubeconfig to use.");

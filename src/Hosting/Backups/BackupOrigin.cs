@@ -35,7 +35,7 @@ internal sealed class BackupOrigin : IDisposable
     public static async Task<BackupOrigin> OpenAsync(string directory)
     {
         StoreConnection[] contacts =
-            StoreConnection.Open(directory, MachineDirectory.ReadFlags(directory), RequestTimeout);
+            StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
         try
         {
             RpcResult<RangeResponse>[] responses = [];

@@ -46,7 +46,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
             Revision = source.Revision,
             AcceptsMachines = MachineDirectory.Read(directory) is not null,
             SimulatedNodes = (int)source.SimulatedNodes,
-            Flags = MachineDirectory.ReadFlags(directory),
+            Flags = MachineDirectory.ReadSettings(directory).Flags.ToWords(),
         };
         await SaveAsync(source.Member, manifest, directory, file, stop);
     }

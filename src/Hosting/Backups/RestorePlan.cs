@@ -33,7 +33,7 @@ internal static class RestorePlan
 
     /// <summary>False for the flags of an external store: a restored cluster has one of its own.</summary>
     public static bool Keeps(SharedFlags shared, string flag) =>
-        FlagLine.NameOf(flag) != StoreEndpoints.FlagName && !shared.CopiedFiles.Contains(FlagLine.NameOf(flag));
+        GivenFlag.NameOf(flag) != FlagNames.StoreUrls && !shared.CopiedFiles.Contains(GivenFlag.NameOf(flag));
 
     /// <summary>The command line that starts the restored cluster.</summary>
     /// <param name="runtime">The socket of this machine's container runtime; null for none.</param>

@@ -17,8 +17,6 @@ namespace Keelson.Hosting.ControlPlane;
 /// <summary>A control plane. By default it has its own store, a free port on loopback, and no nodes.</summary>
 internal sealed record ControlPlaneOptions
 {
-    public const int DefaultPeerPort = 2380;
-
     public static IPNetwork DefaultPodRange { get; } = IPText.ParseNetwork(ClusterRanges.DefaultPods);
 
     /// <summary>An absolute path.</summary>
@@ -42,7 +40,7 @@ internal sealed record ControlPlaneOptions
     /// <summary>Where the store serves clients on loopback, with mutual TLS; null for its socket only.</summary>
     public int? StorePort { get; init; }
 
-    public int PeerPort { get; init; } = DefaultPeerPort;
+    public int PeerPort { get; init; } = ClusterSettings.DefaultPeerPort;
 
     /// <summary>The address by which other machines reach this master; null if there can be no others.</summary>
     public IPAddress? Address { get; init; }
@@ -117,8 +115,8 @@ internal sealed record ControlPlaneOptions
 
     public SharedFlags SharedFlags { get; init; } = new();
 
-    /// <summary>The shared flags that these options came from, as NAME=VALUE, for other machines and backups.</summary>
-    public IReadOnlyList<string> ClusterFlags { get; init; } = [];
+    /// <summary>The shared flags that these options came from, for other machines and backups.</summary>
+    public ClusterSettings Cluster { get; init; } = ClusterSettings.Default;
 
     /// <summary>The arguments that start this master again, for <c>keelson status</c>; null to record none.</summary>
     public IReadOnlyList<string>? StartArguments { get; init; }

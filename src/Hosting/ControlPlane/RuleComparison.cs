@@ -27,7 +27,7 @@ internal sealed class RuleComparison : IAsyncDisposable
     private readonly SharedFlags _shared;
     private readonly TimeProvider _time;
     private readonly string _directory;
-    private readonly IReadOnlyList<string> _flags;
+    private readonly FlagSet _flags;
     private readonly Dictionary<string, string> _digests;
     private Task _running = Task.CompletedTask;
     private LeaseId _lease;
@@ -35,7 +35,7 @@ internal sealed class RuleComparison : IAsyncDisposable
 
     /// <param name="flags">With which it starts.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public RuleComparison(SharedFlags shared, string directory, IReadOnlyList<string> flags, TimeProvider time)
+    public RuleComparison(SharedFlags shared, string directory, FlagSet flags, TimeProvider time)
     {
         (_shared, _directory, _flags, _time) = (shared, directory, flags, time);
         _digests = shared.Digest(directory, flags);
@@ -52,10 +52,10 @@ internal sealed class RuleComparison : IAsyncDisposable
     public static IReadOnlyList<string> FindDifferences(IReadOnlyDictionary<string, string> masters) =>
     [
         .. from flag in masters.Values.SelectMany(static text => text.Split('\n'))
-               .Where(static line => line.Length > 0).Select(FlagLine.NameOf).Distinct()
+               .Where(static line => line.Length > 0).Select(GivenFlag.NameOf).Distinct()
                .Order(StringComparer.Ordinal)
            let variants = masters.OrderBy(static pair => pair.Key, StringComparer.Ordinal)
-               .GroupBy(pair => FlagLine.Find(pair.Value.Split('\n'), flag), static pair => pair.Key).ToList()
+               .GroupBy(pair => FlagSet.Parse(pair.Value.Split('\n')).Find(flag), static pair => pair.Key).ToList()
            where variants.Count > 1
            select $"{flag} is " + string.Join("; ", variants.OrderBy(static variant => variant.Key is null).Select(
                static (variant, index) =>
@@ -137,8 +137,8 @@ internal sealed class RuleComparison : IAsyncDisposable
         {
             // A rotation changes the key of all digests.
             string key = File.ReadAllText(SharedFlags.KeyPathIn(_directory));
-            bool IsStale(string flag) => key != _key || _shared.Find(flag)?.IsReloaded?.Invoke(_flags) == true;
-            foreach ((string flag, string digest) in _shared.Digest(_directory, [.. _flags.Where(IsStale)]))
+            bool IsStale(GivenFlag flag) => key != _key || _shared.Find(flag.Name)?.IsReloaded?.Invoke(_flags) == true;
+            foreach ((string flag, string digest) in _shared.Digest(_directory, _flags.Where(IsStale)))
             {
                 _digests[flag] = digest;
             }

@@ -14,9 +14,6 @@ internal enum FlagSharing
     /// <summary>A master may drop it with <c>--without</c>, like all that follow.</summary>
     Optional,
 
-    /// <summary>The path of a log, or "-".</summary>
-    OptionalLog,
-
     /// <summary>Masters compare the contents. Only the path is sent: such files have keys, and name others.</summary>
     ComparedFile,
 

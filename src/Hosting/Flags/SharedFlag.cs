@@ -1,21 +1,15 @@
 namespace Keelson.Hosting.Flags;
 
 /// <summary>A flag that applies to the whole cluster.</summary>
-/// <param name="IsReloaded">Given all flags, whether the server reloads this one's file when it changes.</param>
-internal sealed record SharedFlag(string Name, FlagSharing Sharing, Predicate<IReadOnlyList<string>>? IsReloaded = null)
+/// <param name="IsReloaded">Given all flags, whether the server reloads this flag's file when it changes.</param>
+internal sealed record SharedFlag(string Name, FlagSharing Sharing, Predicate<FlagSet>? IsReloaded = null)
 {
-    public bool IsOptional => IsCompared || Sharing is FlagSharing.Optional or FlagSharing.OptionalLog;
+    public bool IsOptional => IsCompared || Sharing is FlagSharing.Optional;
 
     /// <summary>A client may reach any master, so all must authenticate, authorize, audit and encrypt alike.</summary>
     public bool IsCompared => NeedsLocalFile || Sharing is FlagSharing.ComparedValue;
 
     public bool NeedsLocalFile => Sharing is FlagSharing.ComparedFile or FlagSharing.ComparedKubeconfig;
-
-    /// <summary>NAME=VALUE, with an absolute path.</summary>
-    public string Format(string value) =>
-        NeedsLocalFile || Sharing is FlagSharing.CopiedFile || (Sharing is FlagSharing.OptionalLog && value != "-")
-            ? $"{Name}={Path.GetFullPath(value)}"
-            : $"{Name}={value}";
 
     public string ReadComparedText(string value) => Sharing switch
     {

@@ -15,7 +15,7 @@ internal static class MasterNames
     /// <exception cref="IOException">The store does not respond.</exception>
     public static async Task<IReadOnlyList<string>> ListAsync(string directory, IKeyValueStore store, TimeProvider time)
     {
-        if (StoreConnection.FindEndpoints(MachineDirectory.ReadFlags(directory)) is null)
+        if (MachineDirectory.ReadSettings(directory).StoreUrls is null)
         {
             using var members = new StoreMembers(directory, time);
             return MachineFile.Find(directory) is not { } machine ? []

@@ -1,7 +1,11 @@
 namespace Keelson.Hosting.Machines;
 
 /// <summary>Which changes restart a machine: new contacts in its data directory, and perhaps a new address.</summary>
-internal sealed record AddressTracking(string Directory, AddressOrigin Origin);
+internal sealed record AddressTracking(string Directory, AddressOrigin Origin)
+{
+    public static AddressTracking Of(string directory, bool hasDefaultAddress) =>
+        new(directory, hasDefaultAddress ? AddressOrigin.DefaultRoute : AddressOrigin.Fixed);
+}
 
 internal enum AddressOrigin
 {

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Flags;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 
@@ -18,9 +19,19 @@ internal static class MachineDirectory
                 + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
 
     /// <summary>The shared flags of the last start. An unreadable file is an error: a backup would lack them.</summary>
-    public static IReadOnlyList<string> ReadFlags(string directory) => File.Exists(HintFile.Flags.PathIn(directory))
-        ? File.ReadAllLines(HintFile.Flags.PathIn(directory))
-        : MachineFile.Find(directory)?.Flags ?? [];
+    public static ClusterSettings ReadSettings(string directory) => HintFile.Flags.IsIn(directory)
+        ? ClusterSettings.Parse(File.ReadAllLines(HintFile.Flags.PathIn(directory)))
+        : MachineFile.Find(directory)?.Cluster ?? ClusterSettings.Default;
+
+    /// <exception cref="IOException">The directory does not belong to a master.</exception>
+    public static void RequireMaster(string directory)
+    {
+        if (Read(directory) is { IsMaster: false } node)
+        {
+            throw new IOException(
+                $"{directory} belongs to the node {node.Name}: run this on a master, such as {node.Servers[0]}");
+        }
+    }
 
     /// <summary>Locks the directory until disposed; null if another process has the lock.</summary>
     public static FileStream? TryHold(string directory, string lockFile = LockFile)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Base.Codec;
+using Keelson.Hosting.Flags;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Machines;
@@ -42,6 +43,8 @@ internal sealed record MachineFile
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Digests { get; init; }
+
+    internal ClusterSettings Cluster => ClusterSettings.Parse(Flags);
 
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
 

@@ -36,7 +36,7 @@ internal sealed record MasterSecrets(
 
         foreach (string flag in shared.CopiedFiles)
         {
-            if (FlagLine.Find(machine.Flags, flag) is { } path)
+            if (machine.Cluster.Flags.Find(flag) is { } path)
             {
                 files[FileOf(flag)] = File.ReadAllText(path);
             }
@@ -44,7 +44,7 @@ internal sealed record MasterSecrets(
 
         return new MasterSecrets(files, machine.Flags, members)
         {
-            Digests = shared.Digest(directory, machine.Flags),
+            Digests = shared.Digest(directory, machine.Cluster.Flags),
         };
     }
 
@@ -93,7 +93,7 @@ internal sealed record MasterSecrets(
         return
         [
             .. from flag in Flags
-               let name = FlagLine.NameOf(flag)
+               let name = GivenFlag.NameOf(flag)
                select shared.CopiedFiles.Contains(name) ? $"{name}={Path.Combine(folder, FileOf(name))}" : flag,
         ];
     }

@@ -25,7 +25,7 @@ internal static class InheritedFlags
 
         return master with
         {
-            Flags = [.. master.Flags.Where(flag => !flags.Contains(FlagLine.NameOf(flag)))],
+            Flags = [.. master.Flags.Where(flag => !flags.Contains(GivenFlag.NameOf(flag)))],
             Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key)).ToDictionary(),
         };
     }
@@ -34,21 +34,20 @@ internal static class InheritedFlags
     /// Runs before the master's member is added to the store: if a second master exited after that, the store would
     /// lose its quorum.
     /// </summary>
-    /// <param name="line">The command line that would run it.</param>
+    /// <param name="flags">All flags with which the master would run.</param>
     /// <exception cref="IOException">A file is missing, or at the first start has other contents.</exception>
-    public static void RequireFiles(
-        SharedFlags shared, string directory, MachineFile master, IReadOnlyList<string> line)
+    public static void RequireFiles(SharedFlags shared, string directory, MachineFile master, FlagSet flags)
     {
         string[] errors =
         [
             .. from flag in shared.All.Where(static flag => flag.NeedsLocalFile).Select(static flag => flag.Name)
-               let usual = FlagLine.FindAll(master.Flags, flag)
-               let own = FlagLine.FindAll(line, flag)
-               where usual.Count > 0
+               let usual = master.Cluster.Flags.FindAll(flag)
+               let own = flags.FindAll(flag)
+               where usual.Length > 0
                let error = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
                    ? $"this user finds no file {missing}"
                    : master.Digests?.GetValueOrDefault(flag) is { } digest
-                       && digest != shared.Digest(directory, [.. own.Select(path => $"{flag}={path}")])[flag]
+                       && digest != shared.Digest(directory, flags.Named(flag))[flag]
                        ? $"{string.Join(", ", own)} here is not what theirs was when the token was made"
                    : null
                where error is not null

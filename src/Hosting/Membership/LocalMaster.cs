@@ -12,7 +12,7 @@ namespace Keelson.Hosting.Membership;
 internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiClient Admin, TimeProvider Time)
 {
     /// <summary>Otherwise the store is a cluster of its own, such as an etcd.</summary>
-    public bool HasMember => FlagLine.Find(Machine.Flags, StoreEndpoints.FlagName) is null;
+    public bool HasMember => Machine.Cluster.StoreUrls is null;
 
     /// <exception cref="IOException">The directory does not belong to a master which others can reach.</exception>
     public static LocalMaster Open(string directory, TimeProvider time)
@@ -50,9 +50,9 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         ClusterInfo info = ClusterInfo.Read(Directory) with
         {
             NodeFlags = shared.ForNodes(Machine.Flags),
-            Ranges = ClusterRanges.Of(Machine.Flags),
+            Ranges = Machine.Cluster.Ranges,
         };
-        string server = VirtualIP.Choose(Machine.Servers[0], Machine.Flags);
+        string server = Machine.Cluster.ServerFor(Machine.Servers[0]);
         await tokens.OpenClusterAsync(info.ToConfigMap(server));
         byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
         string token = await tokens.CreateAsync(

@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
-using Keelson.Hosting.Stores;
 
 namespace Keelson.Hosting.Status;
 
@@ -26,7 +25,7 @@ internal static class CertificateSurvey
         + "`keelson rotate cas` on a master makes new CAs while the old ones are valid";
 
     public static IReadOnlyList<CertificateFacts> Read(
-        string directory, MachineFile? machine, IReadOnlyList<string> flags)
+        string directory, MachineFile? machine, ClusterSettings cluster)
     {
         CertificateFacts Of(string file, string renewal) => Read(Path.Combine(directory, file), file, renewal);
 
@@ -39,7 +38,7 @@ internal static class CertificateSurvey
             ];
         }
 
-        string[] own = machine is not null && StoreConnection.FindEndpoints(flags) is null
+        string[] own = machine is not null && cluster.StoreUrls is null
             ? ["serving", "admin", "store-peer"]
             : ["serving", "admin"];
         return
@@ -48,7 +47,7 @@ internal static class CertificateSurvey
                where file.EndsWith(".crt", StringComparison.Ordinal)
                select Of($"pki/{file}", RestoreCA),
             .. own.Select(name => Of($"pki/{name}.crt", Restart) with { RenewsItself = true }),
-            .. from path in (string?[])[FlagLine.Find(flags, "--etcd-certfile")]
+            .. from path in (string?[])[cluster.StoreCertificateFile]
                where path is not null
                select Of(path, "put a new one from the store's CA in its place, on every master"),
         ];

@@ -6,7 +6,6 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Stores;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -26,7 +25,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     public async Task<MachineFacts> RunAsync()
     {
         MachineFile? machine = MachineDirectory.Read(directory);
-        IReadOnlyList<string> flags = MachineDirectory.ReadFlags(directory);
+        ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
         var facts = new MachineFacts
         {
             Directory = directory,
@@ -42,7 +41,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             RuntimeError = HintFile.Runtime.Read(directory) is [{ Length: > 0 } socket]
                 ? await ContainerRuntimes.FindErrorAsync(socket, timeout, time, CancellationToken.None)
                 : null,
-            Certificates = CertificateSurvey.Read(directory, machine, flags),
+            Certificates = CertificateSurvey.Read(directory, machine, cluster),
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
             Disk = DiskNotes.Read(Path.Combine(directory, "store"), time.GetUtcNow()),
@@ -52,7 +51,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         };
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
-            : await QueryAsMasterAsync(facts, flags);
+            : await QueryAsMasterAsync(facts, cluster);
         if (facts.Servers.OrderBy(static server => !server.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
@@ -67,7 +66,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
                 Leases =
                     await Task.WhenAll(
-                        ElectionsOf(facts, flags).Select(entry => ReadLeaseAsync(client, entry, deadline))),
+                        ElectionsOf(facts, cluster).Select(entry => ReadLeaseAsync(client, entry, deadline))),
             });
         return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
     }
@@ -81,16 +80,19 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     private Task<ServerFacts[]> QueryAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
         Task.WhenAll(servers.Select(server => _servers.QueryAsync(server, UserOf(facts))));
 
-    private static IEnumerable<(string Work, string Lease)> ElectionsOf(
-        MachineFacts facts, IReadOnlyList<string> flags) =>
-        from election in
-            ((string Work, string Lease)[])
-            [
-                ("controllers", Elections.ControllersLease), ("scheduler", Elections.SchedulerLease),
-            ]
-        where facts.Machine is { IsMaster: true } || StoreConnection.FindEndpoints(flags) is not null
-        where !FlagLine.IsTrue(flags, $"--disable-{election.Work}")
-        select election;
+    private static IEnumerable<(string Work, string Lease)> ElectionsOf(MachineFacts facts, ClusterSettings cluster)
+    {
+        bool holdsElections = facts.Machine is { IsMaster: true } || cluster.StoreUrls is not null;
+        if (holdsElections && cluster.HasControllers)
+        {
+            yield return ("controllers", Elections.ControllersLease);
+        }
+
+        if (holdsElections && cluster.HasScheduler)
+        {
+            yield return ("scheduler", Elections.SchedulerLease);
+        }
+    }
 
     /// <summary>A node also remembers masters that have moved or left.</summary>
     private static async Task<ServerFacts[]> DropFormerAsync(
@@ -170,16 +172,16 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     private IReadOnlyList<string> MastersOf(MachineFile node) =>
         HintFile.Masters.Read(directory) is { Length: > 0 } masters ? masters : node.Servers;
 
-    private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, IReadOnlyList<string> flags)
+    private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, ClusterSettings cluster)
     {
         string kubeconfig = Path.Combine(directory, "admin.kubeconfig");
         // A master that has joined writes that file only once it has run.
         string own = File.Exists(kubeconfig)
             && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
             ? match.Groups[1].Value
-            : $"{facts.Machine?.Address ?? "127.0.0.1"}:{FlagLine.Find(flags, "--api-port") ?? "6443"}";
+            : $"{facts.Machine?.Address ?? "127.0.0.1"}:{cluster.ApiPort}";
         Task<ServerFacts> query = _servers.QueryAsync(own, UserOf(facts));
-        var survey = new StoreSurvey(directory, facts.Machine, flags, timeout, time);
+        var survey = new StoreSurvey(directory, facts.Machine, cluster, timeout, time);
         StoreFacts store = await survey.RunAsync();
         // A dead server's key expires within seconds, but its store member remains.
         string HostOf(string server) => server[..server.LastIndexOf(':')];

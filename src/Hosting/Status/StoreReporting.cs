@@ -1,4 +1,5 @@
 using Keelson.ApiServer;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 
@@ -9,11 +10,11 @@ internal static class StoreReporting
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    public static Func<Task<StoreReport>> OfMaster(string directory, IReadOnlyList<string> flags, TimeProvider time) =>
-        () => ReportAsync(new StoreSurvey(directory, MachineFile.Find(directory), flags, Timeout, time));
+    public static Func<Task<StoreReport>> OfMaster(string directory, ClusterSettings cluster, TimeProvider time) =>
+        () => ReportAsync(new StoreSurvey(directory, MachineFile.Find(directory), cluster, Timeout, time));
 
     public static Func<Task<StoreReport>> Of(ExternalStoreOptions store, TimeProvider time) =>
-        () => ReportAsync(new StoreSurvey("", null, [], Timeout, time) { External = store });
+        () => ReportAsync(new StoreSurvey("", null, ClusterSettings.Default, Timeout, time) { External = store });
 
     private static async Task<StoreReport> ReportAsync(StoreSurvey survey)
     {

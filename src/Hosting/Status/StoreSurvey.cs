@@ -13,7 +13,7 @@ namespace Keelson.Hosting.Status;
 /// <param name="machine">Null for a single-machine cluster.</param>
 /// <param name="timeout">For each query.</param>
 internal sealed class StoreSurvey(
-    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout, TimeProvider time)
+    string directory, MachineFile? machine, ClusterSettings cluster, TimeSpan timeout, TimeProvider time)
 {
     private readonly Dictionary<string, Task<(MemberListResponse? Response, string? Error)>> _queries = [];
 
@@ -35,9 +35,9 @@ internal sealed class StoreSurvey(
             timeout,
             time,
             _ => Task.FromResult(External is null
-                ? StoreConnection.Open(directory, flags, timeout)
+                ? StoreConnection.Open(directory, cluster, timeout)
                 : StoreConnection.Open(External, timeout)));
-        string? endpoints = External?.Servers ?? StoreConnection.FindEndpoints(flags);
+        string? endpoints = External?.Servers ?? cluster.StoreUrls;
         try
         {
             return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }
@@ -141,10 +141,9 @@ internal sealed class StoreSurvey(
         }
 
         string host = machine.Address.Contains(':') ? $"[{machine.Address}]" : machine.Address;
-        string port = FlagLine.Find(flags, "--peer-port") ?? $"{ControlPlaneOptions.DefaultPeerPort}";
         Member[] known =
         [
-            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
+            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{cluster.PeerPort}" } },
             .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, OwnFiles.StorePeers)),
         ];
         (MemberListResponse? Response, string? Error)[] responses =
@@ -159,12 +158,12 @@ internal sealed class StoreSurvey(
     }
 
     /// <param name="member">The member to query.</param>
-    /// <param name="cluster">Its id; 0 if that is not known.</param>
-    private async Task<string?> FindErrorAsync(Member member, ulong cluster)
+    /// <param name="clusterId">The ID of this machine's cluster; 0 if that is not known.</param>
+    private async Task<string?> FindErrorAsync(Member member, ulong clusterId)
     {
         (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
         return response is null ? error
-            : cluster != 0 && response.Header.ClusterId != cluster ? "a member of another cluster has its address"
+            : clusterId != 0 && response.Header.ClusterId != clusterId ? "a member of another cluster has its address"
             : null;
     }
 

@@ -29,24 +29,18 @@ internal sealed class StoreConnection : IDisposable
 
     public EtcdChannel Channel { get; }
 
-    /// <summary>Null if the master has a member of its own.</summary>
-    public static string? FindEndpoints(IReadOnlyList<string> flags) =>
-        FlagLine.Find(flags, StoreEndpoints.FlagName);
-
     /// <summary>Connects to the master's own member, or to each endpoint of an external store.</summary>
     /// <param name="timeout">For each call.</param>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
-    public static StoreConnection[] Open(string directory, IReadOnlyList<string> flags, TimeSpan timeout)
+    public static StoreConnection[] Open(string directory, ClusterSettings cluster, TimeSpan timeout)
     {
-        if (FindEndpoints(flags) is not { } endpoints)
+        if (cluster.StoreUrls is not { } endpoints)
         {
             return [new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, timeout)];
         }
 
-        Func<SslClientAuthenticationOptions> tls = ClientTls.Follow(
-            FlagLine.Find(flags, "--etcd-cafile"),
-            FlagLine.Find(flags, "--etcd-certfile"),
-            FlagLine.Find(flags, "--etcd-keyfile"));
+        Func<SslClientAuthenticationOptions> tls =
+            ClientTls.Follow(cluster.StoreCAFile, cluster.StoreCertificateFile, cluster.StoreKeyFile);
         return Open(new ExternalStoreOptions(endpoints) { TlsPerConnection = tls }, timeout);
     }
 

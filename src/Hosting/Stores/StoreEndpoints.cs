@@ -5,7 +5,6 @@ namespace Keelson.Hosting.Stores;
 /// <summary>Parses the endpoints of a store in kube-apiserver's syntax: URLs separated by commas.</summary>
 internal static class StoreEndpoints
 {
-    public const string FlagName = "--store-endpoints";
     public const string Expected = "http://HOST:PORT, https://HOST:PORT or unix:///PATH, comma-separated";
 
     public static bool AreValid(string text) => Read(text).All(static uri => uri is not null);

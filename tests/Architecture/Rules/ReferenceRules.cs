@@ -30,7 +30,8 @@ internal static class ReferenceRules
         ["Operators"] = ["Client"],
         ["Testing"] = ["Client", "Cluster", "Hosting"],
         ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
-        ["Cli"] = ["Dashboard", "Hosting"],
+        ["Tools"] = ["Hosting"],
+        ["Cli"] = ["Dashboard", "Hosting", "Tools"],
     };
 
     // Samples may only use published packages, like any other program.

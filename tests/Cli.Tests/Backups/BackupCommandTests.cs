@@ -109,7 +109,7 @@ internal sealed class BackupCommandTests
         string[] line = (await SucceedAsync(machines, machine, "restore", file)).Split('\n')
             .Single(static item => item.StartsWith("  keelson up", StringComparison.Ordinal)).Trim().Split(' ');
         Assert.That(line, Does.Contain("--bind-address=0.0.0.0"));
-        string[] kept = [.. line[1..].Where(static word => FlagLine.NameOf(word)
+        string[] kept = [.. line[1..].Where(static word => GivenFlag.NameOf(word)
             is not ("--data-dir" or "--bind-address" or "--container-runtime-endpoint"))];
         await machines.Start(machine, [.. kept, "--bind-address", address, "--hostname-override", $"m{machine}"])
             .WaitForLineAsync("Ctrl+C");

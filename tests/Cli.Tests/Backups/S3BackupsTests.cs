@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Keelson.Cli.Backups;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
+using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Tests.Backups;
 

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
-using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer.Options;
+using Keelson.Tools.Migration;
+using Keelson.Tools.Settings;
 
 namespace Keelson.Cli.Tests.Flags;
 
@@ -19,7 +20,7 @@ internal sealed class AddressFlagsTests
     [TestCase("010.0.0.010", "10.0.0.10")]
     public void Address_MeansTheSameInEveryFlag(string text, string address)
     {
-        ControlPlaneOptions up = ReadUp($"--bind-address={text} --advertise-address={text} --cluster-dns={text} "
+        ControlPlaneOptions up = UpLine.Read($"--bind-address={text} --advertise-address={text} --cluster-dns={text} "
             + $"--healthz-bind-address={text}:1 --metrics-bind-address={text}:1 --container-runtime-endpoint=/none");
         NetworkFeatures network = up.Node!.Network;
         var proxy = new ProxyFlags();
@@ -36,7 +37,7 @@ internal sealed class AddressFlagsTests
 
     [Test]
     public void Networks_MayBeShort() => Assert.That(
-        $"{ReadUp("--cluster-cidr=10.244.0/16 --service-cluster-ip-range=10.96.0/16").PodRanges[0]}",
+        $"{UpLine.Read("--cluster-cidr=10.244.0/16 --service-cluster-ip-range=10.96.0/16").PodRanges[0]}",
         Is.EqualTo("10.244.0.0/16"));
 
     [Test]
@@ -58,11 +59,4 @@ internal sealed class AddressFlagsTests
     [TestCase("unix://127.1:1", null)]
     public void Expand_ChangesOnlyANumericHost(string text, string? expanded) =>
         Assert.That(IPText.Expand(text), Is.EqualTo(expanded ?? text));
-
-    private static ControlPlaneOptions ReadUp(string line)
-    {
-        ParseResult flags = UpCommand.Create().Parse(line);
-        Assert.That(flags.Errors, Is.Empty);
-        return UpFlags.Read(flags);
-    }
 }

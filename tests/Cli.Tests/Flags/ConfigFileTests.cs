@@ -1,7 +1,9 @@
 using System.Text;
+using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
 using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
+using Keelson.Hosting.Flags;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Flags;
@@ -117,9 +119,17 @@ internal sealed class ConfigFileTests : IDisposable
     {
         string[] words = [.. line.Split(' '), "--config", Config];
         // Some options belong to several commands, so they are put together one test at a time.
-        lock (Cli.Units.UnitPlanner.Roles)
+        lock (UnitPlanner.Roles)
         {
-            return string.Join(' ', ConfigFile.Expand(words, Program.CreateCommands)[words.Length..])
+            if (!MachineFlags.ReadsFile(words))
+            {
+                return "";
+            }
+
+            var machine = new MachineFlags(Program.CreateCommands());
+            var typed = FlagSet.Parse(words[1..]);
+            Assert.That(machine.Merge(words[0], typed).Errors, Is.Empty);
+            return string.Join(' ', machine.ReadFile(words[0], typed).ToWords())
                 .Replace(_folder, "@", StringComparison.Ordinal);
         }
     }

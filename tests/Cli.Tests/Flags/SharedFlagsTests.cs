@@ -14,17 +14,16 @@ internal sealed class SharedFlagsTests
     public void Encryption_IsPassedToMasters_AsAPathAlone()
     {
         IReadOnlyList<string> shared =
-            FlagInheritance.Read(Parse($"{EncryptionFlags.ReloadFlag} {EncryptionFlags.FileFlag} keys.yaml"));
+            Parse($"{EncryptionFlags.ReloadFlag} {FlagNames.EncryptionFile} keys.yaml").ReadShared().ToWords();
         Assert.That(
             shared,
             Is.EquivalentTo(
-                [$"{EncryptionFlags.FileFlag}={Path.GetFullPath("keys.yaml")}", $"{EncryptionFlags.ReloadFlag}=true"]));
+                [$"{FlagNames.EncryptionFile}={Path.GetFullPath("keys.yaml")}", $"{EncryptionFlags.ReloadFlag}=true"]));
         Assert.That(UpFlags.Shared.ForNodes(shared), Is.Empty);
-        Assert.That(UpFlags.Shared.CopiedFiles, Does.Not.Contain(EncryptionFlags.FileFlag));
+        Assert.That(UpFlags.Shared.CopiedFiles, Does.Not.Contain(FlagNames.EncryptionFile));
     }
 
     /// <summary>Machines of earlier releases store and exchange these, and digests in this order.</summary>
-    [TestCase(FlagSharing.OptionalLog, "audit-log-path")]
     [TestCase(FlagSharing.Masters, """
         store-endpoints api-port peer-port service-cluster-ip-range service-node-port-range cluster-cidr
         load-balancer-range disable-controllers disable-scheduler disable-provisioner
@@ -41,7 +40,7 @@ internal sealed class SharedFlagsTests
         """)]
     [TestCase(FlagSharing.Optional, """
         audit-log-maxsize audit-log-maxage audit-log-maxbackup audit-log-compress audit-webhook-batch-max-wait
-        max-requests-inflight max-mutating-requests-inflight enable-priority-and-fairness
+        max-requests-inflight max-mutating-requests-inflight enable-priority-and-fairness audit-log-path
         """)]
     [TestCase(FlagSharing.ComparedFile, """
         token-auth-file authentication-config authorization-config oidc-ca-file requestheader-client-ca-file
@@ -70,10 +69,10 @@ internal sealed class SharedFlagsTests
     }
 
     [TestCase("false", "--authentication-config", "--authorization-config")]
-    [TestCase("True", "--authentication-config", "--authorization-config", EncryptionFlags.FileFlag)]
+    [TestCase("True", "--authentication-config", "--authorization-config", FlagNames.EncryptionFile)]
     public void ReloadedFiles_AreThoseOfEarlierReleases(string reloads, params string[] names) => Assert.That(
         from flag in UpFlags.Shared.All
-        where flag.IsReloaded?.Invoke([$"{EncryptionFlags.ReloadFlag}={reloads}"]) == true
+        where flag.IsReloaded?.Invoke([new(EncryptionFlags.ReloadFlag, reloads)]) == true
         select flag.Name,
         Is.EqualTo(names));
 
@@ -83,9 +82,8 @@ internal sealed class SharedFlagsTests
         DirectoryInfo root = Directory.CreateTempSubdirectory("keelson-digests-");
         string key = Path.Combine(root.CreateSubdirectory("pki").FullName, "service-accounts.key");
         File.WriteAllText(key, "key");
-        Dictionary<string, string> digests = UpFlags.Shared.Digest(
-            root.FullName,
-            ["--api-audiences=a", "--api-audiences=b", "--audit-webhook-config-file=/x", $"--token-auth-file={key}"]);
+        Dictionary<string, string> digests = UpFlags.Shared.Digest(root.FullName, FlagSet.Parse(
+            ["--api-audiences=a", "--api-audiences=b", "--audit-webhook-config-file=/x", $"--token-auth-file={key}"]));
         root.Delete(recursive: true);
         Assert.That(digests.Select(static pair => $"{pair.Key}={pair.Value}"), Is.EqualTo(
         [
@@ -109,7 +107,7 @@ internal sealed class SharedFlagsTests
     [TestCase("--service-account-issuer=https://new --service-account-issuer=https://old")]
     [TestCase("--audit-policy-file=/policy.yaml --audit-log-path=- --anonymous-auth=false")]
     public void Rules_ArePassedAsTheyWereGiven(string line) =>
-        Assert.That(FlagInheritance.Read(Parse(line)), Is.EqualTo(line.Split(' ')));
+        Assert.That(Parse(line).ReadShared().ToWords(), Is.EqualTo(line.Split(' ')));
 
     [Test]
     public void Master_NeedsTheFilesOfTheCluster_UntilItGivesThemUp()
@@ -125,7 +123,7 @@ internal sealed class SharedFlagsTests
             Flags = ["--api-port=1", "--audit-policy-file=/no/such"],
         };
         Assert.That(
-            () => InheritedFlags.RequireFiles(UpFlags.Shared, "", master, master.Flags),
+            () => InheritedFlags.RequireFiles(UpFlags.Shared, "", master, master.Cluster.Flags),
             Throws.TypeOf<IOException>().With.Message.Contains("finds no file /no/such"));
         Assert.That(
             InheritedFlags.Drop(UpFlags.Shared, master, ["audit-policy-file"]).Flags, Is.EqualTo(["--api-port=1"]));

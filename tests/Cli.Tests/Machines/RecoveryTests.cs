@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Keelson.Cli.Flags;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
 using Keelson.Hosting.Machines;
@@ -142,22 +141,6 @@ internal sealed class RecoveryTests
         network.Ip("address add 192.168.77.4/24 dev eth0");
         Assert.That(Choose(), Is.EqualTo(["192.168.77.4", "192.0.2.4"]));
     }
-
-    [NonParallelizable]
-    [TestCase("up", 0)]
-    [TestCase("up --joined", 85)]
-    public void JoinedMaster_ProtectsItsDisk(string line, int imagePercent)
-    {
-        System.CommandLine.ParseResult flags = Program.CreateCommands().Parse(line);
-        Assert.That(flags.GetValue<int>("--image-gc-high-threshold"), Is.EqualTo(imagePercent));
-        Assert.That(flags.GetValue<string>("--eviction-hard"), imagePercent > 0 ? Does.Contain("nodefs") : Is.Empty);
-    }
-
-    [TestCase("join --force-new-cluster --dns true")]
-    [TestCase("join --force-new-cluster true --dns true")]
-    [TestCase("join --dns true --force-new-cluster=true")]
-    public void Restart_DoesNotForceAClusterAgain(string line) =>
-        Assert.That(MasterFlags.WithoutOneTimeFlags(line.Split(' ')), Is.EqualTo(["join", "--dns", "true"]));
 
     private static void IgnoreIf(string? obstacle)
     {

@@ -1,5 +1,7 @@
+using Keelson.Cli.Commands;
 using Keelson.Cli.Tests.Machines;
-using Keelson.Cli.Units;
+using Keelson.Hosting.Flags;
+using Keelson.Tools.Units;
 
 namespace Keelson.Cli.Tests.Units;
 
@@ -28,6 +30,7 @@ internal sealed class InstallCommandTests : IDisposable
     [TestCase("join --without oidc-ca-file --data-dir /d", " join --data-dir=/d --without=oidc-ca-file")]
     [TestCase("store -name one --log-outputs=stderr,a.log", "=stderr,@/a.log --data-dir=@/one.etcd\n", "on-failure")]
     [TestCase("apiserver --etcd-servers http://127.0.0.1:2379 --data-dir=../d/../e", "/e\n", "Restart=always")]
+    [TestCase("apiserver --runtime-config apps/v1=true --kubelet-certificate-authority c", " apps/v1=true ", " @/c ")]
     [TestCase("controllers --kubeconfig k", " controllers --kubeconfig @/k\n", "NoNewPrivileges=yes")]
     [TestCase("scheduler --kubeconfig=k", " scheduler --kubeconfig=@/k\n", "SyslogIdentifier=keelson-scheduler")]
     [TestCase("node --kubeconfig /k --pod-manifest-path m", " @/m --root-dir=@/node-data\n", "KillMode=process")]
@@ -43,6 +46,9 @@ internal sealed class InstallCommandTests : IDisposable
     [TestCase("up --data-dir ", "--data-dir takes a path, and got an empty one")]
     [TestCase("up --data-dir a\nb", "control characters")]
     [TestCase("up --force-new-cluster", "is for one start")]
+    [TestCase("join --master --force-new-cluster", "is for one start")]
+    [TestCase("up --registry-login a.test=u:p", "every user can read a unit")]
+    [TestCase("join --registry-login:a.test=u:p", "every user can read a unit")]
     [TestCase("store --force-new-cluster", "is for one start")]
     [TestCase("store --nmae one", "nmae")]
     [TestCase("store --version", "starts no server")]
@@ -135,7 +141,7 @@ internal sealed class InstallCommandTests : IDisposable
     {
         lock (UnitPlanner.Roles)
         {
-            return UnitFile.Of(new UnitPlanner(Program.CreateCommands()).Read(words[0], words[1..]));
+            return UnitFile.Of(new UnitPlanner(Program.CreateCommands()).Read(words[0], FlagSet.Parse(words[1..])));
         }
     }
 }

@@ -1,4 +1,5 @@
-using Keelson.Cli.Units;
+using Keelson.Hosting.Flags;
+using Keelson.Tools.Units;
 
 namespace Keelson.Cli.Tests.Units;
 
@@ -15,13 +16,17 @@ public sealed class UnitFileTests
     public void Command_IsReadBackAsItWasWritten()
     {
         string[] flags = ["--tls-san", "a b", "--data-dir=/5% \"$HOME\"\\", "", "--dns=false"];
-        var plan = new UnitPlan("up", flags) { Program = ["/opt/my tools/dotnet", "keelson.dll"], Directory = "/d" };
+        var plan = new UnitPlan("up", FlagSet.Parse(flags))
+        {
+            Program = ["/opt/my tools/dotnet", "keelson.dll"],
+            Directory = "/d",
+        };
         string line = UnitFile.Of(plan).Split('\n').Single(static each => each.StartsWith("ExecStart=", default));
 
         InstalledUnit read = InstalledUnit.Parse(line)!;
 
         Assert.That((read.Program, read.Role), Is.EqualTo((plan.Program[0], "up")));
-        Assert.That(read.Flags, Is.EqualTo(flags));
+        Assert.That(read.Flags.ToWords(), Is.EqualTo(flags));
     }
 
     [Test]

@@ -45,7 +45,7 @@ internal sealed class RuleComparisonTests : HostFixture
     {
         File.WriteAllText($"{Root}/{master}", rules);
         var shared = new SharedFlags(new SharedFlag("--rules", FlagSharing.ComparedFile, static _ => true));
-        var comparison = new RuleComparison(shared, Root, [$"--rules={Root}/{master}"], Clock);
+        var comparison = new RuleComparison(shared, Root, [new("--rules", $"{Root}/{master}")], Clock);
         comparison.Start(store.KeyValues!, master, NullLogger.Instance);
         return comparison;
     }

@@ -1,0 +1,137 @@
+using System.Net;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
+using Keelson.Tools.Backups;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>What each master does beside serving: manifests, scheduled backups and the virtual IP.</summary>
+internal static class MasterTaskFlags
+{
+    private const int BackupsKept = 5;
+
+    private static readonly Option<string?> Manifests = Define.Folder(
+        "--manifests-dir", "Directory of manifests to apply. Defaults to manifests in the data directory.");
+
+    private static readonly Option<string> Ingress = Define.Text(
+        "--ingress-controller", "none", "Ingress controller to run on ports 80 and 443 of every node: traefik or none.")
+        .Accepting(static name => name is "traefik" or "none", "traefik or none")
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option<string> VirtualAddress = Define.Flag<string>(
+        FlagNames.VirtualIP, "Unused address in the masters' network. One working master serves the API at it.")
+        .Accepting(ApiAddressFlags.IsAddress, "an IP address")
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option<bool> Metrics = Define.Flag<bool>(
+        "--component-metrics", "Serve the metrics of controllers and scheduler on ports 10257 and 10259.")
+        .Shared(FlagSharing.Masters);
+
+    private static readonly Option<string> Interval = Define.Duration(
+        "--backup-interval",
+        Systemd.IsService ? "12h" : "0",
+        "Time between backups of the cluster; 0 makes none. A systemd service defaults to 12h.");
+
+    private static readonly Option<int> Kept = Define.Flag<int>("--backup-keep", "Number of backups to keep.")
+        .WithDefault(BackupsKept).Between(1, int.MaxValue, "a positive number");
+
+    private static readonly Option<string?> Backups =
+        Define.Folder("--backup-dir", "Directory for backups. Defaults to backups in the data directory.");
+
+    private static readonly Option<string> Bucket = Define.Flag<string>(
+        "--backup-s3-url", "Where encrypted copies of the backups go, such as s3://BUCKET/FOLDER.")
+        .Accepting(S3Location.IsUrl, "a URL such as s3://BUCKET/FOLDER");
+
+    private static readonly S3Flags S3 = new();
+
+    private static readonly Option<bool> Encrypts = Define.Flag<bool>(
+        FlagNames.SecretsEncryption, "Encrypt Secrets in the store, with a key that the masters share. It stays on.");
+
+    public static void AddTo(Command command)
+    {
+        command.AddFlags(HelpGroup.Common, Manifests);
+        command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
+        command.AddFlags(HelpGroup.Controllers, Metrics);
+        command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket);
+        S3.AddTo(command, HelpGroup.Store);
+    }
+
+    public static ControlPlaneOptions WithTasks(this ControlPlaneOptions options, ParseResult flags)
+    {
+        string Folder(Option<string?> option, string name) =>
+            Path.GetFullPath(flags.GetValue(option) ?? Path.Combine(options.DataDirectory, name));
+        string manifests = Folder(Manifests, "manifests");
+        IPAddress? address = flags.GetValue(VirtualAddress) is { } text ? ApiAddressFlags.Parse(text) : null;
+        return options with
+        {
+            HasIngressController = flags.GetValue(Ingress) != "none",
+            VirtualAddress = address,
+            RotatesKeys = true,
+            IdleSettings = [.. FindIdle(flags), .. IdleFlags.Find(flags, options)],
+            EncryptsSecrets = flags.GetValue(Encrypts),
+            ComponentPorts = flags.GetValue(Metrics) ? new() : null,
+            ManifestDirectory =
+                flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
+            Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
+                ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
+                {
+                    Copies = ReadCopies(flags),
+                }
+                : null,
+        };
+    }
+
+    /// <summary>Null unless flags contradict each other.</summary>
+    public static string? FindError(ParseResult flags, ControlPlaneOptions options) =>
+        flags.GetValue(Bucket) is not null && options.Backups is null
+            ? $"{Bucket.Name} copies scheduled backups, and there are none: add {Interval.Name} 12h"
+        : EncryptionFlags.Read(flags) is not null && options.EncryptsSecrets
+            ? $"{Encrypts.Name} keeps its own configuration: leave it out, or {FlagNames.EncryptionFile}"
+        : FindAddressError(options);
+
+    /// <summary>Whoever gives these believes that there are backups, or copies of them.</summary>
+    private static IEnumerable<Trouble> FindIdle(ParseResult flags)
+    {
+        bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
+        bool isScheduled = flags.ReadDuration(Interval) > TimeSpan.Zero;
+        if (!isScheduled && !IsGiven(Interval) && Array.Find<Option>([Backups, Kept], IsGiven) is { } local)
+        {
+            yield return new Trouble(
+                "backups", $"{local.Name} has no effect, and no backups are made", $"add {Interval.Name} 12h");
+        }
+
+        if (isScheduled && !IsGiven(Bucket) && Array.Find(S3.Options, IsGiven) is { } remote)
+        {
+            yield return new Trouble(
+                "backups", $"{remote.Name} has no effect, and no backup is copied", $"add {Bucket.Name}");
+        }
+    }
+
+    /// <exception cref="IOException">The key cannot be used.</exception>
+    private static S3Backups? ReadCopies(ParseResult flags)
+    {
+        if (flags.GetValue(Bucket) is not { } url)
+        {
+            return null;
+        }
+
+        S3Location place = S3.Read(url, option => flags.GetValue<string?>(option.Name));
+        // Refused at the start, and not hours later.
+        _ = new BackupCipher(place.KeyFile);
+        return new S3Backups(place, TimeProvider.System);
+    }
+
+    /// <summary>Null unless the master could not serve at its virtual IP.</summary>
+    private static string? FindAddressError(ControlPlaneOptions options) =>
+        options.VirtualAddress is not { } address ? null
+        : options.Listen.Address.GetAddressBytes().Any(static part => part != 0)
+            ? $"{FlagNames.VirtualIP} needs an API server that listens on all addresses: add --bind-address 0.0.0.0"
+        : address.Equals(options.Address) ? $"{FlagNames.VirtualIP} must be unused, and {address} is this master's own"
+        : null;
+
+    /// <summary>kubeadm's name for that directory is "manifests" too, and each pod would run twice.</summary>
+    private static bool HasStaticPods(string folder, ControlPlaneOptions options) =>
+        options.Node?.Settings.StaticPodDirectory is { Length: > 0 } pods
+        && $"{Path.GetFullPath(pods)}/".StartsWith($"{folder}/", StringComparison.Ordinal);
+}

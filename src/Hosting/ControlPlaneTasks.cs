@@ -1,0 +1,70 @@
+using Keelson.Client;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Manifests;
+using Keelson.Rpc.Server;
+
+namespace Keelson.Hosting;
+
+/// <summary>What each master does whether it leads or not: manifests, backups and so on.</summary>
+internal sealed class ControlPlaneTasks : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly List<Task> _running = [];
+
+    public ControlPlaneTasks(ControlPlaneOptions options, ControlPlaneComponents components, HostContext context)
+    {
+        string directory = options.DataDirectory;
+        var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
+        var troubles = new Troubles(directory, context.Warnings.WriteLine);
+        foreach ((int index, Trouble setting) in options.IdleSettings.Index())
+        {
+            troubles.Report($"setting-{index}", setting);
+        }
+
+        if (options.ManifestDirectory is not null || options.HasIngressController)
+        {
+            ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
+            var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
+            {
+                MustExist = options.ManifestDirectory != Path.Combine(directory, "manifests"),
+                OtherFiles =
+                    options.HasIngressController ? [IngressManifest.Write(directory, context.Warnings.WriteLine)] : [],
+            };
+            _running.Add(loops.RunAsync(manifests.RunAsync));
+        }
+
+        if (options.VirtualAddress is { } address)
+        {
+            var api = new ApiAddress(address, components.Admin, context);
+            _running.AddRange(loops.RunAsync(api.CheckAsync), loops.RunAsync(api.HoldAsync));
+        }
+
+        if (options.ComponentPorts is { } ports)
+        {
+            _running.Add(loops.RunAsync(new ComponentServices(ports, components.Admin, context).RunAsync));
+        }
+
+        if (options is { CloudConfig: { } cloud, HasControllers: true })
+        {
+            _running.Add(loops.RunAsync(new CloudFileCheck(cloud, context.Time, context.LoggerOf("Master")).RunAsync));
+        }
+
+        if (options.Backups is { } schedule)
+        {
+            _running.Add(loops.RunAsync(new ScheduledBackups(schedule, directory, options.Name, context).RunAsync));
+        }
+        else
+        {
+            File.Delete(HintFile.Backups.PathIn(directory));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAll(_running);
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,216 @@
+using System.Net;
+using System.Security.Cryptography;
+using Amazon.Runtime;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
+using Keelson.Rpc;
+
+namespace Keelson.Tools.Backups;
+
+/// <summary>
+/// Encrypted backups in a bucket. A master removes only its own copies of its own cluster, and leaves all other objects
+/// alone.
+/// </summary>
+internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCopies
+{
+    /// <summary>Without it, a connection that goes silent would end all further backups.</summary>
+    private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(2);
+
+    private static readonly BackupHead Unknown = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
+
+    /// <summary>What was read from the copies of the last listing, by their keys.</summary>
+    private Dictionary<string, BackupHead> _heads = [];
+
+    /// <summary>The key of the last copy that was read back.</summary>
+    private string? _checked;
+
+    public async Task<SavedBackup[]> ListAsync(string master, CancellationToken stop)
+    {
+        CopyName[] names = [];
+        await CallAsync(
+            place.Key, async (bucket, cancellation) => names = await ListOwnAsync(bucket, master, cancellation), stop);
+        return [.. names.Select(Describe)];
+    }
+
+    public Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
+    {
+        BackupHead head = BackupHead.Find(file) ?? throw new IOException($"{file} is no longer a backup");
+        CopyName name = CopyName.Parse(Path.GetFileName(file) + CopyName.Suffix)! with { Head = head };
+        string key = place.Folder + name;
+        return CallAsync(place.Key, StoreAsync, stop);
+
+        async Task StoreAsync(S3Bucket bucket, CancellationToken cancellation)
+        {
+            CopyName[] listed = await ListOwnAsync(bucket, name.Master, cancellation);
+            CopyName[] others = [.. listed.Where(each => place.Folder + each != key)];
+            SavedBackup[] old = [.. chooseOld([.. others.Select(Describe)])];
+            bool isThere = listed.Any(each => place.Folder + each == key);
+            if (!isThere || (key != _checked && !await IsEqualAsync(bucket, file, key, cancellation)))
+            {
+                await UploadAsync(bucket, file, key, cancellation);
+            }
+
+            _checked = key;
+            await RemoveAsync(bucket, old, cancellation);
+        }
+    }
+
+    /// <summary>Decrypts the object that the location names, or else the newest backup in it.</summary>
+    /// <returns>Its URL.</returns>
+    /// <exception cref="IOException">No backup is clearly meant, or it cannot be read.</exception>
+    public async Task<string> DownloadAsync(Stream plain, CancellationToken stop)
+    {
+        string key = place.Key;
+        if (!key.EndsWith(CopyName.Suffix, StringComparison.Ordinal))
+        {
+            await CallAsync(key, async (bucket, cancellation) => key = await ChooseAsync(bucket, cancellation), stop);
+        }
+
+        await CallAsync(key, (bucket, cancellation) => DecryptAsync(bucket, key, plain, cancellation), stop);
+        return place.UrlOf(key);
+    }
+
+    private static async Task<CopyName[]> ListAsync(S3Bucket bucket, string start, CancellationToken stop) =>
+        [.. (await bucket.ListAsync(start, stop)).Select(CopyName.Parse).OfType<CopyName>()];
+
+    private static bool IsUndecryptable(IOException exception) =>
+        exception.InnerException is CryptographicException or ArgumentException;
+
+    /// <param name="key">Of the object or folder that errors name.</param>
+    private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(TransferTimeout);
+        try
+        {
+            using var bucket = new S3Bucket(place);
+            await work(bucket, timeout.Token);
+        }
+        catch (Exception exception) when (S3Bucket.IsFailure(exception) || exception is OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            string cause = exception is OperationCanceledException ? "the service did not respond in time"
+                : exception.Explain();
+            throw new IOException($"{place.UrlOf(key)}: {cause}", exception);
+        }
+    }
+
+    /// <summary>Also reads whose copies they are, where their names do not say.</summary>
+    private async Task<CopyName[]> ListOwnAsync(S3Bucket bucket, string master, CancellationToken stop)
+    {
+        CopyName[] names = Array.FindAll(await ListAsync(bucket, master, stop), each => each.Master == master);
+        await ReadHeadsAsync(bucket, names.Where(static each => each.Head is null), stop);
+        return names;
+    }
+
+    private async Task<string> ChooseAsync(S3Bucket bucket, CancellationToken stop)
+    {
+        CopyName[] names = await ListAsync(bucket, "", stop);
+        if (names.Any(static name => name.Head is null))
+        {
+            // Only the CAs in the copies show whether those of an earlier version are of the same cluster.
+            await ReadHeadsAsync(bucket, names, stop);
+        }
+
+        return KeyOf(BackupChoice.ToRestore(names.Select(Describe), time.GetUtcNow()));
+    }
+
+    private SavedBackup Describe(CopyName name)
+    {
+        string key = place.Folder + name;
+        BackupHead head = _heads.GetValueOrDefault(key) ?? name.Head ?? Unknown;
+        return new SavedBackup(place.UrlOf(key), name.Time, head.Cluster, head.Revision);
+    }
+
+    private string KeyOf(SavedBackup copy) => copy.Place[place.UrlOf("").Length..];
+
+    private async Task ReadHeadsAsync(S3Bucket bucket, IEnumerable<CopyName> names, CancellationToken stop)
+    {
+        Dictionary<string, BackupHead> heads = [];
+        foreach (CopyName name in names)
+        {
+            string key = place.Folder + name;
+            BackupHead? read = _heads.GetValueOrDefault(key) ?? await FindHeadAsync(bucket, key, stop);
+            heads[key] = read ?? name.Head ?? Unknown;
+        }
+
+        _heads = heads;
+    }
+
+    /// <summary>Null if the object is something else, has another key, or is withheld, as in an archive tier.</summary>
+    private async Task<BackupHead?> FindHeadAsync(S3Bucket bucket, string key, CancellationToken stop)
+    {
+        var cipher = new BackupCipher(place.KeyFile);
+        using var start = new MemoryStream();
+        try
+        {
+            await bucket.ReadAsync(
+                key, encrypted => cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop), stop);
+            return BackupHead.Parse(start.ToArray());
+        }
+        catch (IOException exception) when (IsUndecryptable(exception))
+        {
+            return null;
+        }
+        catch (AmazonServiceException refusal) when (refusal.StatusCode is HttpStatusCode.Forbidden
+            or HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task UploadAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
+    {
+        await using (FileStream plain = File.OpenRead(file))
+        {
+            await bucket.WriteAsync(key, new BackupCipher(place.KeyFile).Encrypt(plain), stop);
+        }
+
+        if (!await IsEqualAsync(bucket, file, key, stop))
+        {
+            // A restore would choose it. The next attempt writes it again.
+            await Task.WhenAny(bucket.DeleteAsync(key, stop));
+            throw new IOException($"the service returns something else than the copy of {file} that it was given");
+        }
+    }
+
+    private async Task RemoveAsync(S3Bucket bucket, IEnumerable<SavedBackup> copies, CancellationToken stop)
+    {
+        try
+        {
+            foreach (SavedBackup copy in copies)
+            {
+                await bucket.DeleteAsync(KeyOf(copy), stop);
+            }
+        }
+        catch (AmazonServiceException refusal)
+        {
+            throw new IOException(
+                $"the newest backup is copied, but older copies cannot be removed: {refusal.Message}", refusal);
+        }
+    }
+
+    private async Task<bool> IsEqualAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
+    {
+        using var hash = SHA256.Create();
+        try
+        {
+            await using var hashing = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write);
+            await DecryptAsync(bucket, key, hashing, stop);
+        }
+        catch (IOException exception) when (IsUndecryptable(exception))
+        {
+            return false;
+        }
+
+        await using FileStream original = File.OpenRead(file);
+        return (await SHA256.HashDataAsync(original, stop)).SequenceEqual(hash.Hash!);
+    }
+
+    private Task DecryptAsync(S3Bucket bucket, string key, Stream plain, CancellationToken stop)
+    {
+        var cipher = new BackupCipher(place.KeyFile);
+        return bucket.ReadAsync(key, encrypted => cipher.DecryptAsync(encrypted, plain, stop), stop);
+    }
+}

@@ -1,0 +1,25 @@
+using System.Globalization;
+using System.Text;
+
+namespace Keelson.Tools.Changes;
+
+/// <summary>Keeps text from the cluster from moving the cursor, starting a line, or reordering what is shown.</summary>
+internal static class TerminalText
+{
+    public static string Escape(string text)
+    {
+        var escaped = new StringBuilder(text.Length);
+        foreach (Rune rune in text.EnumerateRunes())
+        {
+            _ = Rune.GetUnicodeCategory(rune) switch
+            {
+                _ when rune.Value == '\n' => escaped.Append("\\n"),
+                UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
+                    or UnicodeCategory.ParagraphSeparator => escaped.Append(null, $"\\u{rune.Value:x4}"),
+                _ => escaped.Append(rune.ToString()),
+            };
+        }
+
+        return escaped.ToString();
+    }
+}

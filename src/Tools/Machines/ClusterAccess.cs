@@ -1,0 +1,74 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Codec;
+using Keelson.Client.Connections;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.NodeAgent.Simulated;
+using Keelson.Objects.CoreV1;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Machines;
+
+/// <summary>Lets other machines and their users into a cluster, and tells a machine where its masters are.</summary>
+internal static class ClusterAccess
+{
+    public static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
+    public static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
+
+    public static async Task PrintJoinAsync(LocalMaster master, SharedFlags shared, bool isForMaster, TimeSpan ttl)
+    {
+        await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(shared, isForMaster, ttl));
+        string server = master.Machine.Servers[0];
+        if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
+        {
+            await Console.Error.WriteLineAsync(
+                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "
+                + "machine has no default gateway, with its address as --advertise-address.");
+        }
+
+        var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };
+        if ((await master.Admin.ListAsync<Node>("", simulated)).Items.Count > 0)
+        {
+            await Console.Error.WriteLineAsync(
+                "This cluster has simulated nodes, whose pods run nothing; `keelson up --simulated-nodes 0` has none.");
+        }
+    }
+
+    public static async Task PrintKubeconfigAsync(string directory, string? server)
+    {
+        MachineDirectory.RequireMaster(directory);
+        Uri own = ConfigurationFiles.ReadKubeconfig(Path.Combine(directory, "admin.kubeconfig"), null).Server;
+        string address = server is null
+            ? MachineDirectory.ReadSettings(directory).ServerFor($"{own.Host}:{own.Port}")
+            : ServerList.Parse(server) is [var only] ? only
+            : throw new FormatException($"a kubeconfig has one server, and --server names several: {server}");
+        string certificate = await File.ReadAllTextAsync(Path.Combine(directory, "pki", "admin.crt"));
+        string key = await File.ReadAllTextAsync(Path.Combine(directory, "pki", "admin.key"));
+        await Console.Out.WriteAsync(ClusterInfo.Read(directory).KubeconfigFor(address, certificate, key));
+        using var parsed = X509Certificate2.CreateFromPem(certificate);
+        await Console.Error.WriteLineAsync(
+            $"Whoever has this controls the cluster until {parsed.NotAfter.ToUniversalTime():yyyy-MM-dd}.");
+        if (server is null && own.IsLoopback)
+        {
+            await Console.Error.WriteLineAsync(
+                $"No other machine reaches {address}. Start `keelson up` with --bind-address 0.0.0.0, or run "
+                + $"`ssh -L {own.Port}:{address} {MachineSettings.HostName}` there.");
+        }
+    }
+
+    public static Task ReconnectAsync(string directory, string[] masters)
+    {
+        MachineFile machine = MachineDirectory.Read(directory)
+            ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
+        if (Array.Find(masters, static master => !IPText.TryParseEndPoint(master, out _)) is { } name)
+        {
+            throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
+        }
+
+        HintFile.Contacts.Write(directory, masters);
+        return Console.Out.WriteLineAsync(
+            $"{machine.Name} now also looks for its cluster at {string.Join(", ", masters)}; its pods keep running");
+    }
+}

@@ -1,0 +1,43 @@
+using Keelson.Client;
+using Keelson.Etcd.Client;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Keys;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
+
+namespace Keelson.Tools.Machines;
+
+/// <summary>Leads a rotation of keys from a master's data directory.</summary>
+internal static class LocalRotation
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    public static async Task RunAsync(string directory, RotationKind kind, RotationChoices choices, RotationWait wait)
+    {
+        MachineDirectory.RequireMaster(directory);
+        ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
+        if (kind == RotationKind.SecretsKey && cluster.EncryptionFile is { } file)
+        {
+            throw new IOException($"this cluster has its keys in {file}: rotate them there, as in Kubernetes");
+        }
+
+        StoreConnection[] contacts = StoreConnection.Open(directory, cluster, RequestTimeout);
+        try
+        {
+            var responses = await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
+            StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
+                ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
+            var store = new EtcdClient(contact.Channel, new EtcdCallOptions { Timeout = RequestTimeout });
+            await new KeyRotation(new RotationStore(store), wait, directory)
+            {
+                Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),
+                ListMasters = () => MasterNames.ListAsync(directory, store, TimeProvider.System),
+                Choices = choices,
+            }.RunAsync(kind);
+        }
+        finally
+        {
+            Array.ForEach(contacts, static contact => contact.Dispose());
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Machines;
+
+/// <summary>Makes this machine a member of a cluster, unless it is one already.</summary>
+internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
+{
+    private const string TokenAdvice = "`keelson token create` on a master prints the join command";
+
+    private readonly string _directory = settings.DataDirectory;
+    private readonly JoinRequest _request = settings.Join!;
+
+    /// <returns>The settings with what the machine inherits.</returns>
+    public async Task<MachineSettings> RunAsync()
+    {
+        string[] masters = _request.ParseMasters();
+        using FileStream held = MachineDirectory.Hold(_directory);
+        SpareSpace.ReleaseIfNeeded(_directory);
+        MachineFile? machine = MachineFile.Find(_directory);
+        RequireSameRole(machine);
+        await RequireSameClusterAsync(machine);
+        if (settings.Name is { } name && string.IsNullOrWhiteSpace(name))
+        {
+            throw new IOException($"{FlagNames.NodeName} takes a name, or is left out for the host's");
+        }
+
+        if (machine is null)
+        {
+            machine = await CreateJoin().RunAsync(
+                _directory, settings.Name ?? MachineSettings.HostName, settings.Address, shared, TimeProvider.System);
+            await Console.Out.WriteLineAsync(
+                $"joining as the {(settings.IsMaster ? "master" : "node")} {machine.Name} at {machine.Address}");
+        }
+        else if (!machine.IsMaster && masters.Length > 0)
+        {
+            machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
+        }
+
+        machine = AddressChoice.Update(_directory, machine, settings.Address, Console.Out);
+        HintFile.Command.TryWrite(_directory, settings.StartArguments, Console.Error.WriteLine);
+        return machine.IsMaster ? PrepareMaster(machine) : Inherit(machine);
+    }
+
+    public MachineSettings Inherit(MachineFile machine) => settings with
+    {
+        Inherited =
+        [
+            .. machine.IsMaster ? DefaultsOfMaster(IPText.Parse(machine.Address)) : DefaultsOfNode(machine),
+            new(FlagNames.NodeName, machine.Name),
+            .. FindRuntime(),
+            .. machine.Cluster.Flags,
+        ],
+    };
+
+    private MachineSettings PrepareMaster(MachineFile machine)
+    {
+        if (_request.Dropped.Count > 0)
+        {
+            machine = InheritedFlags.Drop(shared, machine, _request.Dropped);
+            machine.Write(_directory);
+        }
+
+        MachineSettings joined = Inherit(machine);
+        InheritedFlags.RequireFiles(shared, _directory, machine, joined.Merged);
+        return joined;
+    }
+
+    /// <summary>A directory belongs to one cluster until it leaves. That cluster may have new CAs by now.</summary>
+    private async Task RequireSameClusterAsync(MachineFile? machine)
+    {
+        if (machine is null || _request.CAHash is not { } hash
+            || hash.Equals(ClusterInfo.Read(_directory).Hash, StringComparison.OrdinalIgnoreCase))
+        {
+            return;
+        }
+
+        if (machine.IsMaster
+            || !await CreateJoin().TryReturnAsync(_directory, machine, TimeProvider.System))
+        {
+            throw new IOException(
+                $"{_directory} has joined another cluster, or was removed from this one before it got new CAs: name "
+                + "another --data-dir, or clear it with `keelson leave --force`");
+        }
+
+        await Console.Out.WriteLineAsync($"the node {machine.Name} has the cluster's new CAs");
+    }
+
+    /// <summary>A directory keeps its role until it leaves.</summary>
+    private void RequireSameRole(MachineFile? machine)
+    {
+        if (machine is { HasJoined: false } || (machine is null && OwnFiles.HasStore(_directory)))
+        {
+            throw new IOException(
+                $"{_directory} has a cluster of its own, which `keelson up` starts: name another --data-dir");
+        }
+
+        if (machine is { IsMaster: false } && settings.IsMaster)
+        {
+            throw new IOException(
+                $"{_directory} belongs to a node: run `keelson leave {machine.Name}` on a master first");
+        }
+    }
+
+    private ClusterJoin CreateJoin()
+    {
+        static IOException Missing(string what) => new($"{what} is missing: {TokenAdvice}");
+
+        if (_request.Masters is null)
+        {
+            throw Missing("the address of a master");
+        }
+
+        if (_request.Key is not null && !settings.IsMaster)
+        {
+            throw new IOException("--key is for masters: add --master, or leave it out to join as a node");
+        }
+
+        return new ClusterJoin(
+            _request.ParseMasters(),
+            _request.Token ?? throw Missing("--token"),
+            _request.CAHash ?? throw Missing("--ca-hash"),
+            settings.IsMaster ? Convert.FromHexString(_request.Key ?? throw Missing("--key")) : null);
+    }
+
+    private FlagSet DefaultsOfNode(MachineFile machine)
+    {
+        FlagSet defaults =
+        [
+            new("--kubeconfig", Path.Combine(_directory, "node.kubeconfig")),
+            new("--server", string.Join(',', HintFile.Contacts.Read(_directory).Union(machine.Servers))),
+            new("--client-ca-file", Path.Combine(_directory, ClusterInfo.NodeClientCAFile)),
+            new("--root-dir", _directory),
+            new(FlagNames.NodeIP, machine.Address),
+            new(FlagNames.TakeOver, "false"),
+        ];
+        string bootstrap = Path.Combine(_directory, ClusterJoin.BootstrapKubeconfig);
+        return File.Exists(bootstrap) ? [new("--bootstrap-kubeconfig", bootstrap), .. defaults] : defaults;
+    }
+
+    /// <summary>Unlike a first master, a master that joins is never somebody's workstation.</summary>
+    private FlagSet DefaultsOfMaster(IPAddress address)
+    {
+        IPAddress any = address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        return
+        [
+            new(FlagNames.DataDirectory, _directory),
+            new(FlagNames.BindAddress, $"{(IPAddress.IsLoopback(address) ? address : any)}"),
+            new(FlagNames.AdvertiseAddress, $"{address}"),
+            new(FlagNames.KeepPods, "true"),
+            new("--eviction-hard", MachineSettings.ServerEviction),
+            new("--image-gc-high-threshold", $"{MachineSettings.ServerImagePercent}"),
+        ];
+    }
+
+    /// <summary>The runtime of the last start counts even while it is down, and has no socket.</summary>
+    private IEnumerable<GivenFlag> FindRuntime() => ContainerRuntimes.DefaultSockets.Where(Path.Exists)
+        .Concat(ContainerRuntimes.DefaultSockets.Intersect(HintFile.Runtime.Read(_directory))).Take(1)
+        .Select(static path => new GivenFlag(FlagNames.Runtime, path));
+}

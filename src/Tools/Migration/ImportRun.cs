@@ -1,0 +1,118 @@
+using Keelson.Etcd.Mirroring;
+using Keelson.Hosting.Stores;
+using Keelson.Rpc.Certificates;
+using Keelson.Store;
+using Keelson.Store.Host.Snapshots;
+using Keelson.StoreServer.Takeover;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Progress;
+
+namespace Keelson.Tools.Migration;
+
+/// <summary>Takes over an etcd's content.</summary>
+/// <param name="path">A backup or a data directory; null for a running server.</param>
+/// <param name="server">The running server; null for a file.</param>
+internal sealed class ImportRun(string? path, ServerAddress? server)
+{
+    /// <summary>A file of this name is replaced and deleted, so the name says whose it is.</summary>
+    private const string DownloadSuffix = ".keelson-download";
+
+    /// <summary>
+    /// Leaves time to start the new server and a mirror. A lease that expired there earlier would use up a revision,
+    /// and the two servers' revisions would differ from then on.
+    /// </summary>
+    private const long LeaseSecondsMin = 600;
+
+    public bool SkipsChecksum { get; init; }
+
+    /// <summary>Makes a new data directory with all revisions.</summary>
+    public async Task<int> RestoreAsync(string directory, CancellationToken cancellationToken)
+    {
+        SnapshotRestore.RequireEmpty(directory);
+        string download = SnapshotRestore.WorkPath(directory) + DownloadSuffix;
+        using EtcdDirectory? etcd = OpenDirectory();
+        string file = etcd?.DatabasePath ?? await FetchAsync(download, cancellationToken);
+        RestoreResult restored;
+        try
+        {
+            restored = await KeyValueStore.RestoreAsync(file, directory, Options(etcd), cancellationToken);
+        }
+        finally
+        {
+            DeleteDownload(file);
+        }
+
+        await RestoreReport.WriteAsync(restored, directory);
+        if (server is not null)
+        {
+            await Console.Out.WriteLineAsync(
+                "start the new server, then copy what is written meanwhile: "
+                + $"keelson mirror --endpoints {server} --rev {restored.Revision.Next()} NEW-SERVER");
+        }
+
+        return ExitCode.Success;
+    }
+
+    /// <summary>Copies keys and leases into a running server.</summary>
+    public async Task<int> CopyAsync(ServerAddress target, MirrorOptions options, CancellationToken cancellationToken)
+    {
+        using ServerConnection to = await target.ConnectAsync(cancellationToken);
+        using ServerConnection? from = server is null ? null : await server.ConnectAsync(cancellationToken);
+        using EtcdDirectory? etcd = OpenDirectory();
+        await using BackupServer? backup = from is null
+            ? await BackupServer.StartAsync(etcd?.DatabasePath ?? path!, Options(etcd), cancellationToken)
+            : null;
+        var mirror = new KeyMirror(backup?.Store ?? from!.Client, to.Client, options with
+        {
+            Follows = false,
+            Progress = new MirrorProgressWriter(Console.Error, TimeProvider.System),
+        });
+        try
+        {
+            MirrorProgress end = await mirror.RunAsync(Task.CompletedTask, cancellationToken);
+            await Console.Out.WriteLineAsync(
+                $"imported revision {end.Revision} into {target}: {end.Written} changes were necessary");
+            return ExitCode.Success;
+        }
+        catch (MirrorException exception) when (exception.IsTransient)
+        {
+            throw new IOException(
+                $"{exception.Message}. Start the same command again: it resumes where it stopped", exception);
+        }
+    }
+
+    /// <summary>Returns the backup's file, which is downloaded if the source is a server.</summary>
+    private async Task<string> FetchAsync(string download, CancellationToken cancellationToken)
+    {
+        if (server is null)
+        {
+            return path!;
+        }
+
+        using ServerConnection connection = await server.ConnectAsync(cancellationToken);
+        PrivateFiles.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(download))!);
+        await SnapshotDownload.RunAsync(connection, download, new DownloadProgress(), cancellationToken);
+        return download;
+    }
+
+    private EtcdDirectory? OpenDirectory() => Directory.Exists(path) ? new EtcdDirectory(path) : null;
+
+    private RestoreOptions Options(EtcdDirectory? etcd)
+    {
+        var options = new RestoreOptions
+        {
+            SkipChecksum = SkipsChecksum,
+            Progress = new RestoreProgress(),
+            LeaseSecondsMin = server is null ? 0 : LeaseSecondsMin,
+        };
+        return etcd?.Complete(options) ?? options;
+    }
+
+    private void DeleteDownload(string file)
+    {
+        if (server is not null)
+        {
+            File.Delete(file);
+        }
+    }
+}

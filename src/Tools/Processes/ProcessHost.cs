@@ -1,0 +1,42 @@
+using Keelson.Hosting;
+using Keelson.StoreServer.Logging;
+
+namespace Keelson.Tools.Processes;
+
+/// <summary>Connects a server to this process: its signals, console, clock and service manager.</summary>
+internal sealed class ProcessHost : IDisposable
+{
+    private readonly HeapTrimmer _heap = new();
+    private readonly Stream _output = LogTargets.Open(["stderr"], null, TimeProvider.System);
+
+    public ProcessHost(string name, string logLevel) => Logger = new(_output, logLevel, name, TimeProvider.System);
+
+    /// <summary>For commands that have no log.</summary>
+    public static HostContext Console => new(TimeProvider.System)
+    {
+        Output = System.Console.Out,
+        Warnings = System.Console.Error,
+    };
+
+    public StopSignals Signals { get; } = new();
+
+    public JsonLineLogger Logger { get; }
+
+    public HostContext Context => Console with
+    {
+        LoggerOf = Logger.For,
+        RequestRestart = StopSignals.Restart,
+        IsRestarting = static () => StopSignals.IsRestarting,
+        IsMachineStopping = Systemd.IsMachineStoppingAsync,
+        ExtendStop = more => Logger.LogWarnings(Systemd.ExtendStop(more)),
+    };
+
+    public void NotifyReady() => Logger.LogWarnings(Systemd.NotifyReady());
+
+    public void Dispose()
+    {
+        Logger.Dispose();
+        _output.Dispose();
+        _heap.Dispose();
+    }
+}

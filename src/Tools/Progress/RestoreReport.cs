@@ -1,0 +1,19 @@
+using Keelson.Store;
+
+namespace Keelson.Tools.Progress;
+
+/// <summary>What commands print of a restoration.</summary>
+internal static class RestoreReport
+{
+    public static async Task WriteAsync(RestoreResult restored, string directory)
+    {
+        await Console.Out.WriteLineAsync(
+            $"restored revision {restored.Revision}: {restored.Versions} versions, {restored.Leases} leases, "
+            + $"compact revision {restored.CompactRevision}, into {directory}");
+        if (restored.AuthWasEnabled)
+        {
+            await Console.Error.WriteLineAsync(
+                "authentication was enabled in the backup: the server asks for its users and their passwords");
+        }
+    }
+}

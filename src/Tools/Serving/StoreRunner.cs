@@ -1,0 +1,47 @@
+using Keelson.StoreServer;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Options;
+using Keelson.Tools.Processes;
+
+namespace Keelson.Tools.Serving;
+
+/// <summary>Runs a store node until it fails or a signal arrives, and returns the exit code.</summary>
+internal static class StoreRunner
+{
+    /// <param name="serve">The node's options; their warnings are logged.</param>
+    /// <exception cref="IOException">A log file cannot be written.</exception>
+    public static async Task<int> RunAsync(OptionsReading.Serve serve)
+    {
+        var signals = new StopSignals();
+        using var heap = new HeapTrimmer();
+        await using var output = LogTargets.Open(
+            serve.Options.LogOutputs,
+            serve.Options.HasLogRotation ? serve.Options.LogRotationJson : null,
+            TimeProvider.System);
+        using var logger = new JsonLineLogger(output, serve.Options.LogLevel, "StoreServer", TimeProvider.System)
+        {
+            IsConsole = serve.Options.LogFormat == "console",
+        };
+        logger.LogWarnings(serve.Warnings);
+        StoreNode? node = await StoreNode.StartAsync(serve.Options, logger, signals.Token);
+        if (node is null)
+        {
+            return signals.Received.IsCompleted ? ExitCode.Success : ExitCode.Failure;
+        }
+
+        await using (node)
+        {
+            // Even a removed member reports ready: systemd treats an earlier exit as a failure, and restarts it.
+            logger.LogWarnings(Systemd.NotifyReady());
+
+            Task first = await Task.WhenAny(signals.Received, node.Failed, node.Removed);
+            if (first != node.Failed)
+            {
+                await node.StopAsync(first == signals.Received ? await signals.Received : StoreNode.RemovedReason);
+            }
+
+            // A removed member exits with success, as etcd's does, so that service managers do not restart it.
+            return first == node.Failed ? ExitCode.Failure : ExitCode.Success;
+        }
+    }
+}

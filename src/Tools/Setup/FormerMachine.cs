@@ -1,0 +1,131 @@
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Settings;
+using Keelson.Tools.Units;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>
+/// How the machine in a data directory has run so far, also under a version that recorded less of that.
+/// </summary>
+/// <param name="Unit">Null if no service runs this directory.</param>
+internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
+{
+    /// <summary>These flags are found anew at each setup, or were for one start.</summary>
+    private static readonly string[] NotKept =
+        [FlagNames.DataDirectory, FlagNames.Runtime, InheritedFlags.Without, FlagNames.TakeOver];
+
+    /// <summary>These flags suit a machine in any role and cluster.</summary>
+    private static readonly string[] KeptAfterLeaving = [FlagNames.NodeName, ConfigFile.Flag];
+
+    private static readonly UnitFolder Folder = new(UnitFolder.Default);
+
+    public static FormerMachine In(string directory) =>
+        new(directory, DataDirectories.FindInstalled() == directory ? InstalledUnit.Find(Folder) : null);
+
+    /// <summary>The socket of its container runtime; null if it has none, or that is not recorded.</summary>
+    public string? FindRuntime()
+    {
+        // The recorded runtime may be older than the unit's, since version 0.3 does not update the record.
+        if (Unit?.Flags.Find(FlagNames.Runtime) is [_, ..] named)
+        {
+            return ContainerRuntimes.PathOf(named);
+        }
+
+        return HintFile.Runtime.Read(Directory) is [[_, ..] last] ? last : null;
+    }
+
+    /// <summary>The name of its node and store member; null if that is not recorded.</summary>
+    public string? FindName() => MachineFile.Find(Directory)?.Name ?? FindLastFlags().Find(FlagNames.NodeName);
+
+    /// <summary>
+    /// The flags with which the machine has run. Without them it could get another name, other
+    /// ranges or an empty store, or lose the keys of its Secrets.
+    /// </summary>
+    public FlagSet FindKeptFlags()
+    {
+        // People change the flags in either file, or with `keelson install`. The files' times cannot say which changed
+        // last, because clocks are set.
+        bool hasUnitChanged =
+            Unit is not null && !Unit.Flags.ToWords().SequenceEqual(HintFile.UnitFlags.Read(Directory));
+        bool usesFile = HintFile.KeptFlags.IsIn(Directory) && !hasUnitChanged;
+        return Keepable(usesFile ? FlagSet.Parse(HintFile.KeptFlags.Read(Directory)) : FindLastFlags());
+    }
+
+    /// <summary>Saves what would be lost with the unit.</summary>
+    public void Record()
+    {
+        if (FindRuntime() is { } runtime)
+        {
+            ContainerRuntimes.Record(runtime, Directory, ProcessHost.Console);
+        }
+
+        Keep(FindKeptFlags());
+    }
+
+    /// <summary>Makes these the flags that the next setup keeps.</summary>
+    public void Keep(FlagSet flags)
+    {
+        HintFile.KeptFlags.Write(Directory, Keepable(flags).ToWords());
+        HintFile.UnitFlags.Write(Directory, Unit?.Flags.ToWords() ?? []);
+    }
+
+    /// <summary>
+    /// After a restore, the machine keeps its own flags, and the backup decides those of the cluster.
+    /// </summary>
+    /// <param name="before">The machine's flags before the restore.</param>
+    public void KeepAfterRestore(FlagSet before, BackupManifest manifest, SharedFlags shared)
+    {
+        if (before.Count == 0 && Unit is null)
+        {
+            return;
+        }
+
+        FlagSet flags = [.. before.Where(flag => shared.Find(flag.Name) is null), .. FlagSet.Parse(manifest.Flags)];
+        Keep(flags.Where(flag => RestorePlan.Keeps(shared, flag.Name)));
+    }
+
+    private static FlagSet Keepable(FlagSet flags) =>
+        [.. from flag in flags where !NotKept.Contains(flag.Name) select flag.InOneWord()];
+
+    private FlagSet FindLastFlags()
+    {
+        MachineFile? machine = MachineFile.Find(Directory);
+        if (machine is { HasJoined: true })
+        {
+            return Unit?.Flags ?? FlagSet.Parse(HintFile.Command.Read(Directory).Skip(1));
+        }
+
+        if (File.Exists(Path.Combine(Directory, MachineDirectory.LockFile))
+            && !Path.Exists(Path.Combine(Directory, "pki")))
+        {
+            // The machine has left its cluster, whose users and ranges must not follow it into the next.
+            return Unit?.Flags.Named(KeptAfterLeaving) ?? [];
+        }
+
+        if (!File.Exists(Path.Combine(Directory, "admin.kubeconfig")))
+        {
+            // No cluster has run here yet, or it was restored, and then its flags are typed.
+            return Unit?.Flags ?? [];
+        }
+
+        FlagSet flags = Unit?.Flags ?? FlagSet.Parse(HintFile.Command.Read(Directory).Skip(1));
+        if (flags.Count == 0)
+        {
+            // Version 0.3 was started by hand, and has recorded only this much.
+            flags = FlagSet.Parse(HintFile.Flags.Read(Directory));
+            if (machine is not null)
+            {
+                flags = [.. flags, new(FlagNames.NodeName, machine.Name)];
+            }
+        }
+
+        // A cluster that listened on its own machine is not opened to the network.
+        return machine is null ? flags.WithDefaults([new(FlagNames.BindAddress, "127.0.0.1")]) : flags;
+    }
+}

@@ -1,0 +1,94 @@
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Text;
+using Keelson.Store;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Progress;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>Restores a cluster into a data directory, and says how to start it.</summary>
+internal static class MachineRestore
+{
+    private const string OtherMachines = """
+
+        Stop the old masters that still run. Then, once this one does:
+          masters  `keelson leave --force` on an old one, and the line of `keelson token create --master`
+          nodes    `keelson reconnect ADDRESS:PORT` on each, if this master has a new address
+          others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
+        """;
+
+    /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>
+    public static string? FindSetUp() =>
+        DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
+
+    public static async Task<int> RunAsync(string file, string directory, SharedFlags shared, CancellationToken stop)
+    {
+        var former = FormerMachine.In(directory);
+        (string? name, FlagSet kept) = FindOwnFlags(former);
+        (BackupManifest manifest, RestoreResult store, string? replaced) =
+            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
+        former.KeepAfterRestore(kept, manifest, shared);
+        await Console.Out.WriteLineAsync($"""
+            restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
+            {DescribeFiles(directory, replaced)}
+
+            This starts it with the cluster's flags:
+              {DescribeStart(manifest, former, name, shared)}
+            """);
+        await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
+        if (ClusterSettings.Parse(manifest.Flags).StoreUrls is { } endpoints)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The objects were in the store at {endpoints}; now the master has them.");
+        }
+
+        if (store.AuthWasEnabled)
+        {
+            await Console.Error.WriteLineAsync(
+                "That store had users, and this one asks for them too: `etcdctl auth disable` as its root ends that.");
+        }
+
+        return ExitCode.Success;
+    }
+
+    /// <param name="name">The machine's name so far. Under another name, its node would end its pods.</param>
+    private static string DescribeStart(BackupManifest manifest, FormerMachine former, string? name, SharedFlags shared)
+    {
+        string directory = former.Directory;
+        string[] own = name is null || name == MachineSettings.HostName ? [] : [$"{FlagNames.NodeName}={name}"];
+        if (FindSetUp() == directory)
+        {
+            IEnumerable<string> flags = RestorePlan.LineOf(shared, manifest, directory, null).Skip(2);
+            return ShellLine.Of(["keelson", "setup", .. flags, .. own]);
+        }
+
+        string? runtime = former.FindRuntime() ?? ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists);
+        return ShellLine.Of([.. RestorePlan.LineOf(shared, manifest, directory, runtime), .. own]);
+    }
+
+    private static string DescribeFiles(string directory, string? replaced) =>
+        (replaced is null ? "" : $"The former store and keys are in {replaced}: delete that when all is well.\n")
+        + (Directory.Exists(Path.Combine(directory, "node"))
+            ? "This node's pods and volumes are kept as they are."
+            : "A backup has no volumes. Keep node/volumes of the former data directory, or move it into this one.");
+
+    /// <summary>What belongs to the machine, not to its cluster, outlasts the restore.</summary>
+    private static (string? Name, FlagSet Flags) FindOwnFlags(FormerMachine former)
+    {
+        try
+        {
+            return (former.FindName(), former.FindKeptFlags());
+        }
+        catch (IOException exception)
+        {
+            // Damage to the former state must not prevent its replacement.
+            Console.Error.WriteLine($"this machine's former name and flags are not known: {exception.Message}");
+            return (null, []);
+        }
+    }
+}

@@ -1,0 +1,211 @@
+using Keelson.Base;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Installation;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+using Keelson.Tools.Machines;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Settings;
+using Keelson.Tools.Units;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>Checks the machine, installs the unit of its master or node, and waits until that is ready.</summary>
+internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFlags shared)
+{
+    /// <summary>The first encryption of Secrets takes seconds, unless it waits for another master.</summary>
+    private static readonly TimeSpan RotationTimeout = TimeSpan.FromMinutes(1);
+
+    private readonly MachineSettings _settings = plan.Machine!;
+    private readonly string _directory = plan.Directory!;
+
+    private bool RunsContainerd => plan.Runtime == OwnContainerd.Socket;
+
+    private string NodeName => _settings.Name
+        ?? (_settings.Join is null ? null : MachineFile.Find(_directory)?.Name) ?? MachineSettings.HostName;
+
+    public async Task<int> RunAsync(bool ignoresFaults, TimeSpan timeout)
+    {
+        UnitInstaller.RequireRole(plan, "setup");
+        Systemd.RequireControl();
+        await CheckAsync(ignoresFaults);
+        var folder = new UnitFolder(UnitFolder.Default);
+        folder.RequireWritable(plan.Role);
+        await RequireReplaceableAsync(folder);
+        Uninstallation.Cancel();
+        if (Directory.Exists(_directory))
+        {
+            former.Record();
+        }
+
+        if (RunsContainerd)
+        {
+            await Console.Out.WriteLineAsync($"starting {OwnContainerd.Unit}");
+            await ContainerdUnit.StartAsync(new OwnContainerd(_directory), folder);
+        }
+
+        int code = await InstallAsync(new UnitInstaller(folder, shared));
+        if (code == ExitCode.Success)
+        {
+            InstalledUnit installed = InstalledUnit.Find(folder)!;
+            (former with { Unit = installed }).Keep(installed.Flags);
+            HintFile.SetUp.Write(_directory, []);
+            DataDirectories.Forget(former.Directory);
+            await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
+            await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
+            await WaitForEncryptionAsync();
+            return await ToolRunner.RunOnClusterAsync(DescribeAsync);
+        }
+
+        return code;
+    }
+
+    private async Task CheckAsync(bool ignoresFaults)
+    {
+        IReadOnlyList<Finding> findings = await new Preflight(TimeProvider.System).RunAsync(
+            await FindNeedsAsync() with
+            {
+                RunsContainerd = RunsContainerd,
+                IsRunning = await IsRunningAsync(),
+            });
+        await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n");
+        if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
+        {
+            throw new IOException("nothing was installed. Fix the faults above, or add --ignore-checks");
+        }
+    }
+
+    /// <summary>A machine that is going to join asks its cluster.</summary>
+    /// <exception cref="IOException">The cluster does not respond.</exception>
+    private async Task<MachineNeeds> FindNeedsAsync()
+    {
+        if (_settings.Join is not { } join)
+        {
+            return new MachineNeeds(PortsOf(_settings.Cluster), _settings.Cluster.Ranges);
+        }
+
+        MachineFile? machine = MachineFile.Find(_directory);
+        if (machine is not null || join is not { Masters: [_, ..], CAHash: { } hash })
+        {
+            return new MachineNeeds(PortsOf(machine is { IsMaster: true } ? machine.Cluster : null), []);
+        }
+
+        JoinConnection master = await JoinConnection.OpenAsync(join.ParseMasters(), hash, "", TimeProvider.System);
+        int port = new Uri($"https://{master.Server}").Port;
+        MachineSettings joined = _settings with { Inherited = [new(FlagNames.ApiPort, $"{port}")] };
+        return new MachineNeeds(PortsOf(joined.IsMaster ? joined.Cluster : null), master.Info.Ranges);
+    }
+
+    /// <param name="master">Null for a node.</param>
+    private static int[] PortsOf(ClusterSettings? master) => master switch
+    {
+        null => [KubeletEndpoint.DefaultPort],
+        { StoreUrls: null } => [master.ApiPort, master.PeerPort, KubeletEndpoint.DefaultPort],
+        // An external store on this machine has the peer port itself.
+        _ => [master.ApiPort, KubeletEndpoint.DefaultPort],
+    };
+
+    /// <exception cref="IOException">
+    /// The new service would run pods twice, or would not be the one that runs.
+    /// </exception>
+    private async Task RequireReplaceableAsync(UnitFolder folder)
+    {
+        if (InstalledUnit.FindOverride(folder) is { } file)
+        {
+            throw new IOException(
+                $"{file} replaces the service's command, so a new one would have no effect: move its flags into "
+                + $"{ConfigFile.DefaultPath}, and remove its ExecStart lines");
+        }
+
+        var own = new OwnContainerd(_directory);
+        if (RunsContainerd && !own.IsConfigured && (Path.Exists(own.ConfigFile) || Path.Exists(own.RootFolder)))
+        {
+            throw new IOException($"{own.Folder} belongs to another containerd: name another --data-dir");
+        }
+
+        await new FormerRuntime(_directory, TimeProvider.System) { OfUnit = former.FindRuntime() }
+            .RequireNoOtherAsync(plan.Runtime!);
+    }
+
+    private async Task<int> InstallAsync(UnitInstaller installer)
+    {
+        UnitPlan settled = plan with { Program = ProgramFile.Settle(plan.Program, former.Unit?.Program) };
+        var systemd = new Systemctl(TimeProvider.System);
+        bool mustStop =
+            plan.Role == "join" && MachineFile.Find(_directory) is not null && plan.FindUnusablePath() is null;
+        bool isInterrupted = mustStop && await IsRunningAsync();
+        if (mustStop)
+        {
+            // The join needs the lock of the directory, which the service holds.
+            await systemd.StopAsync(ServiceStart.Unit);
+        }
+
+        int code = await installer.InstallAsync(settled);
+        if (code != ExitCode.Success && isInterrupted)
+        {
+            // A line that is refused must not leave the machine down.
+            await systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
+        }
+
+        return code;
+    }
+
+    private static async Task<bool> IsRunningAsync()
+    {
+        string state = await new Systemctl(TimeProvider.System).ShowAsync(ServiceStart.Unit, "ActiveState");
+        return state is "active" or "activating";
+    }
+
+    /// <summary>Turning encryption on is a rotation of keys, which the service leads by itself.</summary>
+    private async Task WaitForEncryptionAsync()
+    {
+        bool IsPending() => HintFile.RotationKey.IsIn(_directory) || !SecretsKeyFile.Encrypts(_directory);
+        if (!_settings.EncryptsSecrets || !IsPending())
+        {
+            return;
+        }
+
+        await Console.Out.WriteLineAsync("waiting until all Secrets are encrypted");
+        for (TimeSpan waited = default; waited < RotationTimeout && IsPending(); waited += RetryDelays.UntilReady)
+        {
+            await Task.Delay(RetryDelays.UntilReady);
+        }
+    }
+
+    private async Task DescribeAsync()
+    {
+        MachineFile? machine = MachineFile.Find(_directory);
+        await Console.Out.WriteLineAsync(
+            $"\nThe {(machine is { IsMaster: false } ? "node" : "master")} {NodeName} is ready, and starts at "
+            + "every boot. `keelson status` checks it.");
+        if (plan.Role == "up")
+        {
+            await Console.Out.WriteLineAsync($"""
+
+                To use the cluster here, or from wherever you copy the output of `keelson kubeconfig`:
+                  export KUBECONFIG={Path.Combine(_directory, "admin.kubeconfig")}
+                  kubectl get nodes
+                """);
+        }
+
+        if (HintFile.RotationKey.IsIn(_directory))
+        {
+            await Console.Out.WriteLineAsync(
+                "\nA rotation of the cluster's keys is under way. Machines can join once `keelson status` no longer "
+                + "shows it.");
+        }
+        else if (plan.Role == "up" && machine is not null)
+        {
+            string join = await LocalMaster.Open(_directory, TimeProvider.System)
+                .CreateJoinCommandAsync(shared, isForMaster: false, ClusterAccess.NodeTtl);
+            await Console.Out.WriteLineAsync($"""
+
+                To add a node, run this on it within a day:
+                  {join}
+                `keelson token create` prints a new line, and with --master one for a master.
+                """);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Keelson.Hosting.Installation;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Units;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>Removes the service of a master or node, and keeps or deletes its data.</summary>
+internal static class ServiceRemoval
+{
+    /// <param name="named">The data directory; null for that of the service.</param>
+    public static async Task<int> RunAsync(string? named, bool deletesData)
+    {
+        string directory = Choose(named);
+        Systemd.RequireControl();
+        MachineFile? machine = MachineFile.Find(directory);
+        bool hasData = Directory.Exists(directory)
+            && (OwnFiles.IsDataDirectory(directory) || DataDirectories.FindInstalled() == directory);
+        var former = FormerMachine.In(directory);
+        await new Uninstallation(directory, ProcessHost.Console) { HasData = hasData }.RunAsync(former.FindRuntime());
+        string data = $"There is no data in {directory}; --data-dir names another directory.";
+        if (hasData)
+        {
+            data = deletesData ? await DeleteAsync(directory) : Keep(former, machine);
+        }
+
+        // Last: the unit tells a repetition where the data is.
+        var folder = new UnitFolder(UnitFolder.Default);
+        Array.ForEach(
+            Array.FindAll([ContainerdUnit.Role, "up"], role => File.Exists(folder.PathOf(role))), folder.Remove);
+        await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
+        await Console.Out.WriteLineAsync($"Keelson is uninstalled. {data}");
+        if (machine is not null)
+        {
+            await Console.Out.WriteLineAsync(
+                $"Other masters, if there are any, expect {machine.Name} back until you run "
+                + $"`keelson leave {machine.Name}` on one.");
+        }
+
+        return ExitCode.Success;
+    }
+
+    /// <exception cref="IOException">The directory is not the service's, or is none of Keelson.</exception>
+    private static string Choose(string? named)
+    {
+        string directory = named is null
+            ? DataDirectories.FindOfService()
+            : Path.TrimEndingDirectorySeparator(Path.GetFullPath(named));
+        string? installed = DataDirectories.FindInstalled();
+        if (installed is not null && installed != directory)
+        {
+            throw new IOException($"the installed service has {installed}, not {directory}: leave out --data-dir");
+        }
+
+        if (installed is null && named is not null && Directory.Exists(directory)
+            && !OwnFiles.IsDataDirectory(directory))
+        {
+            throw new IOException(
+                $"no master or node has its data in {directory}, so nothing was changed: name the directory that "
+                + "`keelson setup` had as --data-dir");
+        }
+
+        return directory;
+    }
+
+    /// <returns>What stays.</returns>
+    private static async Task<string> DeleteAsync(string directory)
+    {
+        await Console.Out.WriteLineAsync($"deleting the data in {directory}");
+        string[] rest = new DataRemoval(directory).Run();
+        DataDirectories.Forget(directory);
+        return "The program and its configuration file stay." + (rest.Length == 0 ? ""
+            : $"\nSo does what others made or you may still need, in {directory}: {string.Join(", ", rest)}.");
+    }
+
+    /// <summary>Records what only the unit knows.</summary>
+    /// <returns>How to go on.</returns>
+    private static string Keep(FormerMachine former, MachineFile? machine)
+    {
+        former.Record();
+        DataDirectories.Remember(former.Directory);
+        string setup = machine is { HasJoined: true } ? "keelson setup join" : "keelson setup";
+        return $"The data stays in {former.Directory}: `{setup}` goes on from it, and --delete-data deletes it.";
+    }
+}

@@ -1,0 +1,85 @@
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Text;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>The command that <c>keelson setup</c> installs: what was typed, and the defaults of a server.</summary>
+/// <param name="Kept">The part of the flags that the machine keeps from before.</param>
+internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Former)
+{
+    /// <param name="role">"up" or "join".</param>
+    /// <param name="readFile">Given a role and its flags, returns the flags that the configuration file adds.</param>
+    /// <exception cref="FormatException">The configuration file is invalid.</exception>
+    /// <exception cref="IOException">The machine has pods, and their runtime is not known.</exception>
+    public static async Task<SetupLine> OfAsync(string role, FlagSet typed, Func<string, FlagSet, FlagSet> readFile)
+    {
+        // The file's keys are checked against the role of the machine in the directory, so the directory comes first.
+        string? directory = ConfigFile.Find(typed, FlagNames.DataDirectory, PathKind.Folder);
+        if (directory is null)
+        {
+            directory = DataDirectories.FindOfService();
+            typed = [.. typed, new(FlagNames.DataDirectory, directory)];
+        }
+
+        var former = FormerMachine.In(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));
+        FlagSet earlier = former.FindKeptFlags().Without(typed);
+        // A kept --config names the file whose keys replace the other kept flags.
+        FlagSet config = earlier.Named(ConfigFile.Flag);
+        FlagSet ofFile = readFile(role, [.. typed, .. config]);
+        FlagSet kept = [.. config, .. earlier.Without(config).Without(ofFile)];
+        FlagSet flags = [.. typed, .. kept];
+        FlagSet chosen = [.. flags, .. ofFile];
+        if (!chosen.Has(FlagNames.Runtime))
+        {
+            flags = [.. flags, new(FlagNames.Runtime, await ChooseRuntimeAsync(former))];
+        }
+        else if (string.IsNullOrEmpty(chosen.Find(FlagNames.Runtime)))
+        {
+            throw new FormatException(
+                $"{FlagNames.Runtime} is empty: `keelson install` makes a service without a node");
+        }
+
+        if (role == "up" && !chosen.Has(FlagNames.BindAddress))
+        {
+            flags = [.. flags, new(FlagNames.BindAddress, "0.0.0.0")];
+        }
+
+        return new SetupLine(flags, kept, former);
+    }
+
+    /// <summary>The file is written first, so that a flag which a check refuses can be deleted from it.</summary>
+    public async Task TellKeptAsync()
+    {
+        if (Kept.Count == 0 || !Directory.Exists(Former.Directory))
+        {
+            return;
+        }
+
+        Systemd.RequireControl();
+        Former.Keep(Former.FindKeptFlags());
+        await Console.Out.WriteLineAsync(
+            $"keeping this machine's flags: {ShellLine.Of(Kept.ToWords())}\n"
+            + $"to drop one, delete its line in {HintFile.KeptFlags.PathIn(Former.Directory)}");
+    }
+
+    /// <summary>A machine that has been a node keeps its runtime, which has its pods and images.</summary>
+    private static async Task<string> ChooseRuntimeAsync(FormerMachine former)
+    {
+        var pods = new FormerRuntime(former.Directory, TimeProvider.System);
+        if ((former.FindRuntime() ?? await pods.FindAsync()) is { } known)
+        {
+            return known;
+        }
+
+        return pods.HasPods
+            ? throw new IOException(
+                $"{former.Directory} has pods, and does not say in which container runtime: name it with "
+                + $"{FlagNames.Runtime}, such as {ContainerRuntimes.DefaultSockets[0]}")
+            : OwnContainerd.Socket;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+using System.Text.Json;
+using Keelson.Base.Seams;
+using Keelson.Hosting.Text;
+using Keelson.Store.Backup;
+using Keelson.Store.Host.Snapshots;
+using Keelson.Tools.Processes;
+
+namespace Keelson.Tools.Stores;
+
+/// <summary>Prints the hash, revision and size of a snapshot in the formats of etcdutl.</summary>
+internal static class SnapshotSummary
+{
+    public static async Task<int> PrintAsync(string path, string form)
+    {
+        using IDiskFile file = SnapshotRestore.OpenSnapshot(path);
+        var snapshot = new SnapshotReader(file, path);
+        if (snapshot.HasTrailer)
+        {
+            snapshot.VerifyTrailer();
+        }
+
+        var status = SnapshotStatus.Read(snapshot);
+        await Console.Out.WriteAsync(form switch
+        {
+            "json" => Json(status) + "\n",
+            "table" => TextTable.Format(Columns(status), Row(status)),
+            _ => string.Join(", ", Row(status)) + "\n",
+        });
+        return ExitCode.Success;
+    }
+
+    // etcdutl 3.5 has no version column; it is only shown if the file has a version.
+    private static string[] Columns(SnapshotStatus status) =>
+    [
+        "HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE",
+        .. status.Version.Length > 0 ? ["VERSION"] : Array.Empty<string>(),
+    ];
+
+    private static string[] Row(SnapshotStatus status) =>
+    [
+        status.Hash.ToString("x", CultureInfo.InvariantCulture),
+        status.Revision.ToString(),
+        status.TotalKey.ToString(CultureInfo.InvariantCulture),
+        HumanBytes.Format(status.TotalSize),
+        .. status.Version.Length > 0 ? [status.Version] : Array.Empty<string>(),
+    ];
+
+    private static string Json(SnapshotStatus status)
+    {
+        using var bytes = new MemoryStream();
+        using (var json = new Utf8JsonWriter(bytes))
+        {
+            json.WriteStartObject();
+            json.WriteNumber("hash", status.Hash);
+            json.WriteNumber("revision", status.Revision.Value);
+            json.WriteNumber("totalKey", status.TotalKey);
+            json.WriteNumber("totalSize", status.TotalSize);
+            json.WriteString("version", status.Version);
+            json.WriteEndObject();
+        }
+
+        return System.Text.Encoding.UTF8.GetString(bytes.ToArray());
+    }
+}

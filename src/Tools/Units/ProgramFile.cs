@@ -1,0 +1,50 @@
+using System.Runtime.CompilerServices;
+
+namespace Keelson.Tools.Units;
+
+/// <summary>Gives the program a lasting place, and lets the shell find the one that the service runs.</summary>
+internal static class ProgramFile
+{
+    /// <summary>Where a copy goes. It comes before the package's program in the path.</summary>
+    private const string Copied = "/usr/local/bin/keelson";
+
+    private const string Packaged = "/usr/bin/keelson";
+
+    /// <summary>A program that was unpacked in a home or temporary directory would not be there for long.</summary>
+    /// <param name="former">The program of the installed unit; null if there is none.</param>
+    /// <returns>The words that start the program from now on.</returns>
+    public static IReadOnlyList<string> Settle(IReadOnlyList<string> program, string? former)
+    {
+        if (program is [Packaged] && new FileInfo(Copied) is { Exists: true, LinkTarget: null })
+        {
+            GiveWayToPackage(isOurs: former == Copied);
+        }
+
+        if (RuntimeFeature.IsDynamicCodeSupported || program[0].Split('/') is ["", "usr" or "opt", ..])
+        {
+            return program;
+        }
+
+        Directory.CreateDirectory(Path.GetDirectoryName(Copied)!);
+        File.Delete($"{Copied}.new");
+        File.Copy(program[0], $"{Copied}.new");
+        File.Move($"{Copied}.new", Copied, overwrite: true);
+        Console.Out.WriteLine($"copied this program to {Copied}");
+        return [Copied];
+    }
+
+    /// <summary>A link takes the copy's place, because other units and open shells know that path.</summary>
+    private static void GiveWayToPackage(bool isOurs)
+    {
+        const string Kept = $"{Copied}.before-package";
+        if (!isOurs || Path.Exists(Kept))
+        {
+            Console.Error.WriteLine($"{Copied} hides the package's program: `ln -sf {Packaged} {Copied}` ends that");
+            return;
+        }
+
+        File.Move(Copied, Kept);
+        File.CreateSymbolicLink(Copied, Packaged);
+        Console.Out.WriteLine($"{Copied} now leads to the package's program; the former one is {Kept}");
+    }
+}
