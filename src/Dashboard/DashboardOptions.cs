@@ -2,7 +2,7 @@ using Keelson.Client.Connections;
 
 namespace Keelson.Dashboard;
 
-/// <param name="Server">With the credentials of whoever looks at the page.</param>
+/// <param name="Server">A connection with the credentials of whoever looks at the page.</param>
 /// <param name="ServerName">Shown as the cluster's name.</param>
 internal sealed record DashboardOptions(HttpConnection Server, string ServerName)
 {

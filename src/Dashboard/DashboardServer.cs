@@ -26,7 +26,7 @@ internal sealed class DashboardServer : IAsyncDisposable
 
     /// <exception cref="IOException">The port is in use.</exception>
     /// <exception cref="HttpRequestException">The API server does not respond.</exception>
-    /// <exception cref="Client.ApiException">It does not accept the user.</exception>
+    /// <exception cref="Client.ApiException">The API server does not accept the user.</exception>
     public static async Task<DashboardServer> StartAsync(DashboardOptions options)
     {
         var view = new ClusterView(new ClusterSummary(options.ServerName, options.Namespace));

@@ -107,7 +107,11 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             await Task.WhenAny(stopping, Task.Delay(RetryDelays.UntilReady, _context.Time));
         }
 
-        await (_store?.StopAsync(reason) ?? Task.CompletedTask);
+        if (_store is not null)
+        {
+            await _store.StopAsync(reason);
+        }
+
         await stopping;
     }
 
@@ -117,7 +121,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         // A cancelled start may hang on an external store. It is cleaned up when it ends, and delays no exit.
         bool isAbandoned = !_starting.IsCompleted;
         Task disposing = DisposeServicesAsync();
-        await (isAbandoned ? Task.CompletedTask : disposing);
+        if (!isAbandoned)
+        {
+            await disposing;
+        }
     }
 
     private async Task DisposeServicesAsync()
@@ -136,7 +143,11 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         }
 
         // Before the store starts: a master that becomes a member and then exits may cost the majority.
-        await (_runtime?.RunEarlyAsync(cancellation) ?? Task.CompletedTask);
+        if (_runtime is not null)
+        {
+            await _runtime.RunEarlyAsync(cancellation);
+        }
+
         SpareSpace.ReleaseIfNeeded(Directory);
         _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
         // The store's own lock is enough for a single machine.

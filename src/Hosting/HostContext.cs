@@ -6,7 +6,7 @@ namespace Keelson.Hosting;
 /// <summary>What hosted components take from their process. By default they are silent, and never restart.</summary>
 internal sealed record HostContext(TimeProvider Time)
 {
-    /// <summary>The clock by which clients check certificates, if that is another one.</summary>
+    /// <summary>The clock by which clients check certificates; null to use the host's clock.</summary>
     public TimeProvider? CertificateTime { get; init; }
 
     /// <summary>Returns the logger of a component, by its name.</summary>

@@ -64,7 +64,11 @@ internal sealed class MasterKeys : IAsyncDisposable
             {
                 bool isDone = (await plans.ReadAsync(stop)).Plan?.Kind != RotationKind.SecretsKey
                     && SecretsKeyFile.Encrypts(directory);
-                await (isDone ? Task.CompletedTask : rotation.RunAsync(RotationKind.SecretsKey));
+                if (!isDone)
+                {
+                    await rotation.RunAsync(RotationKind.SecretsKey);
+                }
+
                 _context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
                 return;
             }

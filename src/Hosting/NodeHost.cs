@@ -35,7 +35,11 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
     {
         await using var monitor = AddressMonitor.Start(options.AddressTracking, context);
         _access.Servers.Learn(HintFile.Masters.ReadEndPoints(_node.DataDirectory).Where(master => master.Port > 0));
-        await (CreateCredentials()?.PrepareAsync(stop) ?? Task.CompletedTask);
+        if (CreateCredentials() is { } credentials)
+        {
+            await credentials.PrepareAsync(stop);
+        }
+
         await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {

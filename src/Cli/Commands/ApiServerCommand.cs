@@ -47,7 +47,11 @@ internal static class ApiServerCommand
                 await ApiServerNode.StartAsync(options, store, process.Logger).WaitAsync(stop);
             await using ControlPlaneComponents? components =
                 parts is null ? null : new(server, metrics: null, process.Context);
-            await (components?.StartAsync(parts!, runtime: null, hasRunBefore: false) ?? Task.CompletedTask);
+            if (components is not null)
+            {
+                await components.StartAsync(parts!, runtime: null, hasRunBefore: false);
+            }
+
             ready.SetResult();
             await PrintReadyAsync(server, flags);
             process.NotifyReady();

@@ -88,7 +88,7 @@ internal static class ApiServerFlags
             // The store is remote and has its own quota.
             HistoryBytesMax = 0,
             TaintsNewNodes = true,
-            // Who brings the keys expects this from kube-controller-manager, or from nobody.
+            // Users who bring their own keys leave this check to kube-controller-manager, if they run it.
             ChecksPolicyTypes = certificates is not null || components is { HasScheduler: true },
             RequestTimeout = flags.ReadDuration(Timeout),
             ServesBetaDevices = FeatureGateFlags.WantsBetaDevices(flags),

@@ -8,7 +8,7 @@ namespace Keelson.Cli.Commands;
 /// <summary>Runs a command that is a client of an API server until a signal arrives.</summary>
 internal static class ClusterRunner
 {
-    /// <param name="name">Of the command, for its log.</param>
+    /// <param name="name">The command's name, for its log.</param>
     /// <param name="work">
     /// Ends when it is cancelled. It begins again if it fails for lack of an API server or a container runtime.
     /// </param>

@@ -6,7 +6,7 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson status</c>: the cluster's health, as this machine sees it.</summary>
 internal static class StatusCommand
 {
-    /// <summary>For the second look.</summary>
+    /// <summary>The timeout when slow servers are queried again.</summary>
     private static readonly TimeSpan PatientTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Long enough for an election.</summary>

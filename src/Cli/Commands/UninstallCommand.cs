@@ -9,7 +9,8 @@ internal static class UninstallCommand
     {
         var directory = Define.Folder("--data-dir", "Data directory. Defaults to that of the service.");
         var deletes = Define.Switch(
-            "--delete-data", "Also delete this cluster's store, keys, volumes, images and backups in the data directory.");
+            "--delete-data",
+            "Also delete this cluster's store, keys, volumes, images and backups in the data directory.");
         var command = new Command("uninstall", "Remove the service with its pods, mounts, rules and links")
         {
             deletes, directory,

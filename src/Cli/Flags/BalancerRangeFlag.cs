@@ -11,7 +11,7 @@ internal static class BalancerRangeFlag
 
     private const string Name = "--load-balancer-range";
 
-    /// <summary>Its value is null if it is not given.</summary>
+    /// <summary>The option's value is null if the flag is not given.</summary>
     /// <param name="otherwise">A sentence on what happens then.</param>
     public static Option<BalancerAddresses?> Create(string otherwise) => new Option<BalancerAddresses?>(Name)
     {

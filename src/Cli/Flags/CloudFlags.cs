@@ -17,7 +17,7 @@ internal static class CloudFlags
     public static Option<string> ProviderId { get; } =
         Define.Text("--provider-id", "", "ID of this machine at its cloud provider.");
 
-    /// <param name="address">Of <c>--node-ip</c>.</param>
+    /// <param name="address">The value of <c>--node-ip</c>.</param>
     public static CloudMembership? ReadMembership(ParseResult flags, string? address) =>
         flags.GetValue(Provider) is { Length: > 0 } ? new(flags.GetValue(ProviderId) ?? "", address ?? "") : null;
 }

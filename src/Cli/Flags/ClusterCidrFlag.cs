@@ -5,7 +5,9 @@ namespace Keelson.Cli.Flags;
 /// <summary><c>--cluster-cidr</c>, for each command that gives nodes their ranges.</summary>
 internal static class ClusterCidrFlag
 {
-    /// <summary>Its value is null if it is not given, and otherwise has one network or one of each family.</summary>
+    /// <summary>
+    /// The option's value is null if the flag is not given, and otherwise has one network or one of each family.
+    /// </summary>
     public static Option<IReadOnlyList<IPNetwork>?> Create(string description) =>
         new Option<IReadOnlyList<IPNetwork>?>(FlagNames.PodRanges)
         {

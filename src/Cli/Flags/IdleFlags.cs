@@ -11,7 +11,7 @@ internal static class IdleFlags
 {
     private const string Store = FlagNames.StoreUrls;
 
-    /// <summary>A flag, and those that mean nothing without it.</summary>
+    /// <summary>A flag, and the flags that mean nothing without it.</summary>
     private static readonly (string Topic, string Needed, string[] Flags)[] Needs =
     [
         ("audit", "--audit-policy-file", [
@@ -36,7 +36,7 @@ internal static class IdleFlags
 
     public static IEnumerable<Trouble> Find(ParseResult flags, ControlPlaneOptions options)
     {
-        // A master that joined has inherited these from the first, which is where they are corrected.
+        // A master that joined has inherited these flags from the first master, which is where they are corrected.
         foreach ((string topic, string needed, string[] dependent) in options.HasJoined ? [] : Needs)
         {
             if (FindGiven(flags, needed) is null && FindGiven(flags, dependent) is { } name)

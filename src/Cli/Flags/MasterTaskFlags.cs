@@ -90,7 +90,7 @@ internal static class MasterTaskFlags
             ? $"{Encrypts.Name} keeps its own configuration: leave it out, or {FlagNames.EncryptionFile}"
         : FindAddressError(options);
 
-    /// <summary>Whoever gives these believes that there are backups, or copies of them.</summary>
+    /// <summary>Whoever gives these flags believes that there are backups, or copies of them.</summary>
     private static IEnumerable<Trouble> FindIdle(ParseResult flags)
     {
         bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
@@ -117,7 +117,7 @@ internal static class MasterTaskFlags
         }
 
         S3Location place = S3.Read(url, option => flags.GetValue<string?>(option.Name));
-        // Refused at the start, and not hours later.
+        // A bad key is refused at the start, and not hours later.
         _ = new BackupCipher(place.KeyFile);
         return new S3Backups(place, TimeProvider.System);
     }

@@ -38,7 +38,7 @@ internal sealed class NetworkFlags
         .Accepting(static text => Uri.CheckHostName(text) == UriHostNameType.Dns, "a domain such as cluster.local")
         .Shared(FlagSharing.AllMachines);
 
-    /// <param name="hasAll">Otherwise only the service proxy works, unless more is asked for.</param>
+    /// <param name="hasAll">If false, only the service proxy works, unless more is asked for.</param>
     /// <param name="hasPages">The default ports for health and metrics are opened unless flags say otherwise.</param>
     public NetworkFlags(bool hasAll, bool hasPages)
     {

@@ -53,7 +53,7 @@ internal sealed class ProxyFlags
             return ExitCode.Success;
         });
 
-    /// <exception cref="IOException">It is not an address.</exception>
+    /// <exception cref="IOException">The flag's value is not an address.</exception>
     public IPEndPoint ReadListen(ParseResult flags) => ReadAddress(_listen.Name, flags.GetRequiredValue(_listen));
 
     /// <exception cref="IOException">An endpoint is not an address, or the DNS names none.</exception>

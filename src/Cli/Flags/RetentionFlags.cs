@@ -4,10 +4,12 @@ using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
 
-/// <summary>How long an API server keeps events and history. The first two flags are kube-apiserver's.</summary>
+/// <summary>How long an API server keeps events and the change log. The first two flags are kube-apiserver's.</summary>
 internal static class RetentionFlags
 {
-    /// <summary>A server that was not asked for a history must not delete that of others in the same store.</summary>
+    /// <summary>
+    /// A server that was not asked for a change log must not delete the log of other servers in the same store.
+    /// </summary>
     public const string Off = "off";
 
     private static readonly Option<string> EventTtl = Define.Duration(

@@ -3,7 +3,7 @@ namespace Keelson.Cli.Flags;
 /// <summary>The flags of kube-apiserver that change nothing in Keelson, by their names without dashes.</summary>
 internal static class UnusedApiFlags
 {
-    /// <summary>They tune caches, batches, timeouts, logs and metrics that work differently here.</summary>
+    /// <summary>These flags tune caches, batches, timeouts, logs and metrics that work differently here.</summary>
     private static readonly string[] Tuning = Words("""
         allow-metric-labels allow-metric-labels-manifest audit-log-batch-buffer-size audit-log-batch-max-size
         audit-log-batch-max-wait audit-log-batch-throttle-burst audit-log-batch-throttle-qps
@@ -32,7 +32,7 @@ internal static class UnusedApiFlags
         min-compatibility-version tls-curve-preferences
         """);
 
-    /// <summary>With the values that describe what Keelson does.</summary>
+    /// <summary>These flags take only the values that describe what Keelson does.</summary>
     private static readonly Dictionary<string, string[]> Fixed = new()
     {
         ["aggregator-reject-forwarding-redirect"] = ["true"],

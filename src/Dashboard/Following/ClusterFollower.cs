@@ -13,7 +13,7 @@ using Keelson.Objects.StorageV1;
 
 namespace Keelson.Dashboard.Following;
 
-/// <summary>Keeps the view current: the objects, the history's news, and whether the API server responds.</summary>
+/// <summary>Keeps the view current: the objects, the change log, and whether the API server responds.</summary>
 internal sealed class ClusterFollower(HttpConnection server, ClusterView view, TimeProvider time)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
@@ -44,7 +44,7 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
                 FollowAsync<PersistentVolumeClaim>(ClaimRows.Of),
                 FollowAsync<StorageClass>(ClaimRows.Of),
                 FollowAsync<Event>(EventRows.Of, "type=Warning"),
-                FollowHistoryAsync(stop),
+                FollowChangeLogAsync(stop),
                 KeepCheckingAsync(stop));
         }
         catch (Exception) when (stop.IsCancellationRequested)
@@ -54,7 +54,7 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
     }
 
     /// <exception cref="HttpRequestException">The server does not respond.</exception>
-    /// <exception cref="ApiException">It refuses the user.</exception>
+    /// <exception cref="ApiException">The API server refuses the user.</exception>
     public async Task CheckAsync(CancellationToken stop)
     {
         using var timeout = new CancellationTokenSource(CheckTimeout, time);
@@ -94,7 +94,7 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
     }
 
     /// <summary>Only counts: the page asks for the changes that it shows.</summary>
-    private async Task FollowHistoryAsync(CancellationToken stop)
+    private async Task FollowChangeLogAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -113,7 +113,10 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
             catch (Exception exception) when (!stop.IsCancellationRequested)
             {
                 // The page gets the same error when it lists.
-                delay = exception is ApiException { Code: 403 or 404 } ? RetryDelays.WithoutEvent : delay;
+                if (exception is ApiException { Code: 403 or 404 })
+                {
+                    delay = RetryDelays.WithoutEvent;
+                }
             }
 
             await Task.Delay(delay, time, stop);

@@ -19,6 +19,6 @@ internal sealed record ClusterSummary(string Server, string Namespace)
     { get; init; } = ImmutableSortedDictionary<string,
     string>.Empty;
 
-    /// <summary>Rises when the history has new changes.</summary>
+    /// <summary>Rises when the change log has new entries.</summary>
     public long History { get; init; }
 }

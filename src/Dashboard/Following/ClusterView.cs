@@ -90,8 +90,11 @@ internal sealed class ClusterView(ClusterSummary state)
         {
             lock (view._lock)
             {
-                _changed =
-                    _changed.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _changed;
+                if (_changed.Task.IsCompleted)
+                {
+                    _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                }
+
                 string[] ids = [.. unseen.Take(RowsPerMessageMax)];
                 unseen.ExceptWith(ids);
                 json.WriteStartObject();

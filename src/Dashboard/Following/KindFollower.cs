@@ -28,7 +28,11 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
             TimeSpan delay = RetryDelays.AfterFailure;
             try
             {
-                _version = _version.Length > 0 ? _version : await ListAsync(stop);
+                if (_version.Length == 0)
+                {
+                    _version = await ListAsync(stop);
+                }
+
                 await WatchAsync(stop);
             }
             catch (ApiException exception) when (exception.IsExpired)
@@ -40,7 +44,10 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
                 // After an outage the cluster may be a restored one, whose versions mean something else.
                 _version = "";
                 Report(exception.Message);
-                delay = exception is ApiException { Code: 403 or 404 } ? RetryDelays.WithoutEvent : delay;
+                if (exception is ApiException { Code: 403 or 404 })
+                {
+                    delay = RetryDelays.WithoutEvent;
+                }
             }
 
             await Task.Delay(delay, time, stop);

@@ -5,10 +5,10 @@ internal enum Health
 {
     Good,
 
-    /// <summary>It is starting, stopping or rolling out.</summary>
+    /// <summary>The object is starting, stopping or rolling out.</summary>
     Busy,
     Bad,
 
-    /// <summary>It has finished, or is not meant to run.</summary>
+    /// <summary>The object has finished, or is not meant to run.</summary>
     Idle,
 }

@@ -17,7 +17,7 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
 
     public IReadOnlyList<ContainerRow>? Containers { get; init; }
 
-    /// <summary>Of a pod, or of the pods that a workload makes.</summary>
+    /// <summary>The labels of a pod, or of the pods that a workload makes.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
     public RolloutCounts? Replicas { get; init; }
@@ -49,11 +49,11 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
 
 internal sealed record ContainerRow(string Name, string Image);
 
-/// <param name="Updated">Those with the newest template.</param>
+/// <param name="Updated">The number of pods with the newest template.</param>
 internal sealed record RolloutCounts(int Desired, int Ready, int Updated, int Total);
 
 /// <param name="Node">Empty until it is scheduled.</param>
-/// <param name="Container">The one whose log says most.</param>
+/// <param name="Container">The container whose log says most.</param>
 /// <param name="Sources">The ids of the ConfigMaps and Secrets that it reads.</param>
 internal sealed record PodDetails(string Node, int Restarts, string Container, IReadOnlyList<string> Sources)
 {
@@ -66,7 +66,7 @@ internal sealed record PodDetails(string Node, int Restarts, string Container, I
 
 internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts);
 
-/// <param name="IsReady">One of its endpoints is.</param>
+/// <param name="IsReady">Whether the Service has a ready endpoint.</param>
 /// <param name="HasPorts">False if its pods lack the ports that the Service names.</param>
 internal sealed record SliceDetails(bool IsReady, bool HasPorts);
 

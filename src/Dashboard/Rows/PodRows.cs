@@ -128,7 +128,7 @@ internal static class PodRows
                 .Select(static variable =>
                     (variable.ValueFrom?.ConfigMapKeyRef?.Name, variable.ValueFrom?.SecretKeyRef?.Name)),
         ];
-        // Every pod reads the cluster's CA, which says nothing about this one.
+        // Every pod reads the cluster's CA, which says nothing about this pod.
         return
             from pair in names
             where pair is { Map: not (null or "kube-root-ca.crt") } or { Secret: not null }

@@ -71,9 +71,14 @@ internal sealed class PageApplication(PageAccess access, ClusterView view, ApiRe
         }
         else if (request is { Method: "POST", Path.Value: "/session" })
         {
-            await (access.Admit(request) is { } session
-                ? response.WriteAsync(session, end)
-                : ReplyAsync(response, StatusCodes.Status401Unauthorized, "the link has been used"));
+            if (access.Admit(request) is { } session)
+            {
+                await response.WriteAsync(session, end);
+            }
+            else
+            {
+                await ReplyAsync(response, StatusCodes.Status401Unauthorized, "the link has been used");
+            }
         }
         else if (request.Method != "GET")
         {
@@ -81,12 +86,23 @@ internal sealed class PageApplication(PageAccess access, ClusterView view, ApiRe
         }
         else if (!await PageFiles.TrySendAsync(http))
         {
-            await (!access.HasSession(request)
-                ? ReplyAsync(
-                    response, StatusCodes.Status401Unauthorized, "open the link that `keelson dashboard` printed")
-                : request.Path == "/api/view" ? SendViewAsync(response, end)
-                : ApiReads.PathFor(request) is { } path ? api.SendAsync(path, response, end)
-                : ReplyAsync(response, StatusCodes.Status404NotFound, "no such path"));
+            if (!access.HasSession(request))
+            {
+                await ReplyAsync(
+                    response, StatusCodes.Status401Unauthorized, "open the link that `keelson dashboard` printed");
+            }
+            else if (request.Path == "/api/view")
+            {
+                await SendViewAsync(response, end);
+            }
+            else if (ApiReads.PathFor(request) is { } path)
+            {
+                await api.SendAsync(path, response, end);
+            }
+            else
+            {
+                await ReplyAsync(response, StatusCodes.Status404NotFound, "no such path");
+            }
         }
     }
 

@@ -27,7 +27,7 @@ internal static class BackupArchive
     public static bool IsArchive(string file) =>
         ReadHead(file).StartsWith(Encoding.ASCII.GetBytes($"{ManifestName}\0"));
 
-    /// <param name="file">A new one; it is durable afterwards.</param>
+    /// <param name="file">A new file, which is durable afterwards.</param>
     /// <param name="manifest">Comes first.</param>
     /// <param name="files">Names in the archive, and where their content is.</param>
     /// <param name="stop">Ends it between two files.</param>

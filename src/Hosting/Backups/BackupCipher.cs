@@ -16,7 +16,7 @@ internal sealed class BackupCipher
     private readonly byte[] _secret;
 
     /// <param name="keyFile">Has a long random text. White space around it does not count.</param>
-    /// <exception cref="IOException">It cannot be read, or is too short.</exception>
+    /// <exception cref="IOException">The key file cannot be read, or is too short.</exception>
     public BackupCipher(string keyFile)
     {
         _secret = Encoding.UTF8.GetBytes(File.ReadAllText(keyFile).Trim());
@@ -52,7 +52,7 @@ internal sealed class BackupCipher
         }
     }
 
-    /// <exception cref="IOException">The key is another, or the file is damaged or cut off.</exception>
+    /// <exception cref="IOException">The key is wrong, or the file is damaged or cut off.</exception>
     public Task DecryptAsync(Stream encrypted, Stream plain, CancellationToken stop) =>
         DecryptAsync(encrypted, plain, long.MaxValue, stop);
 

@@ -23,7 +23,7 @@ internal sealed record BackupManifest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Cluster { get; init; }
 
-    /// <summary>Of the store when the backup began; 0 in those of earlier versions.</summary>
+    /// <summary>The store's revision when the backup began; 0 in backups of earlier versions.</summary>
     public long Revision { get; init; }
 
     /// <summary>Otherwise the cluster listened on its own machine only.</summary>

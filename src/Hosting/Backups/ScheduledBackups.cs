@@ -6,7 +6,7 @@ using Keelson.Store;
 namespace Keelson.Hosting.Backups;
 
 /// <summary>
-/// Backs a master's cluster up whenever its newest backup is too old, and removes its oldest ones. Those of other
+/// Backs a master's cluster up whenever its newest backup is too old, and removes its oldest backups. Backups of other
 /// clusters are neither counted nor removed.
 /// </summary>
 internal sealed class ScheduledBackups(BackupSchedule schedule, string directory, string master, HostContext context)
@@ -190,7 +190,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
 
     private async Task SaveAsync(BackupOrigin source, CancellationToken stop)
     {
-        // The record comes first: a backup that a crash leaves without one would look like a later one.
+        // The record comes first: a backup that a crash leaves without a record would look like a later backup.
         string file = _folder.PathOf(Now);
         BackupLineage? before = FindLineage(source.Cluster);
         Record(before?.WithBackup(source.Revision));

@@ -52,7 +52,7 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
         }
     }
 
-    /// <summary>A node may not read the pods of others.</summary>
+    /// <summary>A node may not read the pods of other nodes.</summary>
     public SharedInformer<Pod> PodsOf(string node) =>
         Informers.For<Pod>("", new ListOptions { FieldSelector = $"spec.nodeName={node}" });
 

@@ -12,7 +12,7 @@ internal static class Elections
     public const string ControllersLease = "kube-controller-manager";
     public const string SchedulerLease = "kube-scheduler";
 
-    /// <summary>With upstream's times: another takes over after 15 seconds.</summary>
+    /// <summary>An election with upstream's times: another candidate takes over after 15 seconds.</summary>
     public static LeaderElectionOptions For(string lease) => new()
     {
         Namespace = "kube-system",

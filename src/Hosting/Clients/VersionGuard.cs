@@ -13,7 +13,9 @@ namespace Keelson.Hosting.Clients;
 internal static class VersionGuard
 {
     /// <summary>Runs the work, but only as long as this program knows the cluster's version.</summary>
-    /// <param name="session">Its client is one of <see cref="ApiClient.Connect(ClientOptions)"/>.</param>
+    /// <param name="session">
+    /// The session's client must come from <see cref="ApiClient.Connect(ClientOptions)"/>.
+    /// </param>
     /// <exception cref="IOException">The cluster is newer, or has become so.</exception>
     public static async Task RunAsync(
         ClusterSession session, Func<CancellationToken, Task> work, CancellationToken stop)

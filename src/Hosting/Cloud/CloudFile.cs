@@ -15,7 +15,7 @@ internal sealed record CloudFile(Dictionary<string, CloudMachine> Machines, bool
 {
     public const string IdPrefix = "local://";
 
-    /// <exception cref="IOException">It cannot be read, or is invalid.</exception>
+    /// <exception cref="IOException">The file cannot be read, or is invalid.</exception>
     public static CloudFile Read(string path)
     {
         try

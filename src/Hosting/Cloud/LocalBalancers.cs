@@ -11,7 +11,7 @@ namespace Keelson.Hosting.Cloud;
 /// <summary>
 /// Listens on each TCP port of each service, and passes connections on to its node ports round robin.
 /// </summary>
-/// <param name="address">Of this machine. All services share it, so each port can belong to one of them.</param>
+/// <param name="address">This machine's address. All services share it, so a port belongs to one service.</param>
 /// <param name="logger">Logs nodes that do not respond.</param>
 internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloudBalancers, IAsyncDisposable
 {
@@ -87,10 +87,13 @@ internal sealed class LocalBalancers(IPAddress address, ILogger logger) : ICloud
     {
         if (_ports.TryGetValue(port, out (Service Owner, TcpGateway Gateway) known))
         {
-            await (known.Owner.Metadata.Uid == service.Metadata.Uid
-                ? known.Gateway.RetargetAsync(targets)
-                : throw new IOException(
-                    $"the port {port} of {address} belongs to the service {ObjectKey.Of(known.Owner)}"));
+            if (known.Owner.Metadata.Uid != service.Metadata.Uid)
+            {
+                throw new IOException(
+                    $"the port {port} of {address} belongs to the service {ObjectKey.Of(known.Owner)}");
+            }
+
+            await known.Gateway.RetargetAsync(targets);
             return;
         }
 

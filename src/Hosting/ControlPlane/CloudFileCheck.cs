@@ -13,7 +13,8 @@ internal sealed class CloudFileCheck(string path, TimeProvider time, ILogger log
 {
     public async Task RunAsync(CancellationToken stop)
     {
-        for (string? logged = null; ; await Task.Delay(RetryDelays.AfterLastingFailure, time, stop))
+        string? logged = null;
+        while (true)
         {
             try
             {
@@ -25,9 +26,12 @@ internal sealed class CloudFileCheck(string path, TimeProvider time, ILogger log
             {
                 if (exception.Message != logged)
                 {
-                    logger.CloudConfigUnusable(logged = exception.Message);
+                    logged = exception.Message;
+                    logger.CloudConfigUnusable(logged);
                 }
             }
+
+            await Task.Delay(RetryDelays.AfterLastingFailure, time, stop);
         }
     }
 }

@@ -19,7 +19,8 @@ internal sealed class ComponentServices(ComponentPorts ports, ApiClient client, 
 
     public async Task RunAsync(CancellationToken stop)
     {
-        for (string? logged = null; ; await Task.Delay(Period, context.Time, stop))
+        string? logged = null;
+        while (true)
         {
             try
             {
@@ -35,9 +36,12 @@ internal sealed class ComponentServices(ComponentPorts ports, ApiClient client, 
                 // In a conflict, another master has written the same.
                 if (exception is not ApiException { Code: 409 } && exception.Message != logged)
                 {
-                    context.LoggerOf("Master").ComponentsNotPublished(logged = exception.Message);
+                    logged = exception.Message;
+                    context.LoggerOf("Master").ComponentsNotPublished(logged);
                 }
             }
+
+            await Task.Delay(Period, context.Time, stop);
         }
     }
 
@@ -62,7 +66,14 @@ internal sealed class ComponentServices(ComponentPorts ports, ApiClient client, 
                 Metadata = found?.Metadata ?? MetadataOf(name),
                 Subsets = [new() { Addresses = masters, Ports = [new() { Name = PortName, Port = port }] }],
             };
-            await (found is null ? client.CreateAsync(wanted, stop) : client.UpdateAsync(wanted, stop));
+            if (found is null)
+            {
+                await client.CreateAsync(wanted, stop);
+            }
+            else
+            {
+                await client.UpdateAsync(wanted, stop);
+            }
         }
     }
 }

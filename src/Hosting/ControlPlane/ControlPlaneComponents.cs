@@ -118,7 +118,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             using var run = CancellationTokenSource.CreateLinkedTokenSource(term, _keysChanged.Token);
             try
             {
-                await (_controlling = RunControllersAsync(options, elector, run.Token));
+                _controlling = RunControllersAsync(options, elector, run.Token);
+                await _controlling;
             }
             catch (OperationCanceledException) when (run.IsCancellationRequested)
             {

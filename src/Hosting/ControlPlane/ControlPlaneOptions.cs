@@ -69,7 +69,7 @@ internal sealed record ControlPlaneOptions
 
     public int SimulatedNodes { get; init; }
 
-    /// <summary>Of each simulated node.</summary>
+    /// <summary>The number of devices on each simulated node.</summary>
     public int SimulatedDevices { get; init; }
 
     /// <summary>Null for the defaults.</summary>
@@ -78,13 +78,13 @@ internal sealed record ControlPlaneOptions
     /// <summary>The addresses of all pods, a network for each family.</summary>
     public IReadOnlyList<IPNetwork> PodRanges { get; init; } = [DefaultPodRange];
 
-    /// <summary>The addresses of load balancers; null leaves them to others.</summary>
+    /// <summary>The addresses of load balancers; null leaves them to another controller.</summary>
     public BalancerAddresses? BalancerPool { get; init; }
 
     /// <summary>Null unless this machine is a node too. The host adds its address and its server.</summary>
     public MachineNodeOptions? Node { get; init; }
 
-    /// <summary>Otherwise it is on loopback with simulated nodes, as in tests.</summary>
+    /// <summary>False for a control plane on loopback with simulated nodes, as in tests.</summary>
     public bool IsRealMachine => Address is not null || Node is not null;
 
     /// <summary>An absolute path, which need not exist; null to look for no manifests.</summary>
@@ -99,7 +99,9 @@ internal sealed record ControlPlaneOptions
     /// <summary>Null to keep no metrics of the controllers and the scheduler.</summary>
     public ComponentPorts? ComponentPorts { get; init; }
 
-    /// <summary>Whether it takes part in rotations of the cluster's keys, and keeps a key for Secrets.</summary>
+    /// <summary>
+    /// Whether the master takes part in rotations of the cluster's keys, and keeps a key for Secrets.
+    /// </summary>
     public bool RotatesKeys { get; init; }
 
     /// <summary>Turns the encryption of Secrets on, for all masters and for good.</summary>

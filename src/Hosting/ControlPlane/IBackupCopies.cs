@@ -6,13 +6,13 @@ namespace Keelson.Hosting.ControlPlane;
 internal interface IBackupCopies
 {
     /// <summary>A master's copies, of any cluster.</summary>
-    /// <exception cref="IOException">They cannot be listed.</exception>
+    /// <exception cref="IOException">The copies cannot be listed.</exception>
     Task<SavedBackup[]> ListAsync(string master, CancellationToken stop);
 
     /// <summary>Makes sure that it has a checked copy of the newest backup. Cheap if that is known.</summary>
     /// <param name="chooseOld">
     /// Gets this master's other copies, of any cluster, before the upload. It returns those to remove after it.
     /// </param>
-    /// <exception cref="IOException">It has none, or the old ones stay.</exception>
+    /// <exception cref="IOException">The backup was not copied, or old copies were not removed.</exception>
     Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop);
 }

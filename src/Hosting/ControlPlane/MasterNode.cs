@@ -47,8 +47,15 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
 
     public async ValueTask DisposeAsync()
     {
-        await (_node?.DisposeAsync() ?? default);
-        await (_ownInformers?.DisposeAsync() ?? default);
+        if (_node is not null)
+        {
+            await _node.DisposeAsync();
+        }
+
+        if (_ownInformers is not null)
+        {
+            await _ownInformers.DisposeAsync();
+        }
     }
 
     private async Task StartOverAsync(SharedInformers informers, CancellationToken stop)
@@ -68,7 +75,11 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         catch
         {
             // An informer keeps its handlers, so each further attempt gets informers that end with it.
-            await (_ownInformers?.DisposeAsync() ?? default);
+            if (_ownInformers is not null)
+            {
+                await _ownInformers.DisposeAsync();
+            }
+
             _ownInformers = Components.CreateInformers(Admin, context.Time, context.LoggerOf("Node"));
             throw;
         }

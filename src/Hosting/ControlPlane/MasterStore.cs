@@ -10,7 +10,7 @@ namespace Keelson.Hosting.ControlPlane;
 /// <summary>The settings of the store member that runs inside a master.</summary>
 internal static class MasterStore
 {
-    /// <summary>History may take this part of the quota before it is compacted early.</summary>
+    /// <summary>The revision history may take this part of the quota before it is compacted early.</summary>
     private const int HistoryDivisor = 4;
 
     public static long HistoryBytesMax(StoreServerOptions store) =>

@@ -33,7 +33,7 @@ internal sealed class RuleComparison : IAsyncDisposable
     private LeaseId _lease;
     private string _key;
 
-    /// <param name="flags">With which it starts.</param>
+    /// <param name="flags">The shared flags with which this master starts.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public RuleComparison(SharedFlags shared, string directory, FlagSet flags, TimeProvider time)
     {

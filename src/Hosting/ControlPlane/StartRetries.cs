@@ -22,7 +22,8 @@ internal sealed class StartRetries(ILogger logger, TimeProvider time, Cancellati
     public async Task RunAsync(string part, Func<Task> start)
     {
         string logged = "";
-        for (TimeSpan delay = default; ; await Task.Delay(delay, time, stop))
+        TimeSpan delay = default;
+        while (true)
         {
             try
             {
@@ -40,6 +41,8 @@ internal sealed class StartRetries(ILogger logger, TimeProvider time, Cancellati
                 (logged, delay) = (exception.Message, RetryDelays.Growing.After(delay));
                 _waiting.TrySetResult();
             }
+
+            await Task.Delay(delay, time, stop);
         }
     }
 

@@ -31,7 +31,8 @@ internal sealed class ServiceStart(string directory, HostContext context)
         await _systemd.RunAsync("start", "--no-block", Unit);
         long started = context.Time.GetTimestamp();
         string shown = "";
-        for (TimeSpan next = default; await FindAwaitedAsync(nodeName) is { } awaited;)
+        TimeSpan next = default;
+        while (await FindAwaitedAsync(nodeName) is { } awaited)
         {
             TimeSpan elapsed = context.Time.GetElapsedTime(started);
             if (elapsed > timeout)

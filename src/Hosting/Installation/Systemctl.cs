@@ -11,7 +11,7 @@ internal sealed class Systemctl(TimeProvider time)
     /// <summary>As sd_booted(3) finds out.</summary>
     public static bool IsRunning => Directory.Exists("/run/systemd/system");
 
-    /// <exception cref="IOException">It failed.</exception>
+    /// <exception cref="IOException">systemctl failed.</exception>
     public Task<string> RunAsync(params string[] arguments) =>
         new Tool("systemctl", time) { Timeout = JobTimeout }.RunAsync(arguments, CancellationToken.None);
 
@@ -22,8 +22,13 @@ internal sealed class Systemctl(TimeProvider time)
     public async Task<bool> IsInstalledAsync(string unit) => await ShowAsync(unit, "LoadState") == "loaded";
 
     /// <summary>Waits for the end of a unit, which need not exist.</summary>
-    public async Task StopAsync(string unit) =>
-        await (await IsInstalledAsync(unit) ? RunAsync("stop", unit) : Task.CompletedTask);
+    public async Task StopAsync(string unit)
+    {
+        if (await IsInstalledAsync(unit))
+        {
+            await RunAsync("stop", unit);
+        }
+    }
 
     /// <summary>Whether the machine is powering off or rebooting. False if systemd does not say.</summary>
     public async Task<bool> IsStoppingAsync()

@@ -83,11 +83,19 @@ internal sealed class Uninstallation(string directory, HostContext context)
             return CniFolders.Default;
         }
 
-        await (isOwn ? _systemd.RunAsync("start", OwnContainerd.Unit) : Task.CompletedTask);
+        if (isOwn)
+        {
+            await _systemd.RunAsync("start", OwnContainerd.Unit);
+        }
+
         using var runtime = new CriRuntime(socket, context.Time);
         try
         {
-            await (isOwn ? pods.WaitUntilServingAsync(runtime) : Task.CompletedTask);
+            if (isOwn)
+            {
+                await pods.WaitUntilServingAsync(runtime);
+            }
+
             await pods.EndPodsAsync(runtime, hasOthers: !isOwn);
             if (!isOwn && await runtime.ReadHostsFolderAsync(CancellationToken.None) is not "" and var hosts)
             {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Keelson.Hosting.Keys;
 
 /// <summary>
-/// Encrypts new keys for one master, so that the store's history and backups do not have them, even for somebody who
+/// Encrypts new keys for one master, so that the revision history and backups do not have them, even for somebody who
 /// has the old keys. It is the sender's public P-256 key, and AES-GCM under the SHA-256 of the agreed secret.
 /// </summary>
 internal static class KeyEnvelope

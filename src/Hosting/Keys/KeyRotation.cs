@@ -11,7 +11,7 @@ namespace Keelson.Hosting.Keys;
 /// </summary>
 internal sealed class KeyRotation(RotationStore store, RotationWait wait, string directory)
 {
-    /// <summary>For what follows by a watch, such as the CAs of aggregated API servers.</summary>
+    /// <summary>The time for what follows by a watch, such as the CAs of aggregated API servers.</summary>
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
 
     /// <summary>Enough for a master that is just restarting.</summary>
@@ -28,7 +28,7 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
     private HostContext Context => wait.Context;
 
     /// <summary>Begins a rotation, or goes on with one of this kind, and returns at its end.</summary>
-    /// <exception cref="IOException">One of another kind is under way, or a step takes too long.</exception>
+    /// <exception cref="IOException">A rotation of another kind is under way, or a step takes too long.</exception>
     public async Task RunAsync(RotationKind kind)
     {
         RotationState state = await ReadAsync();
@@ -52,7 +52,15 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
                 ? await BeginOrWithdrawAsync(state, plan)
                 : await WaitForMastersAsync(plan, wait);
             RotationPlan? next =
-                await (kind == RotationKind.CAs ? StepCAsAsync(plan, masters) : StepSecretsAsync(plan));
+                if (kind == RotationKind.CAs)
+                {
+                    await StepCAsAsync(plan, masters);
+                }
+                else
+                {
+                    await StepSecretsAsync(plan);
+                }
+
             await wait.DoAsync(() => store.ReplaceAsync(state, next, wait.Stop));
         }
     }

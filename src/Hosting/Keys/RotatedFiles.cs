@@ -36,7 +36,7 @@ internal static class RotatedFiles
         return entries;
     }
 
-    /// <summary>It can be repeated, and a master can start after each file.</summary>
+    /// <summary>This step can be repeated, and a master can start after each file.</summary>
     /// <exception cref="IOException">A file cannot be written.</exception>
     public static void Apply(string directory, Dictionary<string, string> entries, RotationStage stage)
     {

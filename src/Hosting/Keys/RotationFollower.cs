@@ -21,9 +21,15 @@ internal sealed class RotationFollower(
             try
             {
                 RotationState state = await store.ReadAsync(stop);
-                await (await FollowAsync(state, stop)
-                    ? store.WaitForChangeAsync(state, stop)
-                    : Task.Delay(RetryDelays.AfterFailure, time, stop));
+                if (await FollowAsync(state, stop))
+                {
+                    await store.WaitForChangeAsync(state, stop);
+                }
+                else
+                {
+                    await Task.Delay(RetryDelays.AfterFailure, time, stop);
+                }
+
                 await Task.Delay(RetryDelays.UntilReady, time, stop);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -75,7 +81,7 @@ internal sealed class RotationFollower(
         }
     }
 
-    /// <summary>It is in a file, so that a master can go on after a restart.</summary>
+    /// <summary>The key is in a file, so that a master can go on after a restart.</summary>
     private ECDiffieHellman LoadKey()
     {
         ECDiffieHellman key = KeyEnvelope.CreateKey();

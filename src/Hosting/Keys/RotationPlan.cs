@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Keelson.Hosting.Keys;
 
 /// <summary>A rotation of keys that is under way. It is in the store, so that any master can go on with it.</summary>
-/// <param name="Id">Tells it from earlier ones.</param>
+/// <param name="Id">Tells this rotation from earlier rotations.</param>
 internal sealed record RotationPlan(string Id, RotationKind Kind, RotationStage Stage)
 {
     /// <summary>The new keys, encrypted for each master by its name.</summary>
@@ -14,8 +14,8 @@ internal sealed record RotationPlan(string Id, RotationKind Kind, RotationStage 
 }
 
 /// <summary>How far a master has followed a <see cref="RotationPlan"/>.</summary>
-/// <param name="PublicKey">For its envelope.</param>
-/// <param name="Error">Why it has not reached the stage; empty if it has.</param>
+/// <param name="PublicKey">The key for the master's envelope.</param>
+/// <param name="Error">Why the master has not reached the stage; empty if it has.</param>
 internal sealed record RotationReport(string Id, RotationStage Stage, byte[] PublicKey, string Error);
 
 internal enum RotationKind
@@ -35,10 +35,10 @@ internal enum RotationStage
     /// <summary>The new keys are accepted beside the old ones.</summary>
     Accepting,
 
-    /// <summary>They sign and encrypt, except the serving CA, which clients may not know yet.</summary>
+    /// <summary>The new keys sign and encrypt, except the serving CA, which clients may not know yet.</summary>
     Signing,
 
-    /// <summary>That one signs too.</summary>
+    /// <summary>The new serving CA signs too.</summary>
     Serving,
 
     /// <summary>The old keys are gone.</summary>

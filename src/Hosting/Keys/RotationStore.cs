@@ -80,7 +80,7 @@ internal sealed class RotationStore(IKeyValueStore store)
 }
 
 /// <param name="Plan">Null if no rotation is under way.</param>
-/// <param name="Version">Of the plan.</param>
+/// <param name="Version">The version of the plan.</param>
 /// <param name="Reports">By the master's name.</param>
 /// <param name="Revision">At which it was read.</param>
 internal sealed record RotationState(

@@ -12,11 +12,12 @@ internal sealed record RotationWait(HostContext Context, TimeSpan Timeout, Cance
     public string Outcome { get; init; } = "The cluster works. Repeat this command to go on";
 
     /// <param name="findAwaited">Null once the step is done.</param>
-    /// <exception cref="IOException">It takes too long.</exception>
+    /// <exception cref="IOException">The wait takes too long.</exception>
     public async Task UntilAsync(Func<Task<string?>> findAwaited)
     {
         long started = Context.Time.GetTimestamp();
-        for (TimeSpan next = ProgressPeriod; await TryAsync(findAwaited) is { } awaited;)
+        TimeSpan next = ProgressPeriod;
+        while (await TryAsync(findAwaited) is { } awaited)
         {
             TimeSpan elapsed = Context.Time.GetElapsedTime(started);
             if (elapsed > Timeout)

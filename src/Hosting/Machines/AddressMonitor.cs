@@ -17,8 +17,8 @@ internal sealed class AddressMonitor : IAsyncDisposable
     private readonly ITimer _timer;
     private string _chosen;
 
-    /// <param name="address">The one in use.</param>
-    /// <param name="choose">Given that, returns the one that a start would use now.</param>
+    /// <param name="address">The address in use.</param>
+    /// <param name="choose">Given the address in use, returns the address that a start would use now.</param>
     private AddressMonitor(string directory, string address, Func<string, string> choose, HostContext context)
     {
         (_directory, _address, _choose, _chosen) = (directory, address, choose, address);

@@ -7,7 +7,7 @@ namespace Keelson.Hosting.Machines;
 /// <param name="Error">Why the last attempt failed; empty if it did not.</param>
 internal sealed record BackupResult(BackupFolder Folder, DateTimeOffset? Newest, string Error)
 {
-    /// <summary>Of the master that last ran in a data directory; null if it makes no backups.</summary>
+    /// <summary>The result of the master that last ran in a data directory; null if it makes no backups.</summary>
     public static BackupResult? Find(string directory)
     {
         if (HintFile.Backups.Read(directory) is not [var path, var master, var error, .. var rest])

@@ -14,7 +14,7 @@ internal sealed record ClusterIdentity(Guid? Id, string? Authority)
 {
     public const string NamespaceKey = "/registry/namespaces/kube-system";
 
-    /// <summary>Of the master in a data directory.</summary>
+    /// <summary>The identity of the cluster whose master is in a data directory.</summary>
     public static ClusterIdentity Of(string directory, Guid? id)
     {
         string authority = Path.Combine(directory, ClusterInfo.ServingCAFile);

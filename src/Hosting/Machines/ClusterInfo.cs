@@ -88,10 +88,10 @@ internal sealed partial record ClusterInfo(string ServingCA, string NodeClientCA
         },
     };
 
-    /// <summary>For the holder of a token.</summary>
+    /// <summary>A kubeconfig for the holder of a token.</summary>
     public string KubeconfigFor(string server, string token) => Format(server, "bootstrap", [$"token: \"{token}\""]);
 
-    /// <summary>For an administrator, with a certificate and a key in PEM form.</summary>
+    /// <summary>A kubeconfig for an administrator, with a certificate and a key in PEM form.</summary>
     public string KubeconfigFor(string server, string certificate, string key) =>
         Format(server, "admin", [$"client-certificate-data: {Encode(certificate)}", $"client-key-data: {Encode(key)}"]);
 

@@ -49,7 +49,7 @@ internal sealed record HintFile(string Name)
     /// <summary>While a rotation is under way: the private key with which this master gets the new keys.</summary>
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
-    /// <summary>Of those in the data directory itself.</summary>
+    /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
@@ -80,7 +80,7 @@ internal sealed record HintFile(string Name)
     public void Write(string directory, IEnumerable<string> lines) =>
         PrivateFiles.Write(PathIn(directory), string.Concat(lines.Select(static line => $"{line}\n")));
 
-    /// <summary>For a start, which has to go on with a full disk.</summary>
+    /// <summary>Only warns of a failure, because a start has to go on with a full disk.</summary>
     public void TryWrite(string directory, IEnumerable<string> lines, Action<string> warn)
     {
         try

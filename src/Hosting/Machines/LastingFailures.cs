@@ -6,7 +6,7 @@ namespace Keelson.Hosting.Machines;
 /// </summary>
 internal sealed class LastingFailures : IDisposable
 {
-    /// <summary>Of one kind. Further ones are only logged.</summary>
+    /// <summary>The limit for each kind. Further subjects are only logged.</summary>
     private const int SubjectsMax = 256;
 
     private const int SubjectsShownMax = 3;
@@ -30,7 +30,7 @@ internal sealed class LastingFailures : IDisposable
 
     public bool Knows(string kind) => _work.ContainsKey(kind);
 
-    /// <param name="values">Those of the message, and its exception's text.</param>
+    /// <param name="values">The message's arguments, and its exception's text.</param>
     public void Add(string kind, string message, string[] values)
     {
         FailingWork work = _work[kind];
@@ -147,7 +147,7 @@ internal sealed class LastingFailures : IDisposable
 
     /// <param name="Text">The values of its latest message.</param>
     /// <param name="FirstAt">The timestamp of its first message.</param>
-    /// <param name="LastAt">That of its latest.</param>
+    /// <param name="LastAt">The timestamp of the latest occurrence.</param>
     private sealed record Failure(string Text, long FirstAt, long LastAt);
 
     private sealed class FailingWork(string name, TroubleKind kind)
@@ -159,7 +159,7 @@ internal sealed class LastingFailures : IDisposable
         /// <summary>By subject.</summary>
         public OrderedDictionary<string, Failure> Failures { get; } = new(StringComparer.Ordinal);
 
-        /// <summary>It may be read without the lock.</summary>
+        /// <summary>This property may be read without the lock.</summary>
         public bool HasFailures { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
         public string Message { get; set; } = "";

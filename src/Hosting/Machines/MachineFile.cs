@@ -9,20 +9,20 @@ namespace Keelson.Hosting.Machines;
 /// <summary>What a data directory knows of its cluster of several machines: <c>machine.json</c>.</summary>
 internal sealed record MachineFile
 {
-    /// <summary>Otherwise it is only a node.</summary>
+    /// <summary>False for a machine that is only a node.</summary>
     public required bool IsMaster { get; init; }
 
     /// <summary>Set up by <c>keelson join</c>; otherwise it founded its cluster with <c>keelson up</c>.</summary>
     public required bool HasJoined { get; init; }
 
-    /// <summary>Of its node, and of its member of the store.</summary>
+    /// <summary>The name of the machine's node, and of its member of the store.</summary>
     public required string Name { get; init; }
 
     /// <summary>The IP address by which the others reach it. Release 3 stored it as it was typed.</summary>
     public required string Address { get; init => field = IPText.Expand(value); }
 
     /// <summary>
-    /// The address that the machine was given, if it has had it itself. It uses another one while it lacks this one.
+    /// The address that the machine was given, and to which it returns as soon as it has that address again.
     /// Null behind NAT, where the address is never its own.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

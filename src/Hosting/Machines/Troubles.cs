@@ -47,7 +47,7 @@ internal sealed class Troubles(string directory, Action<string> warn)
         }
     });
 
-    /// <summary>For a start: troubles that still exist are then reported again.</summary>
+    /// <summary>A start clears all troubles. The troubles that still exist are then reported again.</summary>
     public void ClearAll() => Change(() => Array.ForEach(FilesIn(directory), File.Delete));
 
     private static HintFile FileOf(string key) => new(Path.Combine(FolderName, key + Suffix));

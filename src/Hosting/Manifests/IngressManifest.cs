@@ -9,7 +9,7 @@ internal static class IngressManifest
 {
     private static readonly HintFile File = new("ingress.yaml");
 
-    /// <returns>Its path.</returns>
+    /// <returns>The manifest's path.</returns>
     public static string Write(string directory, Action<string> warn)
     {
         using var text = new StreamReader(typeof(IngressManifest).Assembly.GetManifestResourceStream("traefik.yaml")!);

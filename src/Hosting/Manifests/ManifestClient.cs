@@ -41,7 +41,11 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
         (string group, string version) = GroupVersion.Parse(manifest.ApiVersion);
         var named = new GroupVersionKind { Group = group, Version = version, Kind = manifest.Kind };
         bool IsNamed(KindDescription kind) => kind.Group == named.Group && kind.Name == named.Kind;
-        _kinds = _kinds.Any(IsNamed) ? _kinds : await client.DiscoverAsync(cancellation);
+        if (!_kinds.Any(IsNamed))
+        {
+            _kinds = await client.DiscoverAsync(cancellation);
+        }
+
         return _kinds.FirstOrDefault(IsNamed) is { } found
             ? PartialObjectMetadata.Describe(named, found.Plural, found.IsNamespaced, found.Verbs)
             : throw new ApiException(new()

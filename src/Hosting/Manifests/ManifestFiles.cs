@@ -25,7 +25,7 @@ internal static class ManifestFiles
         return found;
     }
 
-    /// <summary>Of the file that a link leads to. The default if it cannot be read: reading says why.</summary>
+    /// <summary>Follows links. An unreadable file gets the default stamp, and reading it reports the error.</summary>
     public static (long Length, DateTime Written) StampOf(string path)
     {
         try
@@ -55,7 +55,7 @@ internal static class ManifestFiles
     }
 
     /// <exception cref="IOException">The file cannot be read, or is too large.</exception>
-    /// <exception cref="FormatException">It has something else than objects.</exception>
+    /// <exception cref="FormatException">The file has something other than objects.</exception>
     public static List<ManifestObject> Read(string path)
     {
         RequireReadable(path);

@@ -85,7 +85,10 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
             foreach (KnownFile file in files.Where(static file => file.Version.Refusal.Length == 0))
             {
                 string error = await ApplyAsync(server, file.Path, goesFirst, stop);
-                errors[file.Path] = errors[file.Path].Length > 0 ? errors[file.Path] : error;
+                if (errors[file.Path].Length == 0)
+                {
+                    errors[file.Path] = error;
+                }
             }
         }
 

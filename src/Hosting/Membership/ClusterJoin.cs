@@ -125,7 +125,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         }
     }
 
-    /// <summary>The CA of the servers comes last: its hash says that the node has the others.</summary>
+    /// <summary>The CA of the servers comes last: its hash says that the node has the other files.</summary>
     private void WriteNodeFiles(string directory, JoinConnection master)
     {
         PrivateFiles.Write(

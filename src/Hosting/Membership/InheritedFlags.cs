@@ -12,7 +12,7 @@ internal static class InheritedFlags
     /// Drops flags permanently. Flags that are already gone are ignored, so the same command line works for a restart.
     /// </summary>
     /// <param name="names">Without their dashes.</param>
-    /// <exception cref="IOException">One of them may not be dropped by one master alone.</exception>
+    /// <exception cref="IOException">A flag may not be dropped by one master alone.</exception>
     public static MachineFile Drop(SharedFlags shared, MachineFile master, IReadOnlyList<string> names)
     {
         string[] flags = [.. names.Select(static name => $"--{name.TrimStart('-')}")];

@@ -17,10 +17,10 @@ namespace Keelson.Hosting.Membership;
 /// <param name="Server">HOST:PORT of the master that responded.</param>
 /// <param name="Own">The address of this machine from which it is reached.</param>
 /// <param name="Info">What the master says of its cluster.</param>
-/// <param name="Client">Of the token's user.</param>
+/// <param name="Client">A client for the token's user.</param>
 internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo Info, ApiClient Client)
 {
-    /// <summary>For two handshakes and two responses of a master that may be busy.</summary>
+    /// <summary>Enough for two handshakes and two responses of a master that may be busy.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Asks the servers in turn.</summary>

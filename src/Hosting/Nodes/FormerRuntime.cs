@@ -6,7 +6,7 @@ using Keelson.NodeAgent.Runtime;
 namespace Keelson.Hosting.Nodes;
 
 /// <summary>
-/// Finds the runtime in which a data directory's pods run. With another one, the node would start each pod a second
+/// Finds the runtime in which a data directory's pods run. In another runtime, the node would start each pod a second
 /// time, on the same volumes.
 /// </summary>
 internal sealed class FormerRuntime(string directory, TimeProvider time)

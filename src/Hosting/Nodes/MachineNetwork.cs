@@ -114,7 +114,11 @@ internal static class MachineNetwork
         try
         {
             await client.ListAsync<EndpointSlice>("", one);
-            await (features.HasPolicies ? client.ListAsync<Pod>("", one) : Task.CompletedTask);
+            if (features.HasPolicies)
+            {
+                await client.ListAsync<Pod>("", one);
+            }
+
             return null;
         }
         catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Forbidden)

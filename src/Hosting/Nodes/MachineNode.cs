@@ -56,7 +56,7 @@ internal sealed class MachineNode : IAsyncDisposable
     /// <summary>Pods stop with the node. Otherwise they keep running, and the node's next agent adopts them.</summary>
     public bool EndsPods { get => field && !_context.IsRestarting(); private set; }
 
-    /// <summary>Of its page /metrics.</summary>
+    /// <summary>The meter behind the node's page /metrics.</summary>
     public Meter Meter => _metrics.Meter;
 
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
@@ -125,13 +125,21 @@ internal sealed class MachineNode : IAsyncDisposable
         {
             bool isShutdown = _shutdownGrace > TimeSpan.Zero && await _context.IsMachineStopping();
             EndsPods |= isShutdown;
-            await (EndsPods ? EndPodsAsync(_agent, isShutdown) : Task.CompletedTask);
+            if (EndsPods)
+            {
+                await EndPodsAsync(_agent, isShutdown);
+            }
+
             await _agent.DisposeAsync();
         }
 
         if (_network is not null)
         {
-            await (EndsPods ? _network.RemoveAsync() : Task.CompletedTask);
+            if (EndsPods)
+            {
+                await _network.RemoveAsync();
+            }
+
             await _network.DisposeAsync();
         }
 
@@ -204,7 +212,14 @@ internal sealed class MachineNode : IAsyncDisposable
         try
         {
             _context.ExtendStop(NodeShutdown.DurationMax(isShutdown ? _shutdownGrace : NodeShutdown.GraceMax));
-            await (isShutdown ? agent.ShutDownAsync(_shutdownGrace) : agent.EndPodsAsync());
+            if (isShutdown)
+            {
+                await agent.ShutDownAsync(_shutdownGrace);
+            }
+            else
+            {
+                await agent.EndPodsAsync();
+            }
         }
         catch (Exception exception) when (exception is RuntimeException or IOException)
         {

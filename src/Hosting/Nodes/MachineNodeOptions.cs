@@ -13,18 +13,18 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>Whether to start even if the runtime has another node's pods, and remove them.</summary>
     public bool TakesOverRuntime { get; init; }
 
-    /// <summary>The address by which the other nodes reach it; null for the machine's first one.</summary>
+    /// <summary>The address by which the other nodes reach this node; null for the machine's first address.</summary>
     public string? Address { get; init; }
 
     /// <inheritdoc cref="NodeDescription.Cloud"/>
     public CloudMembership? Cloud { get; init; }
 
-    /// <summary>For the files of pods.</summary>
+    /// <summary>The directory for the files of pods.</summary>
     public string DataDirectory { get; init; } = "";
 
     public string NodeDirectory => Path.Combine(DataDirectory, "node");
 
-    /// <summary>For the logs of containers; empty for the default directory.</summary>
+    /// <summary>The directory for the logs of containers; empty for the default directory.</summary>
     public string LogDirectory { get; init; } = "";
 
     /// <summary>The node's name servers; empty for the default file.</summary>

@@ -47,8 +47,10 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
-                selection.ResourceVersion =
-                    exception is ApiException { IsExpired: true } ? "" : selection.ResourceVersion;
+                if (exception is ApiException { IsExpired: true })
+                {
+                    selection.ResourceVersion = "";
+                }
             }
 
             await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
@@ -57,7 +59,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
 
     /// <summary>Pods of a node that is not ready are not waited for: nobody would report their end.</summary>
     /// <param name="node">As it was read.</param>
-    /// <param name="timeout">For pods that their budgets keep, or that end slowly.</param>
+    /// <param name="timeout">How long to wait for pods that their budgets keep, or that end slowly.</param>
     /// <exception cref="IOException">Pods are left after that time.</exception>
     public async Task RunAsync(Node node, TimeSpan timeout)
     {
@@ -74,7 +76,12 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
                     + $"with `kubectl uncordon {name}`");
             }
 
-            await (left == printed ? Task.CompletedTask : progress.WriteLineAsync($"waiting for {printed = left}"));
+            if (left != printed)
+            {
+                printed = left;
+                await progress.WriteLineAsync($"waiting for {left}");
+            }
+
             await Task.Delay(RetryDelays.UntilOthersAct, time);
         }
 

@@ -10,7 +10,7 @@ internal static class NodeRegistration
     private static readonly string[] Effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
     private static readonly string[] Reservable = ["cpu", "memory", "ephemeral-storage", "pid"];
 
-    /// <exception cref="FormatException">It is no label, or one that NodeRestriction would refuse.</exception>
+    /// <exception cref="FormatException">The text is no label, or one that NodeRestriction would refuse.</exception>
     public static KeyValuePair<string, string> ParseLabel(string text)
     {
         (string key, string value) = text.Contains('=', StringComparison.Ordinal)
@@ -23,7 +23,7 @@ internal static class NodeRegistration
             : new(key, value);
     }
 
-    /// <exception cref="FormatException">It is no taint.</exception>
+    /// <exception cref="FormatException">The text is no taint.</exception>
     public static Taint ParseTaint(string text)
     {
         if (text.Split(':') is not [var pair, var effect] || !Effects.Contains(effect))
@@ -35,7 +35,7 @@ internal static class NodeRegistration
         return new Taint { Key = key, Value = value, Effect = effect };
     }
 
-    /// <exception cref="FormatException">It is no amount of a resource that can be reserved.</exception>
+    /// <exception cref="FormatException">The text is no amount of a resource that can be reserved.</exception>
     public static KeyValuePair<string, Quantity> ParseReservation(string text) =>
         text.Split('=') is [var name, var amount] && Reservable.Contains(name)
         && Quantity.Parse(amount) is { MilliValue: >= 0 } quantity

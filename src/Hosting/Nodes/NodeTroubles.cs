@@ -13,7 +13,7 @@ internal static class NodeTroubles
     private const string Retried = "correct that; the node tries again by itself";
     private const string NeedsRestart = "correct that, and restart this machine's service";
 
-    /// <summary>Of the agent and its network, which a master may have too.</summary>
+    /// <summary>The troubles of the agent and its network, which a master may have too.</summary>
     public static IReadOnlyDictionary<string, TroubleKind> OfAgent { get; } = new Dictionary<string, TroubleKind>
     {
         [nameof(PodNetworkLogMessages.PodNetworkIncomplete)] = new("pod network", Retried),
@@ -36,7 +36,7 @@ internal static class NodeTroubles
         [nameof(NodeLogMessages.PluginFailed)] = new("plugins", "correct that, or delete a former plugin's socket"),
     };
 
-    /// <summary>Of the process of a node that is no master.</summary>
+    /// <summary>The troubles of the process of a node that is no master.</summary>
     public static IReadOnlyDictionary<string, TroubleKind> OfHost { get; } = new Dictionary<string, TroubleKind>
     {
         ["LoopFailed"] = CrashingLoop,

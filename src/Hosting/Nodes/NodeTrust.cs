@@ -23,7 +23,7 @@ internal sealed partial class NodeTrust(string directory, ClientOptions access, 
     /// <summary>The version of the ConfigMap that the node is to take.</summary>
     public const string Wanted = "node.keelson/wanted-cas";
 
-    /// <summary>The one that it has.</summary>
+    /// <summary>The version of the ConfigMap that the node has.</summary>
     public const string Present = "node.keelson/cas";
 
     private const string SystemNamespace = "kube-system";
@@ -52,7 +52,8 @@ internal sealed partial class NodeTrust(string directory, ClientOptions access, 
 
     public async Task RunAsync(ApiClient client, CancellationToken stop)
     {
-        for (Node node = await _latest.Reader.ReadAsync(stop); ;)
+        Node node = await _latest.Reader.ReadAsync(stop);
+        while (true)
         {
             if (WantedOf(node) == node.Metadata.Annotations?.GetValueOrDefault(Present)
                 || await TryFollowAsync(client, node, stop))
@@ -63,7 +64,10 @@ internal sealed partial class NodeTrust(string directory, ClientOptions access, 
             }
 
             await Task.Delay(RetryDelays.AfterFailure, access.Time, stop);
-            node = _latest.Reader.TryRead(out Node? newer) ? newer : node;
+            if (_latest.Reader.TryRead(out Node? newer))
+            {
+                node = newer;
+            }
         }
     }
 

@@ -17,7 +17,10 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
     {
         Task result = await Task.WhenAny(CheckAsync(stop));
         (_early, _earlyTimestamp) = (result, time.GetTimestamp());
-        await (result.Exception?.InnerException is RuntimeException ? Task.CompletedTask : result);
+        if (result.Exception?.InnerException is not RuntimeException)
+        {
+            await result;
+        }
     }
 
     /// <summary>The first call reuses an early result, unless the start has waited long for its store.</summary>

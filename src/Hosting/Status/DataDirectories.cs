@@ -10,7 +10,9 @@ internal static class DataDirectories
     private const string Record = "/etc/keelson/uninstalled";
     private const string Condition = "ConditionPathExists=";
 
-    /// <summary>The given one; else the default if it exists, the installed one, or that of the only process.</summary>
+    /// <summary>
+    /// The given directory; else the default if it exists, the service's, or the only running process's.
+    /// </summary>
     /// <param name="isRemoving">For a command that removes data: the process may be just any cluster's.</param>
     public static string Choose(string path, bool isDefault, bool isRemoving = false)
     {
@@ -39,7 +41,7 @@ internal static class DataDirectories
         }
     }
 
-    /// <summary>For a directory that has a service again, or no data any more.</summary>
+    /// <summary>Deletes the record of a directory that has a service again, or no data any more.</summary>
     public static void Forget(string directory)
     {
         if (File.Exists(Record) && File.ReadAllLines(Record).SequenceEqual([directory]))

@@ -25,7 +25,7 @@ internal sealed record MachineFacts
     /// <summary>The arguments of the last start; empty if they are not known.</summary>
     public IReadOnlyList<string> StartArguments { get; init; } = [];
 
-    /// <summary>The address that the machine has instead of its recorded one; null if it has that.</summary>
+    /// <summary>The machine's present address; null if it still has the recorded address.</summary>
     public string? NewAddress { get; init; }
 
     /// <summary>Why the container runtime cannot be used; null if it can.</summary>
@@ -89,7 +89,7 @@ internal sealed record MachineFacts
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>
-/// <param name="IsReplaced">Its executable has been replaced.</param>
+/// <param name="IsReplaced">The process's executable has been replaced.</param>
 internal sealed record ProcessFacts(int Id, bool IsPaused = false, bool IsReplaced = false);
 
 /// <summary>An API server.</summary>
@@ -138,9 +138,9 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
     public long QuotaBytes { get; init; }
 }
 
-/// <param name="Name">Its address, if no name is known.</param>
+/// <param name="Name">The member's name, or its address if no name is known.</param>
 /// <param name="Error">Why there was no response; null if there was one.</param>
-/// <param name="IsLearner">It does not vote yet.</param>
+/// <param name="IsLearner">The member does not vote yet.</param>
 internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
 {
     public ulong? Id { get; init; }
@@ -169,7 +169,7 @@ internal sealed record NodeFacts(string Name, string Version)
 }
 
 /// <param name="Name">A file, or who presents it.</param>
-/// <param name="Renewal">What to do for a new one.</param>
+/// <param name="Renewal">How the user gets a new certificate.</param>
 internal sealed record CertificateFacts(string Name, string Renewal)
 {
     public DateTimeOffset NotBefore { get; init; }

@@ -14,7 +14,7 @@ using Keelson.StoreServer.Repairs;
 namespace Keelson.Hosting.Status;
 
 /// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no error stops it.</summary>
-/// <param name="timeout">For each query; independent ones run concurrently.</param>
+/// <param name="timeout">The time limit of each query. Independent queries run concurrently.</param>
 internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
     private const int PageItems = 500;
@@ -71,7 +71,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
     }
 
-    /// <summary>One without its KMS plugin may still show nodes and leases.</summary>
+    /// <summary>A server without its KMS plugin may still show nodes and leases.</summary>
     private static bool MayServe(ServerFacts server) => server.IsReady || server.Reason is not null;
 
     private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
@@ -167,7 +167,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     }
 
     /// <summary>
-    /// Prefers the masters that the node has discovered to the configured one, which may have left long ago.
+    /// Prefers the masters that the node has discovered to the configured master, which may have left long ago.
     /// </summary>
     private IReadOnlyList<string> MastersOf(MachineFile node) =>
         HintFile.Masters.Read(directory) is { Length: > 0 } masters ? masters : node.Servers;

@@ -22,7 +22,7 @@ internal static class Remedies
     public static string ReadLog(this MachineFacts facts) =>
         facts.IsInstalled ? "read its log: `journalctl -u keelson`" : "read its log";
 
-    /// <summary>For a master's advice about other machines; empty if they cannot reach it.</summary>
+    /// <summary>Advice for other machines on finding this master; empty if they cannot reach it.</summary>
     public static string Reconnect(this MachineFacts facts) =>
         facts is { Machine: { IsMaster: true } machine }
         && facts.Servers.FirstOrDefault(server => server.IsOwn) is { } own

@@ -11,10 +11,10 @@ namespace Keelson.Hosting.Status;
 
 /// <summary>Checks an API server's health. It tries without credentials, which may be what is broken.</summary>
 /// <param name="directory">Has the CA that verifies servers.</param>
-/// <param name="timeout">For each server.</param>
+/// <param name="timeout">The time limit for each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
-    /// <param name="user">Its files in the directory, for a server that refuses clients without credentials.</param>
+    /// <param name="user">The user's files, for a server that refuses clients without credentials.</param>
     public async Task<ServerFacts> QueryAsync(string address, (string Certificate, string Key) user)
     {
         var server = new ServerFacts(address);
@@ -53,7 +53,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
     }
 
     /// <summary>Reads objects as the holder of a certificate.</summary>
-    /// <param name="address">Of a server that is ready.</param>
+    /// <param name="address">The address of a server that is ready.</param>
     /// <param name="user">The files in the directory with the certificate and its key.</param>
     /// <param name="read">Makes the requests.</param>
     public Task<(T? Response, string? Error)> ReadAsync<T>(
@@ -64,7 +64,9 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
             return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
         });
 
-    /// <param name="body">Of /readyz: its failed checks, or the Status of a server that refuses all requests.</param>
+    /// <param name="body">
+    /// The response to /readyz: the failed checks, or the Status of a server that refuses all requests.
+    /// </param>
     private static string? ReasonIn(string body) =>
         body.StartsWith('{') ? $"{JsonNode.Parse(body)?["message"]}"
         : body.Contains("[-]kms", StringComparison.Ordinal) ? "its KMS plugin is down"

@@ -11,7 +11,7 @@ namespace Keelson.Hosting.Status;
 
 /// <summary>Queries the store for its status, and each member for whether it runs.</summary>
 /// <param name="machine">Null for a single-machine cluster.</param>
-/// <param name="timeout">For each query.</param>
+/// <param name="timeout">The time limit of each query.</param>
 internal sealed class StoreSurvey(
     string directory, MachineFile? machine, ClusterSettings cluster, TimeSpan timeout, TimeProvider time)
 {
@@ -75,7 +75,11 @@ internal sealed class StoreSurvey(
                 .OrderByDescending(static entry => (entry.Status.Leader != 0, entry.Status.RaftTerm)),
         ];
         StatusResponse? status = up.FirstOrDefault().Status;
-        await (status is null ? Task.CompletedTask : ReadServersAsync(up[0].Contact));
+        if (status is not null)
+        {
+            await ReadServersAsync(up[0].Contact);
+        }
+
         return FactsOf(
             [
                 .. contacts.Zip(responses, static (contact, response) =>

@@ -67,7 +67,11 @@ internal static class SnapshotDownload
             while (await call.ResponseStream.MoveNext(cancellationToken))
             {
                 SnapshotResponse response = call.ResponseStream.Current;
-                version = response.Version.Length > 0 ? response.Version : version;
+                if (response.Version.Length > 0)
+                {
+                    version = response.Version;
+                }
+
                 await output.WriteAsync(response.Blob.Memory, cancellationToken);
                 remaining.Report(response.RemainingBytes);
             }

@@ -30,7 +30,7 @@ internal sealed class StoreConnection : IDisposable
     public EtcdChannel Channel { get; }
 
     /// <summary>Connects to the master's own member, or to each endpoint of an external store.</summary>
-    /// <param name="timeout">For each call.</param>
+    /// <param name="timeout">The time limit of each call.</param>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
     public static StoreConnection[] Open(string directory, ClusterSettings cluster, TimeSpan timeout)
     {

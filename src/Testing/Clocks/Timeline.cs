@@ -41,7 +41,7 @@ internal sealed class Timeline : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         CreateTimer(callback, state, dueTime, period, isPoll: false);
 
-    /// <param name="isPoll">It may fire late: see <see cref="SkipToTimer"/>.</param>
+    /// <param name="isPoll">The timer may fire late: see <see cref="SkipToTimer"/>.</param>
     public ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period, bool isPoll)
     {
         ArgumentNullException.ThrowIfNull(callback);

@@ -20,15 +20,17 @@ internal sealed class ManifestApplier(ApiClient client, ConditionPoller poller)
         foreach (ManifestObject manifest in manifests.OrderBy(static each => !each.GoesFirst))
         {
             await _server.ApplyAsync(manifest, cancellation);
-            await (manifest switch
+            if (manifest is { ApiVersion: "v1", Kind: nameof(Namespace) })
             {
                 // Pods are refused until their account exists.
-                { ApiVersion: "v1", Kind: nameof(Namespace) } => poller.WaitForObjectAsync<ServiceAccount>(
-                    new(manifest.Name, "default"), static found => found is not null, "exist", cancellation),
-                { ApiVersion: "apiextensions.k8s.io/v1" } => poller.WaitForConditionAsync<CustomResourceDefinition>(
-                    new("", manifest.Name), "Established", "True", cancellation),
-                _ => Task.CompletedTask,
-            });
+                await poller.WaitForObjectAsync<ServiceAccount>(
+                    new(manifest.Name, "default"), static found => found is not null, "exist", cancellation);
+            }
+            else if (manifest.ApiVersion == "apiextensions.k8s.io/v1")
+            {
+                await poller.WaitForConditionAsync<CustomResourceDefinition>(
+                    new("", manifest.Name), "Established", "True", cancellation);
+            }
         }
     }
 }

@@ -24,9 +24,14 @@ internal sealed class RestoreInput(Func<string, S3Location> locate, Func<string>
             string path = Path.Combine(folder.FullName, "backup.tar");
             await using (FileStream plain = File.Create(path))
             {
-                await (isRemote
-                    ? DownloadAsync(locate(source), plain, stop)
-                    : DecryptAsync(source, new BackupCipher(findKeyFile()), plain, stop));
+                if (isRemote)
+                {
+                    await DownloadAsync(locate(source), plain, stop);
+                }
+                else
+                {
+                    await DecryptAsync(source, new BackupCipher(findKeyFile()), plain, stop);
+                }
             }
 
             return await use(path);

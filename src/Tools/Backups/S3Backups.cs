@@ -14,7 +14,7 @@ namespace Keelson.Tools.Backups;
 /// </summary>
 internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCopies
 {
-    /// <summary>Without it, a connection that goes silent would end all further backups.</summary>
+    /// <summary>Without a timeout, a connection that goes silent would end all further backups.</summary>
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(2);
 
     private static readonly BackupHead Unknown = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
@@ -57,7 +57,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     }
 
     /// <summary>Decrypts the object that the location names, or else the newest backup in it.</summary>
-    /// <returns>Its URL.</returns>
+    /// <returns>The backup's URL.</returns>
     /// <exception cref="IOException">No backup is clearly meant, or it cannot be read.</exception>
     public async Task<string> DownloadAsync(Stream plain, CancellationToken stop)
     {
@@ -77,7 +77,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     private static bool IsUndecryptable(IOException exception) =>
         exception.InnerException is CryptographicException or ArgumentException;
 
-    /// <param name="key">Of the object or folder that errors name.</param>
+    /// <param name="key">The key of the object or folder that errors name.</param>
     private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -169,7 +169,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
 
         if (!await IsEqualAsync(bucket, file, key, stop))
         {
-            // A restore would choose it. The next attempt writes it again.
+            // A restore would choose the bad copy. The next attempt writes it again.
             await Task.WhenAny(bucket.DeleteAsync(key, stop));
             throw new IOException($"the service returns something else than the copy of {file} that it was given");
         }

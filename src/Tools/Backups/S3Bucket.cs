@@ -11,7 +11,7 @@ namespace Keelson.Tools.Backups;
 /// <summary>The calls to an S3 service, in the forms that services other than Amazon's take too.</summary>
 internal sealed class S3Bucket(S3Location place) : IDisposable
 {
-    /// <summary>One is in memory. S3 takes 10,000 of them, which is more than a store can hold.</summary>
+    /// <summary>One part is in memory. S3 takes 10,000 parts, which is more than a store can hold.</summary>
     private const int PartBytes = 8 << 20;
 
     private readonly AmazonS3Client _client = Connect(place);

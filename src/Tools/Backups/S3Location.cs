@@ -1,13 +1,13 @@
 namespace Keelson.Tools.Backups;
 
 /// <summary>A place in an S3 service, and how to reach it.</summary>
-/// <param name="Key">An object's, or the beginning of several; without slashes around it.</param>
+/// <param name="Key">An object's key, or the prefix of several keys; without slashes around it.</param>
 /// <param name="KeyFile">Has the key that encrypts the backups there.</param>
 internal sealed record S3Location(string Bucket, string Key, string KeyFile)
 {
     public const string Scheme = "s3://";
 
-    /// <summary>Null for Amazon's.</summary>
+    /// <summary>The URL of the service; null for Amazon's.</summary>
     public Uri? Endpoint { get; init; }
 
     public string Region { get; init; } = "us-east-1";

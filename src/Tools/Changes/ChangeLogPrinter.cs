@@ -8,7 +8,7 @@ using Keelson.Hosting.Text;
 namespace Keelson.Tools.Changes;
 
 /// <summary>
-/// Reads the history from an API server and prints it. Remarks go to stderr, so that pipes stay clean.
+/// Reads the change log from an API server and prints it. Remarks go to stderr, so that pipes stay clean.
 /// </summary>
 internal sealed class ChangeLogPrinter(
     HttpConnection server, ChangeLogRequest request, ChangeText text, TextWriter output, TextWriter remarks)
@@ -22,17 +22,23 @@ internal sealed class ChangeLogPrinter(
 
     private bool HasNamespaces => request.Namespace.Length == 0;
 
-    /// <exception cref="IOException">The server refuses, or keeps no history.</exception>
+    /// <exception cref="IOException">The server refuses, or keeps no change log.</exception>
     public async Task RunAsync()
     {
         try
         {
-            await (request switch
+            if (request.At is null)
             {
-                { At: null } => ListAsync(),
-                { Name: "" } => PrintNamespaceAsync(),
-                _ => PrintObjectAsync(),
-            });
+                await ListAsync();
+            }
+            else if (request.Name.Length == 0)
+            {
+                await PrintNamespaceAsync();
+            }
+            else
+            {
+                await PrintObjectAsync();
+            }
         }
         catch (ApiException exception)
         {

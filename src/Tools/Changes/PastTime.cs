@@ -19,7 +19,7 @@ internal static partial class PastTime
         .. from clock in Clocks from between in (string[])[" ", "'T'"] select $"yyyy-MM-dd{between}{clock}K",
     ];
 
-    /// <summary>Null if the text is none of these. A time of day that is yet to come means yesterday's.</summary>
+    /// <summary>Null if the text is in no such form. A time of day that is yet to come means yesterday's.</summary>
     public static DateTimeOffset? Parse(string text, TimeProvider time)
     {
         DateTimeOffset now = time.GetLocalNow();
@@ -41,7 +41,9 @@ internal static partial class PastTime
             : InZone(date, time.LocalTimeZone);
     }
 
-    /// <summary>The same, but a whole second means its end: the time of a listed change includes that change.</summary>
+    /// <summary>
+    /// Like <see cref="Parse"/>, but a whole second means its end: the time of a listed change includes that change.
+    /// </summary>
     public static DateTimeOffset? ParseEnd(string text, TimeProvider time) =>
         WholeSecond().IsMatch(text) ? Parse(text, time)?.AddSeconds(1).AddMicroseconds(-1) : Parse(text, time);
 

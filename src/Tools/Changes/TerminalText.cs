@@ -11,13 +11,13 @@ internal static class TerminalText
         var escaped = new StringBuilder(text.Length);
         foreach (Rune rune in text.EnumerateRunes())
         {
-            _ = Rune.GetUnicodeCategory(rune) switch
+            escaped.Append(Rune.GetUnicodeCategory(rune) switch
             {
-                _ when rune.Value == '\n' => escaped.Append("\\n"),
+                _ when rune.Value == '\n' => "\\n",
                 UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
-                    or UnicodeCategory.ParagraphSeparator => escaped.Append(null, $"\\u{rune.Value:x4}"),
-                _ => escaped.Append(rune.ToString()),
-            };
+                    or UnicodeCategory.ParagraphSeparator => $"\\u{rune.Value:x4}",
+                _ => rune.ToString(),
+            });
         }
 
         return escaped.ToString();

@@ -20,7 +20,7 @@ internal sealed class BackupServer : IAsyncDisposable
 
     public IKeyValueStore Store => _node.KeyValues!;
 
-    /// <param name="options">How to read it.</param>
+    /// <param name="options">How to read the backup.</param>
     /// <param name="cancellationToken">Leaves nothing behind.</param>
     /// <exception cref="IOException">There is no space, or the backup cannot be read.</exception>
     public static async Task<BackupServer> StartAsync(

@@ -20,7 +20,7 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
     public bool CopiesUsers { get; init; }
 
     /// <summary>Runs until <paramref name="stop"/> completes and what the source had then is at the target.</summary>
-    /// <exception cref="IOException">It cannot go on, or could not find out whether everything is there.</exception>
+    /// <exception cref="IOException">The mirror cannot go on, or the target may lack changes.</exception>
     public async Task<MirrorProgress> RunAsync(Task stop)
     {
         Task expiry = ExpireAsync(stop);

@@ -17,7 +17,7 @@ internal sealed class UserMirror(UserCalls source, UserCalls target, string self
 
     private ulong? _copied;
 
-    /// <summary>Copies them if they have changed since the last time.</summary>
+    /// <summary>Copies users and roles if they have changed since the last time.</summary>
     /// <param name="adding">
     /// Called for each user that is about to be added, and needs a password. Afterwards would be too late: when the
     /// response is lost, the next attempt finds the user there.

@@ -32,7 +32,7 @@ internal static partial class LazyRoots
             : DefaultFolders;
         MachineRoots.Defer(file.Concat(folders.Split(':').Where(Directory.Exists)
             .SelectMany(static folder => Directory.EnumerateFiles(folder, "*", new EnumerationOptions()))));
-        // .NET asks the C library for these, which does not see what Environment sets.
+        // .NET asks the C library for these variables, which does not see what Environment sets.
         _ = SetVariable(FileVariable, "/dev/null", overwrites: 1);
         _ = SetVariable(FolderVariable, "/dev/null", overwrites: 1);
     }

@@ -11,7 +11,7 @@ internal sealed class ProcessHost : IDisposable
 
     public ProcessHost(string name, string logLevel) => Logger = new(_output, logLevel, name, TimeProvider.System);
 
-    /// <summary>For commands that have no log.</summary>
+    /// <summary>The context for commands that have no log.</summary>
     public static HostContext Console => new(TimeProvider.System)
     {
         Output = System.Console.Out,

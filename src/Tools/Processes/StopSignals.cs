@@ -13,7 +13,7 @@ internal sealed partial class StopSignals
     // Never disposed: otherwise a second signal would kill the process during exit, after it has closed everything.
     private static readonly List<PosixSignalRegistration> Registrations = [];
 
-    /// <summary>The kernel's number of the last one; 0 for none.</summary>
+    /// <summary>The kernel's number of the last signal; 0 for none.</summary>
     private static volatile int _signal;
 
     private static volatile StopSignals? _current;
@@ -32,7 +32,7 @@ internal sealed partial class StopSignals
         _current = this;
         if (_signal != 0)
         {
-            // It came between two runs of a restart.
+            // The signal came between two runs of a restart.
             Stop("terminated");
         }
     }

@@ -23,11 +23,11 @@ internal static class ToolRunner
         }
     }
 
-    /// <summary>The same for a tool that cleans up its partial work when it gets a signal.</summary>
+    /// <summary>Runs a tool that cleans up its partial work when it gets a signal.</summary>
     public static Task<int> RunAsync(Func<CancellationToken, Task<int>> tool) =>
         RunAsync(() => tool(new StopSignals().Token));
 
-    /// <summary>The same for a tool that checks a command line itself.</summary>
+    /// <summary>Runs a tool that checks a command line itself.</summary>
     public static Task<int> RunWithUsageAsync(Func<Task<int>> tool) => RunAsync(async () =>
     {
         try

@@ -19,7 +19,9 @@ internal static class EnvtestAssets
             : throw new IOException("there is no executable to link to: install the tool with --global or --tool-path");
     }
 
-    /// <summary>One for each program and choice of flags, so that test runs do not change each other's.</summary>
+    /// <summary>
+    /// Each program and choice of flags gets its own folder, so that test runs do not disturb each other.
+    /// </summary>
     public static string ChooseFolder(string identity)
     {
         string cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is ['/', ..] given ? given
@@ -70,14 +72,14 @@ internal static class EnvtestAssets
     private static void Link(string path, string target) =>
         Replace(path, temporary => File.CreateSymbolicLink(temporary, target), target);
 
-    /// <summary>Whether it is a script of this command, or a link to any release of this program.</summary>
+    /// <summary>Whether a file is a script of this command, or a link to any release of this program.</summary>
     /// <param name="wanted">The target of the new link, which a concurrent run may have made already.</param>
     private static bool IsOwn(FileInfo file, string? wanted) => file.LinkTarget is { } target
         ? target == wanted || Path.GetFileName(target).StartsWith("keelson", StringComparison.Ordinal)
         : file.Length <= ScriptBytesMax
             && File.ReadAllText(file.FullName).StartsWith(ScriptStart, StringComparison.Ordinal);
 
-    /// <summary>In one step, because tests that were started earlier may be using the file.</summary>
+    /// <summary>Replaces a file in one step, because tests that were started earlier may be using the file.</summary>
     private static void Replace(string path, Action<string> create, string? target = null)
     {
         if (LeadsToFile(path) && !IsOwn(new FileInfo(path), target))

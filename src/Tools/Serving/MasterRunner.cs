@@ -60,7 +60,11 @@ internal static class MasterRunner
 
         // A removed master exits with success too, so that service managers do not restart it.
         await host.StopAsync(isSignaled ? await signal : StoreNode.RemovedReason);
-        await (host.HasLeftCluster ? ReportLeftAsync(options) : Task.CompletedTask);
+        if (host.HasLeftCluster)
+        {
+            await ReportLeftAsync(options);
+        }
+
         return ExitCode.Success;
     }
 

@@ -13,7 +13,7 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
 
     public string Flag => $"--{Key}";
 
-    /// <param name="path">An absolute one.</param>
+    /// <param name="path">An absolute path.</param>
     /// <exception cref="FormatException">The file cannot be read, or is no mapping of simple values.</exception>
     public static ConfigSetting[] ReadAll(string path)
     {
@@ -25,7 +25,7 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
             return [];
         }
 
-        // The parser would ignore a second one.
+        // The parser would ignore a second document.
         int start = Array.FindIndex(lines, root.Line, static line => line.StartsWith("---", StringComparison.Ordinal));
         if (start >= 0)
         {

@@ -6,8 +6,8 @@ namespace Keelson.Tools.Settings;
 /// <summary>API servers as people type them.</summary>
 internal static class ServerList
 {
-    /// <summary>Returns each as HOST:PORT. Scheme and port may be left out.</summary>
-    /// <exception cref="FormatException">One is not an address.</exception>
+    /// <summary>Returns each server as HOST:PORT. Scheme and port may be left out.</summary>
+    /// <exception cref="FormatException">An item is not an address.</exception>
     public static string[] Parse(string text) => [.. text.Split(',', StringSplitOptions.TrimEntries).Select(ParseOne)];
 
     private static string ParseOne(string text)

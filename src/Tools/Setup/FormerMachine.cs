@@ -11,7 +11,7 @@ using Keelson.Tools.Units;
 namespace Keelson.Tools.Setup;
 
 /// <summary>
-/// How the machine in a data directory has run so far, also under a version that recorded less of that.
+/// How the machine in a data directory has run so far, also under a version that recorded less about it.
 /// </summary>
 /// <param name="Unit">Null if no service runs this directory.</param>
 internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
@@ -28,7 +28,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     public static FormerMachine In(string directory) =>
         new(directory, DataDirectories.FindInstalled() == directory ? InstalledUnit.Find(Folder) : null);
 
-    /// <summary>The socket of its container runtime; null if it has none, or that is not recorded.</summary>
+    /// <summary>The socket of the machine's container runtime; null if it has none, or that is not recorded.</summary>
     public string? FindRuntime()
     {
         // The recorded runtime may be older than the unit's, since version 0.3 does not update the record.
@@ -40,7 +40,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
         return HintFile.Runtime.Read(Directory) is [[_, ..] last] ? last : null;
     }
 
-    /// <summary>The name of its node and store member; null if that is not recorded.</summary>
+    /// <summary>The name of the machine's node and store member; null if that is not recorded.</summary>
     public string? FindName() => MachineFile.Find(Directory)?.Name ?? FindLastFlags().Find(FlagNames.NodeName);
 
     /// <summary>

@@ -40,7 +40,11 @@ internal static class MachineRestore
             This starts it with the cluster's flags:
               {DescribeStart(manifest, former, name, shared)}
             """);
-        await (manifest.AcceptsMachines ? Console.Out.WriteLineAsync(OtherMachines) : Task.CompletedTask);
+        if (manifest.AcceptsMachines)
+        {
+            await Console.Out.WriteLineAsync(OtherMachines);
+        }
+
         if (ClusterSettings.Parse(manifest.Flags).StoreUrls is { } endpoints)
         {
             await Console.Error.WriteLineAsync(

@@ -12,8 +12,8 @@ internal static class ContainerdUnit
 
     private const string ScoreFile = "/proc/self/oom_score_adj";
 
-    /// <summary>Its containers keep running through the restart.</summary>
-    /// <exception cref="IOException">It does not start.</exception>
+    /// <summary>Containers keep running while containerd restarts.</summary>
+    /// <exception cref="IOException">containerd does not start.</exception>
     public static async Task StartAsync(OwnContainerd containerd, UnitFolder folder)
     {
         var systemd = new Systemctl(TimeProvider.System);
@@ -35,7 +35,7 @@ internal static class ContainerdUnit
         }
     }
 
-    /// <summary>It is not enabled: the unit of the node wants it.</summary>
+    /// <summary>This unit is not enabled: the unit of the node wants it.</summary>
     private static string TextOf(string program, OwnContainerd containerd) => $"""
         {UnitFile.Mark}
         [Unit]
@@ -61,7 +61,7 @@ internal static class ContainerdUnit
 
         """;
 
-    /// <summary>Some containers forbid it, and runc would then fail for every pod.</summary>
+    /// <summary>Some containers forbid a lower OOM score, and runc would then fail for every pod.</summary>
     private static bool MayProtect()
     {
         try

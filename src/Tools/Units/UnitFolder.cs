@@ -2,7 +2,7 @@ using Keelson.Rpc.Certificates;
 
 namespace Keelson.Tools.Units;
 
-/// <summary>Where systemd reads units. Only those of <c>keelson install</c> are replaced or removed.</summary>
+/// <summary>Where systemd reads units. Only the units of <c>keelson install</c> are replaced or removed.</summary>
 internal sealed class UnitFolder(string folder)
 {
     public const string Default = "/etc/systemd/system";
@@ -10,7 +10,7 @@ internal sealed class UnitFolder(string folder)
     public string PathOf(string role) => Path.Combine(folder, $"{UnitPlan.NameOf(role)}.service");
 
     /// <summary>Finds out before anything is changed whether the unit can be written.</summary>
-    /// <exception cref="IOException">It cannot.</exception>
+    /// <exception cref="IOException">The unit cannot be written.</exception>
     public void RequireWritable(string role)
     {
         if (!Directory.Exists(folder))
@@ -38,7 +38,7 @@ internal sealed class UnitFolder(string folder)
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
     }
 
-    /// <summary>With the link that <c>systemctl enable</c> made.</summary>
+    /// <summary>Removes a unit, and the link that <c>systemctl enable</c> made.</summary>
     /// <exception cref="IOException">There is no such unit.</exception>
     public void Remove(string role)
     {
