@@ -1,6 +1,5 @@
 using Keelson.Hosting.Membership;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.MetaV1;
 using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;

@@ -26,7 +26,7 @@ internal static class KeyEnvelope
         return [.. own.ExportSubjectPublicKeyInfo(), .. text, .. tag];
     }
 
-    /// <exception cref="CryptographicException">It was sealed for another key.</exception>
+    /// <exception cref="CryptographicException">The envelope was sealed for another key.</exception>
     public static Dictionary<string, string> Open(byte[] envelope, ECDiffieHellman own)
     {
         using AesGcm cipher = Agree(own, envelope, out int start);

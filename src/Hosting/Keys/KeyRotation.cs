@@ -45,23 +45,17 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
             await wait.DoAsync(() => store.ReplaceAsync(state, first, wait.Stop));
         }
 
-        string? id = (state = await ReadAsync()).Plan?.Id;
-        for (; state.Plan is { } plan && plan.Id == id; state = await ReadAsync())
+        state = await ReadAsync();
+        string? id = state.Plan?.Id;
+        while (state.Plan is { } plan && plan.Id == id)
         {
             IReadOnlyList<string> masters = plan is { Kind: RotationKind.CAs, Stage: RotationStage.Begun }
                 ? await BeginOrWithdrawAsync(state, plan)
                 : await WaitForMastersAsync(plan, wait);
             RotationPlan? next =
-                if (kind == RotationKind.CAs)
-                {
-                    await StepCAsAsync(plan, masters);
-                }
-                else
-                {
-                    await StepSecretsAsync(plan);
-                }
-
+                kind == RotationKind.CAs ? await StepCAsAsync(plan, masters) : await StepSecretsAsync(plan);
             await wait.DoAsync(() => store.ReplaceAsync(state, next, wait.Stop));
+            state = await ReadAsync();
         }
     }
 

@@ -1,5 +1,6 @@
 using Keelson.Base;
 using Keelson.Etcd;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
@@ -85,7 +86,7 @@ internal sealed class MachineRemoval(HostContext context)
     /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>
     private async Task<bool> RemoveIfCorruptAsync(LocalMaster master, Member member)
     {
-        using StoreConnection contact = StoreConnection.Open(master.Directory, [], StopTimeout)[0];
+        using StoreConnection contact = StoreConnection.Open(master.Directory, ClusterSettings.Default, StopTimeout)[0];
         if ((await contact.ReadStatusAsync()).Value?.Errors.Contains($"memberID:{member.ID} alarm:CORRUPT ") != true)
         {
             return false;

@@ -7,6 +7,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.MetaV1;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Machines;

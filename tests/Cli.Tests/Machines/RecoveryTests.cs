@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
@@ -61,7 +62,8 @@ internal sealed class RecoveryTests
         using var machines = new LoopbackMachines();
         await StartThreeAsync(machines);
         await machines.ExpectStatusAsync(1, 0);
-        using StoreConnection third = StoreConnection.Open(machines.DirectoryOf(3), [], TimeSpan.FromSeconds(30))[0];
+        using StoreConnection third =
+            StoreConnection.Open(machines.DirectoryOf(3), ClusterSettings.Default, TimeSpan.FromSeconds(30))[0];
         var alarm = new AlarmRequest
         {
             Action = AlarmRequest.Types.AlarmAction.Activate,

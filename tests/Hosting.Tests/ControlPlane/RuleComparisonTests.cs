@@ -27,7 +27,7 @@ internal sealed class RuleComparisonTests : HostFixture
         await File.WriteAllTextAsync($"{Root}/pki/service-accounts.key", "key");
         await using RuleComparison first = Start(store, "m1", "allow");
         await using RuleComparison second = Start(store, "m2", "deny");
-        using StoreConnection reader = StoreConnection.Open(Root, [], TimeSpan.FromMinutes(1))[0];
+        using StoreConnection reader = StoreConnection.Open(Root, ClusterSettings.Default, TimeSpan.FromMinutes(1))[0];
         Task ExpectAsync(params string[] differences) => AdvanceUntilAsync(TimeSpan.FromSeconds(5), async () =>
         {
             var stored = await reader.ListKeysAsync(RuleComparison.Prefix, needsMajority: true, hasValues: true);
