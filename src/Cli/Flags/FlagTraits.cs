@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Flags;
 

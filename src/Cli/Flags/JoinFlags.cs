@@ -1,6 +1,5 @@
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,7 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.Tools.Settings;
 

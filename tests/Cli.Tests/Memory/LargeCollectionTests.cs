@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.RegularExpressions;
-using Keelson.Tools.Migration;
 
 namespace Keelson.Cli.Tests.Memory;
 

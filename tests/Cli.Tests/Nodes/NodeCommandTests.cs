@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
-using Keelson.Tools.Migration;
 
 namespace Keelson.Cli.Tests.Nodes;
 
