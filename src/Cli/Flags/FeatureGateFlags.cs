@@ -1,4 +1,6 @@
+using System.CommandLine;
 using Keelson.Base.Codec;
+using Keelson.Cli.Help;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
