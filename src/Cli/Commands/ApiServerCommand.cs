@@ -1,14 +1,12 @@
-using System.CommandLine;
 using System.Security.Cryptography;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
-using Keelson.Cli.Flags;
-using Keelson.Cli.Output;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;
 
@@ -49,7 +47,11 @@ internal static class ApiServerCommand
                 await ApiServerNode.StartAsync(options, store, process.Logger).WaitAsync(stop);
             await using ControlPlaneComponents? components =
                 parts is null ? null : new(server, metrics: null, process.Context);
-            await (components?.StartAsync(parts!, runtime: null, hasRunBefore: false) ?? Task.CompletedTask);
+            if (components is not null)
+            {
+                await components.StartAsync(parts!, runtime: null, hasRunBefore: false);
+            }
+
             ready.SetResult();
             await PrintReadyAsync(server, flags);
             process.NotifyReady();

@@ -1,8 +1,5 @@
-using System.CommandLine;
-using System.CommandLine.Parsing;
 using System.Net;
 using Keelson.Controllers.Balancers;
-using Keelson.Hosting.Flags;
 
 namespace Keelson.Cli.Flags;
 
@@ -14,7 +11,7 @@ internal static class BalancerRangeFlag
 
     private const string Name = "--load-balancer-range";
 
-    /// <summary>Its value is null if it is not given.</summary>
+    /// <summary>The option's value is null if the flag is not given.</summary>
     /// <param name="otherwise">A sentence on what happens then.</param>
     public static Option<BalancerAddresses?> Create(string otherwise) => new Option<BalancerAddresses?>(Name)
     {

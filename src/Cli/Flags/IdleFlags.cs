@@ -1,7 +1,5 @@
-using System.CommandLine;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
-using Keelson.Hosting.Stores;
 
 namespace Keelson.Cli.Flags;
 
@@ -11,10 +9,9 @@ namespace Keelson.Cli.Flags;
 /// </summary>
 internal static class IdleFlags
 {
-    private const string Runtime = "--container-runtime-endpoint";
-    private const string Store = StoreEndpoints.FlagName;
+    private const string Store = FlagNames.StoreUrls;
 
-    /// <summary>A flag, and those that mean nothing without it.</summary>
+    /// <summary>A flag, and the flags that mean nothing without it.</summary>
     private static readonly (string Topic, string Needed, string[] Flags)[] Needs =
     [
         ("audit", "--audit-policy-file", [
@@ -39,7 +36,7 @@ internal static class IdleFlags
 
     public static IEnumerable<Trouble> Find(ParseResult flags, ControlPlaneOptions options)
     {
-        // A master that joined has inherited these from the first, which is where they are corrected.
+        // A master that joined has inherited these flags from the first master, which is where they are corrected.
         foreach ((string topic, string needed, string[] dependent) in options.HasJoined ? [] : Needs)
         {
             if (FindGiven(flags, needed) is null && FindGiven(flags, dependent) is { } name)
@@ -50,7 +47,7 @@ internal static class IdleFlags
 
         (bool IsIdle, string Topic, string Cause, string[] Flags)[] parts =
         [
-            (options.Node is null, "node", $"without {Runtime}", OfNode),
+            (options.Node is null, "node", $"without {FlagNames.Runtime}", OfNode),
             (options.SimulatedNodes == 0, "node", "without simulated nodes", ["--simulated-devices"]),
             (!options.HasScheduler, "scheduler", "with --disable-scheduler", ["--scheduler-config"]),
             (!options.HasControllers, "cloud", "with --disable-controllers", ["--cloud-config"]),

@@ -1,8 +1,5 @@
-using System.CommandLine;
 using System.Net;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
-using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 
 namespace Keelson.Cli.Flags;
@@ -24,10 +21,12 @@ internal sealed class NetworkFlags
     private readonly Option<string> _metrics;
 
     private readonly Option<string> _configuration =
-        Define.Text("--cni-conf-dir", "", "CNI configuration directory. Defaults to the runtime's.");
+        Define.Text("--cni-conf-dir", "", "CNI configuration directory. Defaults to the runtime's.")
+            .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _programs =
-        Define.Text("--cni-bin-dir", "", "CNI plugin directory. Defaults to the runtime's.");
+        Define.Text("--cni-bin-dir", "", "CNI plugin directory. Defaults to the runtime's.")
+            .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _servers = Define.Text(
         "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
@@ -39,7 +38,7 @@ internal sealed class NetworkFlags
         .Accepting(static text => Uri.CheckHostName(text) == UriHostNameType.Dns, "a domain such as cluster.local")
         .Shared(FlagSharing.AllMachines);
 
-    /// <param name="hasAll">Otherwise only the service proxy works, unless more is asked for.</param>
+    /// <param name="hasAll">If false, only the service proxy works, unless more is asked for.</param>
     /// <param name="hasPages">The default ports for health and metrics are opened unless flags say otherwise.</param>
     public NetworkFlags(bool hasAll, bool hasPages)
     {

@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Keelson.Hosting.Keys;
 
 /// <summary>
-/// Encrypts new keys for one master, so that the store's history and backups do not have them, even for somebody who
+/// Encrypts new keys for one master, so that the revision history and backups do not have them, even for somebody who
 /// has the old keys. It is the sender's public P-256 key, and AES-GCM under the SHA-256 of the agreed secret.
 /// </summary>
 internal static class KeyEnvelope
@@ -26,7 +26,7 @@ internal static class KeyEnvelope
         return [.. own.ExportSubjectPublicKeyInfo(), .. text, .. tag];
     }
 
-    /// <exception cref="CryptographicException">It was sealed for another key.</exception>
+    /// <exception cref="CryptographicException">The envelope was sealed for another key.</exception>
     public static Dictionary<string, string> Open(byte[] envelope, ECDiffieHellman own)
     {
         using AesGcm cipher = Agree(own, envelope, out int start);

@@ -11,9 +11,9 @@ namespace Keelson.Hosting.Status;
 
 /// <summary>Queries the store for its status, and each member for whether it runs.</summary>
 /// <param name="machine">Null for a single-machine cluster.</param>
-/// <param name="timeout">For each query.</param>
+/// <param name="timeout">The time limit of each query.</param>
 internal sealed class StoreSurvey(
-    string directory, MachineFile? machine, IReadOnlyList<string> flags, TimeSpan timeout, TimeProvider time)
+    string directory, MachineFile? machine, ClusterSettings cluster, TimeSpan timeout, TimeProvider time)
 {
     private readonly Dictionary<string, Task<(MemberListResponse? Response, string? Error)>> _queries = [];
 
@@ -35,9 +35,9 @@ internal sealed class StoreSurvey(
             timeout,
             time,
             _ => Task.FromResult(External is null
-                ? StoreConnection.Open(directory, flags, timeout)
+                ? StoreConnection.Open(directory, cluster, timeout)
                 : StoreConnection.Open(External, timeout)));
-        string? endpoints = External?.Servers ?? StoreConnection.FindEndpoints(flags);
+        string? endpoints = External?.Servers ?? cluster.StoreUrls;
         try
         {
             return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }
@@ -75,7 +75,11 @@ internal sealed class StoreSurvey(
                 .OrderByDescending(static entry => (entry.Status.Leader != 0, entry.Status.RaftTerm)),
         ];
         StatusResponse? status = up.FirstOrDefault().Status;
-        await (status is null ? Task.CompletedTask : ReadServersAsync(up[0].Contact));
+        if (status is not null)
+        {
+            await ReadServersAsync(up[0].Contact);
+        }
+
         return FactsOf(
             [
                 .. contacts.Zip(responses, static (contact, response) =>
@@ -141,10 +145,9 @@ internal sealed class StoreSurvey(
         }
 
         string host = machine.Address.Contains(':') ? $"[{machine.Address}]" : machine.Address;
-        string port = FlagLine.Find(flags, "--peer-port") ?? $"{ControlPlaneOptions.DefaultPeerPort}";
         Member[] known =
         [
-            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{port}" } },
+            new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{cluster.PeerPort}" } },
             .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, OwnFiles.StorePeers)),
         ];
         (MemberListResponse? Response, string? Error)[] responses =
@@ -159,12 +162,12 @@ internal sealed class StoreSurvey(
     }
 
     /// <param name="member">The member to query.</param>
-    /// <param name="cluster">Its id; 0 if that is not known.</param>
-    private async Task<string?> FindErrorAsync(Member member, ulong cluster)
+    /// <param name="clusterId">The ID of this machine's cluster; 0 if that is not known.</param>
+    private async Task<string?> FindErrorAsync(Member member, ulong clusterId)
     {
         (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
         return response is null ? error
-            : cluster != 0 && response.Header.ClusterId != cluster ? "a member of another cluster has its address"
+            : clusterId != 0 && response.Header.ClusterId != clusterId ? "a member of another cluster has its address"
             : null;
     }
 

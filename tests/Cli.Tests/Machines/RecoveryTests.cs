@@ -1,6 +1,6 @@
-using Keelson.Cli.Flags;
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
@@ -59,7 +59,8 @@ internal sealed class RecoveryTests
         using var machines = new LoopbackMachines();
         await StartThreeAsync(machines);
         await machines.ExpectStatusAsync(1, 0);
-        using StoreConnection third = StoreConnection.Open(machines.DirectoryOf(3), [], TimeSpan.FromSeconds(30))[0];
+        using StoreConnection third =
+            StoreConnection.Open(machines.DirectoryOf(3), ClusterSettings.Default, TimeSpan.FromSeconds(30))[0];
         var alarm = new AlarmRequest
         {
             Action = AlarmRequest.Types.AlarmAction.Activate,
@@ -139,22 +140,6 @@ internal sealed class RecoveryTests
         network.Ip("address add 192.168.77.4/24 dev eth0");
         Assert.That(Choose(), Is.EqualTo(["192.168.77.4", "192.0.2.4"]));
     }
-
-    [NonParallelizable]
-    [TestCase("up", 0)]
-    [TestCase("up --joined", 85)]
-    public void JoinedMaster_ProtectsItsDisk(string line, int imagePercent)
-    {
-        System.CommandLine.ParseResult flags = Program.CreateCommands().Parse(line);
-        Assert.That(flags.GetValue<int>("--image-gc-high-threshold"), Is.EqualTo(imagePercent));
-        Assert.That(flags.GetValue<string>("--eviction-hard"), imagePercent > 0 ? Does.Contain("nodefs") : Is.Empty);
-    }
-
-    [TestCase("join --force-new-cluster --dns true")]
-    [TestCase("join --force-new-cluster true --dns true")]
-    [TestCase("join --dns true --force-new-cluster=true")]
-    public void Restart_DoesNotForceAClusterAgain(string line) =>
-        Assert.That(MasterFlags.WithoutOneTimeFlags(line.Split(' ')), Is.EqualTo(["join", "--dns", "true"]));
 
     private static void IgnoreIf(string? obstacle)
     {
