@@ -140,7 +140,11 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_renewal?.DisposeAsync() ?? default);
+        if (_renewal is not null)
+        {
+            await _renewal.DisposeAsync();
+        }
+
         await StopAsync();
         await _server.DisposeAsync();
         if (_core is not null)

@@ -1,6 +1,7 @@
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.Backups;
@@ -129,7 +130,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private async Task DisposeServicesAsync()
     {
-        await Task.WhenAny(_starting);
+        // Whoever awaited the start has seen its failure.
+        await _starting.IgnoreFailure();
         await _services.DisposeAsync();
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Failover;
@@ -86,8 +87,8 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         ];
         Task first = await Task.WhenAny(loops);
         await linked.CancelAsync();
-        await Task.WhenAll(loops).ConfigureAwait(
-            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        // The other loops fail only because they were cancelled.
+        await Task.WhenAll(loops).IgnoreFailure();
         await first;
     }
 

@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.Store;
 
 /// <summary>Puts many keys in concurrent transactions, so that they share syncs.</summary>
@@ -55,8 +57,7 @@ internal sealed class KeyImport(IKeelsonStore store, IProgress<long>? progress)
         finally
         {
             // After a failure the caller may close the store, so no write may still be in flight.
-            await Task.WhenAll(_running.Select(static each => each.Write)).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(_running.Select(static each => each.Write)).IgnoreFailure();
         }
     }
 

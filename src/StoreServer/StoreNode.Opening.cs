@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
@@ -99,7 +100,8 @@ public sealed partial class StoreNode
         }
 
         await _stopping.CancelAsync();
-        await Task.WhenAny(publishing);
+        // The cause that ended the start is thrown instead.
+        await publishing.IgnoreFailure();
         ExceptionDispatchInfo.Throw(_failure ?? await loss!);
     }
 

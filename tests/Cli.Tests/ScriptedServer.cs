@@ -46,7 +46,10 @@ internal sealed class ScriptedServer : IAsyncDisposable
             using TcpClient client = await _listener.AcceptTcpClientAsync(_stop.Token);
             try
             {
-                await (Body is { } body ? RespondAsync(client, body) : Task.CompletedTask);
+                if (Body is { } body)
+                {
+                    await RespondAsync(client, body);
+                }
             }
             catch (Exception exception) when (exception is IOException or AuthenticationException)
             {

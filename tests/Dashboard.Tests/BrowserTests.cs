@@ -44,8 +44,16 @@ internal sealed class BrowserTests
     [OneTimeTearDown]
     public async Task StopAsync()
     {
-        await (_tab?.DisposeAsync() ?? default);
-        await (_logs?.DisposeAsync() ?? default);
+        if (_tab is not null)
+        {
+            await _tab.DisposeAsync();
+        }
+
+        if (_logs is not null)
+        {
+            await _logs.DisposeAsync();
+        }
+
         _cluster?.Dispose();
     }
 

@@ -117,7 +117,11 @@ public sealed class FreeVolumeTests
                 'nodeSelectorTerms':[{'matchExpressions':[
                 {'key':'kubernetes.io/hostname','operator':'In','values':['{{host}}']}]}]} } } }
                 """);
-            volume.Spec.NodeAffinity = host is null ? null : volume.Spec.NodeAffinity;
+            if (host is null)
+            {
+                volume.Spec.NodeAffinity = null;
+            }
+
             (_volumes[name], Disks[name]) = (volume, (host, size));
             if (size == 0)
             {

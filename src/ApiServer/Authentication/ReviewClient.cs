@@ -2,6 +2,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.Base.Tasks;
 using Keelson.Objects.Json;
 using Keelson.Objects.Patches;
 using Keelson.Rpc.Server;
@@ -126,8 +127,7 @@ internal sealed class ReviewClient(
                 return (reply, elapsed);
             }
 
-            await Task.Delay(FirstRetryDelay * Math.Pow(1.5, tries - 1), time, deadline).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.Delay(FirstRetryDelay * Math.Pow(1.5, tries - 1), time, deadline).IgnoreCancellation();
             if (deadline.IsCancellationRequested)
             {
                 return (reply, elapsed);

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Requests;
+using Keelson.Base.Tasks;
 using Keelson.Objects.FlowcontrolV1;
 using Keelson.Validation.Cluster;
 using Microsoft.AspNetCore.Http;
@@ -156,8 +157,9 @@ internal sealed class FlowController
         SeatClaim claim = request.Value.Claim!;
         long began = _time.GetTimestamp();
         series?.Waiting.Add(1);
+        // A timeout or an aborted request shows in the claim, which is examined below.
         await claim.Seated!.Task.WaitAsync(longest, _time, aborted)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            .IgnoreFailure();
         DateTimeOffset now = _time.GetUtcNow();
         lock (_lock)
         {

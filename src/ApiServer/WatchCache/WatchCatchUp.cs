@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 
 namespace Keelson.ApiServer.WatchCache;
@@ -89,8 +90,7 @@ internal sealed class WatchCatchUp(ObjectStorage storage, SelectorIndex index, E
             (long began, bool areMany) = (time.GetTimestamp(), requests.Count >= CrowdMin);
             await RunPassAsync(requests, stopping);
             TimeSpan pause = areMany ? PauseFactor * time.GetElapsedTime(began) : TimeSpan.Zero;
-            await Task.Delay(pause < PauseMax ? pause : PauseMax, time, stopping).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.Delay(pause < PauseMax ? pause : PauseMax, time, stopping).IgnoreCancellation();
         }
     }
 

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using Keelson.ApiServer;
 using Keelson.Base.Codec;
-using Keelson.Cli.Help;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;

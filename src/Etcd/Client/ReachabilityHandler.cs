@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Etcd.Client;
 
@@ -101,7 +102,7 @@ internal sealed class ReachabilityHandler(HttpMessageHandler transport, EtcdChan
         while (!isOver && !_disposed.IsCancellationRequested)
         {
             // Wait first: most calls are cancelled for other reasons, and other calls are answered meanwhile.
-            await Task.Delay(interval, _disposed.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(interval, _disposed.Token).IgnoreCancellation();
             int known = Volatile.Read(ref _givenUp);
             if ((_failure is null && Volatile.Read(ref _sentTimestamp) == 0)
                 || await RespondsAsync(new Uri(address, "/grpc.health.v1.Health/Check")))

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Objects;
@@ -27,8 +28,8 @@ internal static class VersionGuard
         Task[] both = [work(linked.Token), FollowAsync(servers, session.Access.Time, linked.Token)];
         Task first = await Task.WhenAny(both);
         await linked.CancelAsync();
-        await Task.WhenAll(both).ConfigureAwait(
-            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        // The other task fails only because it was cancelled.
+        await Task.WhenAll(both).IgnoreFailure();
         await first;
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Connections;
@@ -72,7 +73,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await Task.WhenAny(_starting);
+        // Whoever awaited the start has seen its failure.
+        await _starting.IgnoreFailure();
         await Task.WhenAll(_running);
         await Task.WhenAll(_nodes.Select(static node => node.DisposeAsync().AsTask()));
         await _informers.DisposeAsync();
@@ -88,7 +90,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         (Task running, CancellationTokenSource former) = (_controlling, _keysChanged);
         _keysChanged = new CancellationTokenSource();
         await former.CancelAsync();
-        await Task.WhenAny(running);
+        // The controllers end by the cancellation, and their loop reports any other failure.
+        await running.IgnoreFailure();
     }
 
     /// <summary>A client that bypasses the network.</summary>

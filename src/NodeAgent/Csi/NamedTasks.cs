@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.NodeAgent.Csi;
 
 /// <summary>Background work that ends by itself. For each name, only the latest goes on.</summary>
@@ -17,7 +19,8 @@ internal sealed class NamedTasks
             _running[task = RunAsync(work, stop.Token)] = (name, stop);
         }
 
-        await Task.WhenAny(task);
+        // The work reports its own failures, and ends by cancellation.
+        await task.IgnoreFailure();
         lock (_gate)
         {
             _running.Remove(task);

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Client.Caches;
 using Keelson.Client.Elections;
 using Keelson.Objects.ApiextensionsV1;
@@ -36,7 +37,8 @@ internal sealed class OperatorService(IServiceProvider services, OperatorModel m
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
-        await Task.WhenAny(_running.WaitAsync(cancellationToken));
+        // The host's timeout only ends the wait, and the run has logged a failure of its own.
+        await _running.WaitAsync(cancellationToken).IgnoreFailure();
     }
 
     /// <summary>A host may be disposed without a stop. After a stop that has timed out, this waits no more.</summary>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Rpc.Server;
 
@@ -46,7 +47,8 @@ internal sealed class TcpForwarder : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await Task.WhenAny(_accepting);
+        // The accept loop ends by the cancellation.
+        await _accepting.IgnoreFailure();
         _listener.Dispose();
         for (int slot = 0; slot < _connectionsMax; slot++)
         {

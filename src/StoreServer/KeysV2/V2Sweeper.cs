@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Raft;
 using Keelson.Store;
 using Keelson.StoreServer.Serving;
@@ -31,7 +32,7 @@ internal sealed class V2Sweeper(V2Store keys, V2Writer writer, ServedStore store
         TimeSpan delay = DelayMax;
         while (!stopping.IsCancellationRequested)
         {
-            await Task.Delay(delay, time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(delay, time, stopping).IgnoreCancellation();
             try
             {
                 delay = await SweepAsync();

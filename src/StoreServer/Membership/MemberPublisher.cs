@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Mvcc;
@@ -39,7 +40,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
             }
 
             // Wait, because everything is refused at once while a received snapshot is installed.
-            await Task.Delay(RetryDelays.UntilReady, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryDelays.UntilReady, stopping).IgnoreCancellation();
         }
     }
 
@@ -85,7 +86,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     {
         while (!stopping.IsCancellationRequested && !IsListed(MemberRoster.Read(member.Engine)))
         {
-            await Task.Delay(PollInterval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PollInterval, stopping).IgnoreCancellation();
         }
     }
 
@@ -96,7 +97,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         patience.CancelAfter(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds));
         while (!patience.IsCancellationRequested && condition())
         {
-            await Task.Delay(PollInterval, patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PollInterval, patience.Token).IgnoreCancellation();
         }
 
         return !patience.IsCancellationRequested;

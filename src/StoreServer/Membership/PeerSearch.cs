@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Options;
@@ -21,7 +22,7 @@ internal sealed class PeerSearch(
     {
         while (!stopping.IsCancellationRequested)
         {
-            await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stopping).IgnoreCancellation();
             if (!stopping.IsCancellationRequested && member.Running is null or { Status.Leader.Value: 0 })
             {
                 await Task.WhenAll(

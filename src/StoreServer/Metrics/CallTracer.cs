@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Base.Codec;
+using Keelson.Base.Tasks;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
 using Keelson.Rpc.Traces;
@@ -91,7 +92,7 @@ internal sealed class CallTracer : IDisposable
     {
         while (!stopping.IsCancellationRequested)
         {
-            await Task.Delay(Interval, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, stopping).IgnoreCancellation();
             while (TakeBatch() is { Count: > 0 } spans)
             {
                 await SendAsync(spans);

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
@@ -96,7 +97,7 @@ internal sealed class PeerConnection
             Lost(reason);
             bool lasted = Options.Time.GetElapsedTime(started) > Options.RetryMax + Options.ConnectTimeout;
             delay = _backoff.Next(lasted ? TimeSpan.Zero : delay, reason is PeerRefusedException);
-            await Task.Delay(delay, Options.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(delay, Options.Time, stopping).IgnoreCancellation();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Server.Connections;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
@@ -112,7 +113,7 @@ internal sealed class PeerListener : IAsyncDisposable
                 // Without file descriptors accept fails at once, again and again.
                 _context.Logger.AcceptFailed(exception.Message);
                 await Task.Delay(RetryDelays.AfterFailedAccept, _context.Options.Time, _stopping.Token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    .IgnoreCancellation();
             }
         }
     }

@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>The two directions of one connection, which end together.</summary>
@@ -17,7 +19,7 @@ internal static class StreamDirections
         await ending.CancelAsync();
         await stream.DisposeAsync();
         // The other direction ends because of that, with an exception that says nothing new.
-        await Task.WhenAll(reading, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(reading, writing).IgnoreFailure();
         await first;
     }
 }

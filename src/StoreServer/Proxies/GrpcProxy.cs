@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Text;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Json;
 using Keelson.Rpc.Health;
@@ -74,7 +75,8 @@ public sealed class GrpcProxy : IAsyncDisposable
             await server.DisposeAsync();
         }
 
-        await _background.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The background work ends by the cancellation.
+        await _background.IgnoreFailure();
         _upstream.Dispose();
         _exporter.Dispose();
         _meter.Dispose();

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
@@ -41,7 +42,8 @@ internal sealed class LeaseRenewals(ServedStore store)
 
     private static async ValueTask<bool> EndsSoonAsync(Task task)
     {
-        await task.WaitAsync(Patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // The result tells of a timeout, and the caller awaits the task itself.
+        await task.WaitAsync(Patience).IgnoreFailure();
         return task.IsCompleted;
     }
 

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Messages;
 using Keelson.Rpc;
@@ -224,7 +225,7 @@ internal sealed class ServedStore
         Metrics.ProposalStarted();
         Task<RequestOutcome> proposed = ProposeNow(call, kind, request, body, timeout).AsTask();
         // Waits without throwing; EndOf handles a failure.
-        await Task.WhenAny(proposed);
+        await proposed.IgnoreFailure();
         return EndOf(new ValueTask<RequestOutcome>(proposed).GetAwaiter(), kind);
     }
 

@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Etcd.Mirroring;
 using Keelson.Hosting.Stores;
 
@@ -88,7 +89,8 @@ internal sealed class MirrorRun(ServerAddress source, ServerAddress target, Mirr
         finally
         {
             await end.CancelAsync();
-            await Task.WhenAny(keys);
+            // The copy of the keys was awaited above, or is cancelled because of another failure.
+            await keys.IgnoreFailure();
         }
     }
 

@@ -100,7 +100,11 @@ internal sealed class TestKeys : ILogger, IAsyncDisposable
             await server.DisposeAsync();
         }
 
-        await (_store?.DisposeAsync() ?? default);
+        if (_store is not null)
+        {
+            await _store.DisposeAsync();
+        }
+
         _store = null;
     }
 

@@ -61,8 +61,16 @@ internal sealed class TestKmsPlugin(string socket) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await (_server?.StopAsync(TimeSpan.Zero) ?? Task.CompletedTask);
-        await (_server?.DisposeAsync() ?? default);
+        if (_server is not null)
+        {
+            await _server.StopAsync(TimeSpan.Zero);
+        }
+
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
         _server = null;
     }
 

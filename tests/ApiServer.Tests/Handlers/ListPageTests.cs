@@ -82,7 +82,11 @@ public sealed class ListPageTests
             JsonNode page = await ListAsync($"{selector}&limit={limit}&continue={next}");
             Assert.That(page["items"]!.AsArray(), Has.Count.LessThanOrEqualTo(limit));
             paged.AddRange(NamesIn(page));
-            version = version.Length == 0 ? (string)page["metadata"]!["resourceVersion"]! : version;
+            if (version.Length == 0)
+            {
+                version = (string)page["metadata"]!["resourceVersion"]!;
+            }
+
             Assert.That((string?)page["metadata"]!["resourceVersion"], Is.EqualTo(version));
             next = (string?)page["metadata"]!["continue"] ?? "";
             await WriteAsync(HttpMethod.Put, paged.Count % Objects, (paged.Count + limit) % 10);

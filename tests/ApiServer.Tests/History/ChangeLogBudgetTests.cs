@@ -215,7 +215,11 @@ internal sealed class ChangeLogBudgetTests
         for (int hour = 0; hour <= 30; hour++, time.Advance(TimeSpan.FromHours(1)))
         {
             // Each restart loses the hour before it.
-            servers = hour % 10 == 0 ? [Start(), Start()] : servers;
+            if (hour % 10 == 0)
+            {
+                servers = [Start(), Start()];
+            }
+
             foreach (ChangeExpiry server in servers)
             {
                 Assert.That((await server.AdvanceAsync(CancellationToken.None)).IsOK);

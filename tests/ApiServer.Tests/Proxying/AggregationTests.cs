@@ -170,7 +170,11 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
     public async Task BrokenServer_IsUnavailableAndStale_UntilItsAPIServiceGoes(string name, int? port, string reason)
     {
         string group = $"{name}.example";
-        await (port is null ? Task.CompletedTask : AddServiceAsync(name, port.Value));
+        if (port is not null)
+        {
+            await AddServiceAsync(name, port.Value);
+        }
+
         await RegisterAsync(group, name);
         await UntilAsync(group, reason);
         Assert.That((await _api.SendAsync(HttpMethod.Get, $"/apis/{group}/v1/boats")).Code, Is.EqualTo(503));
@@ -272,11 +276,14 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         await _api.SendAsync(HttpMethod.Post, "/api/v1/namespaces/default/services", $$"""
             {"metadata":{"name":"{{name}}"},"spec":{"ports":[{"name":"tls","port":443}] } }
             """);
-        await (port == 0 ? Task.CompletedTask : _api.SendAsync(
-            HttpMethod.Post, "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", $$"""
-            {"metadata":{"name":"{{name}}-1","labels":{"kubernetes.io/service-name":"{{name}}"} },"addressType":"IPv4",
-             "ports":[{"name":"tls","port":{{port}} }],"endpoints":[{{otherEndpoints}}{"addresses":["192.0.2.7"]}]}
-            """));
+        if (port != 0)
+        {
+            await _api.SendAsync(
+                HttpMethod.Post, "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", $$"""
+                {"metadata":{"name":"{{name}}-1","labels":{"kubernetes.io/service-name":"{{name}}"} },"addressType":"IPv4",
+                 "ports":[{"name":"tls","port":{{port}} }],"endpoints":[{{otherEndpoints}}{"addresses":["192.0.2.7"]}]}
+                """);
+        }
     }
 
     private async Task RegisterAsync(string group, string service, string? trust = null)

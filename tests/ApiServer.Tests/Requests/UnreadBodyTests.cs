@@ -14,7 +14,11 @@ internal sealed class UnreadBodyTests
     {
         var body = new Pipe();
         await body.Writer.WriteAsync("{}"u8.ToArray());
-        await (isComplete ? body.Writer.CompleteAsync() : default);
+        if (isComplete)
+        {
+            await body.Writer.CompleteAsync();
+        }
+
         var http = new DefaultHttpContext
         {
             Request = { Protocol = HttpProtocol.Http2, ContentLength = declaredBytes, Body = body.Reader.AsStream() },

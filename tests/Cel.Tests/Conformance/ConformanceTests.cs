@@ -77,7 +77,11 @@ public sealed partial class ConformanceTests
         foreach (TextMessage binding in test.All("bindings"))
         {
             CelValue? bound = ValueOf(binding["value"]!["value"]!);
-            expected = bound is null ? null : expected;
+            if (bound is null)
+            {
+                expected = null;
+            }
+
             environment = environment.With(binding["key"]!.Text, CelType.Dyn);
             bindings.Set(binding["key"]!.Text, bound ?? CelNull.Instance);
         }

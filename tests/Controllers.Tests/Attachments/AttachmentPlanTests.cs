@@ -112,7 +112,11 @@ public sealed class AttachmentPlanTests
         pod.Status.Phase = state == "finished" ? "Succeeded" : "Running";
         pod.Status.ContainerStatuses =
             [new() { State = state == "ended" ? new() { Terminated = new() } : new() { Running = new() } }];
-        pod.Spec.Volumes = state == "stranger" ? [new Volume { Name = "v", Ephemeral = new() }] : pod.Spec.Volumes;
+        if (state == "stranger")
+        {
+            pod.Spec.Volumes = [new Volume { Name = "v", Ephemeral = new() }];
+        }
+
         var claim = new PersistentVolumeClaim
         {
             Metadata = { Name = "data", Uid = state == "other-claim" ? "2" : "uid-data" },

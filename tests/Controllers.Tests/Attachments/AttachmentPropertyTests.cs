@@ -37,8 +37,16 @@ public sealed class AttachmentPropertyTests
         for (int step = 0; step < 3000; step++)
         {
             string node = Names[random.Next(Names.Length)];
-            seenPods = random.Next(8) == 0 ? [.. _pods] : seenPods;
-            seenNodes = random.Next(8) == 0 ? new(_nodes) : seenNodes;
+            if (random.Next(8) == 0)
+            {
+                seenPods = [.. _pods];
+            }
+
+            if (random.Next(8) == 0)
+            {
+                seenNodes = new(_nodes);
+            }
+
             Action[] actions =
             [
                 () => _ = random.Next(4) != 0 || _pods.Add(node) || _pods.Remove(node),

@@ -161,7 +161,11 @@ public sealed class AutoscalerPlanTests
         int load = 0;
         for (int look = 0; look < 200; look++)
         {
-            load = look < 120 && random.Next(6) == 0 ? random.Next(800) : load;
+            if (look < 120 && random.Next(6) == 0)
+            {
+                load = random.Next(800);
+            }
+
             (DateTimeOffset now, int before) = (web.Now, web.Replicas);
             web.Reconcile(load);
             int minuteAgo = sizes.FindLast(size => size.At <= now.AddMinutes(-1)).Size;

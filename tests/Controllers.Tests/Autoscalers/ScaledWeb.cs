@@ -68,7 +68,11 @@ internal sealed class ScaledWeb
         var planner = new AutoscalerPlan(Autoscaler, _history, Options, Now);
         Plan plan = planner.Of(measured, new ScaledPods(scale, [.. words.Select(PodOf)]) { Overlapping = Rivals });
         _history = planner.History;
-        Replicas = IsStuck ? Replicas : plan.Writes.OfType<Write.Scale>().SingleOrDefault()?.Replicas ?? Replicas;
+        if (!IsStuck)
+        {
+            Replicas = plan.Writes.OfType<Write.Scale>().SingleOrDefault()?.Replicas ?? Replicas;
+        }
+
         Autoscaler = plan.Writes.Select(static write => write.Target).OfType<HorizontalPodAutoscaler>()
             .SingleOrDefault()
             ?? Autoscaler;

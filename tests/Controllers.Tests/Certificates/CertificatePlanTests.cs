@@ -155,7 +155,11 @@ public sealed class CertificatePlanTests
     {
         CertificateSigningRequest request = Request(Client, "CN=ann", OfClient).With(conditions);
         request.Spec.ExpirationSeconds = issuedFor;
-        request = issuedFor is null ? request : Sign(request);
+        if (issuedFor is not null)
+        {
+            request = Sign(request);
+        }
+
         Plan plan = OldRequestPlan.Of(request, Samples.Now);
         Assert.That((plan.Writes.Count, (int?)plan.RequeueAfter?.TotalMinutes), Is.EqualTo((0, minutes)));
         plan = OldRequestPlan.Of(request, Samples.Now.AddMinutes(minutes ?? 10_000));

@@ -110,7 +110,11 @@ public sealed class GarbagePlanTests
         ConfigMap next = cached.Clone();
         next.Metadata.Labels = new() { ["changed"] = "yes" };
         next.Metadata.Finalizers = change == "finalizer" ? ["orphan"] : null;
-        next.Metadata.OwnerReferences = change == "no owner" ? null : next.Metadata.OwnerReferences;
+        if (change == "no owner")
+        {
+            next.Metadata.OwnerReferences = null;
+        }
+
         if (change == "second owner")
         {
             next.Metadata.OwnerReferences!.Add(new() { ApiVersion = "v1", Kind = "Pod", Name = "b", Uid = "b" });

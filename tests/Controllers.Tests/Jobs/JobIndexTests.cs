@@ -125,9 +125,11 @@ public sealed class JobIndexTests
     private static IEnumerable<string> CountAndRelease(Job job, string pods)
     {
         Plan plan = PlanLater(job, pods);
-        job.Status = plan.Writes.Any(static write => write is Write.UpdateStatus)
-            ? JobSamples.StatusIn(plan)
-            : job.Status;
+        if (plan.Writes.Any(static write => write is Write.UpdateStatus))
+        {
+            job.Status = JobSamples.StatusIn(plan);
+        }
+
         return [.. plan.Writes.OfType<Write.Patch>().Select(static write => write.Target.Metadata.Name)];
     }
 

@@ -34,8 +34,16 @@ public sealed class BindingPropertyTests
         for (int step = 0; step < Steps; step++)
         {
             ActAsUser(random);
-            claims = random.Next(4) == 0 ? All<PersistentVolumeClaim>() : claims;
-            volumes = random.Next(4) == 0 ? All<PersistentVolume>() : volumes;
+            if (random.Next(4) == 0)
+            {
+                claims = All<PersistentVolumeClaim>();
+            }
+
+            if (random.Next(4) == 0)
+            {
+                volumes = All<PersistentVolume>();
+            }
+
             if (PlansOf(claims, volumes).Where(static plan => plan.Writes.Count > 0).ToArray() is [_, ..] plans)
             {
                 Apply(plans[random.Next(plans.Length)].Writes.Take(random.Next(1, 4)));

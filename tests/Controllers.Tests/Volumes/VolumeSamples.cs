@@ -158,7 +158,11 @@ internal static class VolumeSamples
         {
             ObjectMeta meta = Samples.Meta(_all[0]);
             meta.Namespace = space;
-            meta.CreationTimestamp = this["new"] is null ? meta.CreationTimestamp : Samples.Now;
+            if (this["new"] is not null)
+            {
+                meta.CreationTimestamp = Samples.Now;
+            }
+
             meta.DeletionTimestamp = this["ending"] is null ? null : Samples.Now;
             meta.Finalizers = this["held"] is { } finalizer ? [finalizer] : null;
             meta.Labels = this["label"] is { } label ? new() { [label] = "yes" } : null;

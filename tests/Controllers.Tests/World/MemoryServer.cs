@@ -54,8 +54,16 @@ internal sealed class MemoryServer : IApiConnection
         var copy = (T)value.Clone();
         ObjectMeta meta = copy.Metadata;
         meta.ResourceVersion = $"{++_version}";
-        meta.Name = meta.Name.Length > 0 ? meta.Name : $"{meta.GenerateName}{_version}";
-        meta.Uid = meta.Uid.Length > 0 ? meta.Uid : $"uid-{_version}";
+        if (meta.Name.Length == 0)
+        {
+            meta.Name = $"{meta.GenerateName}{_version}";
+        }
+
+        if (meta.Uid.Length == 0)
+        {
+            meta.Uid = $"uid-{_version}";
+        }
+
         _objects[(copy.Kind.Plural, ObjectKey.Of(copy))] = copy;
         Publish(WatchEventType.Modified, copy);
         return copy;

@@ -89,7 +89,11 @@ internal sealed class BackupFileTests : IDisposable
             "keyless" => WriteSmall(Manifest, ["store.db", "../outside"]),
             _ => null,
         };
-        await (content is null ? Task.CompletedTask : File.WriteAllBytesAsync(Backup, content));
+        if (content is not null)
+        {
+            await File.WriteAllBytesAsync(Backup, content);
+        }
+
         Assert.That(
             () => Restore.RunAsync(Backup, Target, default),
             Throws.TypeOf<IOException>().With.Message.Contains(sentence));

@@ -5,6 +5,7 @@ using Keelson.ApiServer.Serializers;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.Transport;
 using Keelson.ApiServer.WatchCache;
+using Keelson.Base.Tasks;
 using Keelson.Objects.ApiregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
@@ -106,8 +107,9 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
         }
 
         await _registered.SettleAsync(write, revision);
+        // The write has succeeded, even if a first check takes longer than this wait.
         await Task.WhenAll(_apis.Values.Select(static api => api.FirstCheck)).WaitAsync(SettleTimeout, _services.Time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            .IgnoreFailure();
     }
 
     /// <summary>Call this after the watch cache has stopped.</summary>

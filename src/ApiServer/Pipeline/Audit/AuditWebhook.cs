@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Threading.Channels;
 using Keelson.ApiServer.Requests;
+using Keelson.Base.Tasks;
 using Keelson.Rpc;
 
 namespace Keelson.ApiServer.Pipeline.Audit;
@@ -116,8 +117,7 @@ internal sealed class AuditWebhook(HttpMessageInvoker http, Uri url, TimeProvide
                 return error;
             }
 
-            await Task.Delay(RetryDelays.AfterFailure * (1 << (tries - 1)), time, deadline).ConfigureAwait(
-                ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            await Task.Delay(RetryDelays.AfterFailure * (1 << (tries - 1)), time, deadline).IgnoreCancellation();
         }
     }
 
