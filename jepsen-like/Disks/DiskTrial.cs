@@ -18,6 +18,9 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>With the examination of a member that serves. A scrub takes minutes on a busy machine.</summary>
+    private static readonly TimeSpan TrialMax = TimeSpan.FromMinutes(10);
+
     /// <summary>The probes go on for this long, so that they see the end of a pause that outlasts the member.</summary>
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(3);
 
@@ -111,10 +114,11 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
     private async Task<DiskOutcome> AwaitReturnAsync(Func<CancellationToken, Task<bool>> isWhole)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        patience.CancelAfter(Patience);
+        patience.CancelAfter(TrialMax);
         var time = Stopwatch.StartNew();
         int exits = 0;
-        while (!patience.IsCancellationRequested)
+        TimeSpan examined = default;
+        while (!patience.IsCancellationRequested && time.Elapsed - examined < Patience)
         {
             try
             {
@@ -124,6 +128,8 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
                 {
                     return new DiskOutcome(default, away, exits, Failure: null);
                 }
+
+                examined += time.Elapsed - away;
             }
             catch (MemberEndedException) when (exits < ExitsMax)
             {
@@ -139,6 +145,6 @@ internal sealed class DiskTrial(Cluster cluster, Member member, Recorder recorde
         }
 
         stopping.ThrowIfCancellationRequested();
-        return new DiskOutcome(default, time.Elapsed, exits, $"it is not whole after {Patience.TotalSeconds} s");
+        return new DiskOutcome(default, time.Elapsed, exits, $"it is not whole after {time.Elapsed.TotalSeconds:F0} s");
     }
 }
