@@ -259,8 +259,9 @@ internal sealed partial class ClusterNode : StoreNode
                 StateInstallation.Run(disk, state, promised, Settings.LogSegmentBytes, World.Seed);
             }
         }
-        catch (DiskException exception) when (MayFail)
+        catch (DiskException exception) when (MayFail || exception.Error == DiskError.Full)
         {
+            // A server exits here too, and its next start finds the old state or the new one.
             World.Note($"{Name} does not install a state: {exception.Message}");
             return;
         }
