@@ -2,7 +2,7 @@ using Keelson.Base.Seams;
 
 namespace Keelson.Store;
 
-/// <summary>Damage, failures and refusals, as the program sees them.</summary>
+// Damage, failures and refusals, as the program sees them.
 public sealed partial class KeyValueStore
 {
     private int _hasLoggedDamage;

@@ -89,8 +89,7 @@ internal sealed class RecoveryTests
 
         await machines.UpAsync(1);
 
-        await machines.ExpectStatusAsync(1, 0, "1 repair in the last day");
-        await machines.ExpectStatusAsync(1, 0, "3 of 3 members running");
+        await machines.ExpectStatusAsync(1, 1, "1 repair in the last day", "3 of 3 members running", "0 faults");
         await CreateAsync(machines, 1);
     }
 
