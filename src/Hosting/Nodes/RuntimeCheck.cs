@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
@@ -15,7 +16,9 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
     /// <summary>Refuses only because of pods. A runtime that is down is reported by <see cref="RunAsync"/>.</summary>
     public async Task RunEarlyAsync(CancellationToken stop)
     {
-        Task result = await Task.WhenAny(CheckAsync(stop));
+        Task result = CheckAsync(stop);
+        // A failure is thrown below, or kept for RunAsync.
+        await result.IgnoreFailure();
         (_early, _earlyTimestamp) = (result, time.GetTimestamp());
         if (result.Exception?.InnerException is not RuntimeException)
         {

@@ -1,5 +1,3 @@
-using Keelson.Base.Tasks;
-
 namespace Keelson.NodeAgent.Csi;
 
 /// <summary>Background work that ends by itself. For each name, only the latest goes on.</summary>
@@ -19,14 +17,17 @@ internal sealed class NamedTasks
             _running[task = RunAsync(work, stop.Token)] = (name, stop);
         }
 
-        // The work reports its own failures, and ends by cancellation.
-        await task.IgnoreFailure();
-        lock (_gate)
+        try
         {
-            _running.Remove(task);
+            await task;
         }
-
-        await task;
+        finally
+        {
+            lock (_gate)
+            {
+                _running.Remove(task);
+            }
+        }
     }
 
     /// <summary>Completes when all work that runs now has ended.</summary>

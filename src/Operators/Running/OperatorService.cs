@@ -37,7 +37,7 @@ internal sealed class OperatorService(IServiceProvider services, OperatorModel m
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
-        // The host's timeout only ends the wait, and the run has logged a failure of its own.
+        // The host's timeout only ends the wait, and the host learns of a failure through ExecuteAsync.
         await _running.WaitAsync(cancellationToken).IgnoreFailure();
     }
 
