@@ -25,6 +25,9 @@ internal static class DeviceClaims
     /// <summary>The most devices that a claim can get.</summary>
     public const int DevicesMax = 32;
 
+    /// <summary>A device's name in the whole cluster.</summary>
+    public static string IdOf(string driver, string pool, string device) => $"{driver}/{pool}/{device}";
+
     /// <summary>A name with a domain that is not Kubernetes' own, and that fits into the name of a quota.</summary>
     public static bool IsExtendedResource(string name) => name.Contains('/', StringComparison.Ordinal)
         && !name.Contains("kubernetes.io/", StringComparison.Ordinal)

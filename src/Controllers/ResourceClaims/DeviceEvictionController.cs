@@ -39,13 +39,13 @@ internal sealed class DeviceEvictionController : IController
         DeviceClaims.NamesOf(pod).Select(name => new ObjectKey(pod.Metadata.Namespace, name));
 
     private static string IdOf(DeviceRequestAllocationResult device) =>
-        $"{device.Driver}/{device.Pool}/{device.Device}";
+        DeviceClaims.IdOf(device.Driver, device.Pool, device.Device);
 
     private static IEnumerable<(string Id, DeviceTaint Taint)> TaintsOf(ResourceSlice slice) =>
         from device in slice.Spec.Devices ?? []
         from taint in device.Taints ?? []
         where taint.Effect == "NoExecute"
-        select ($"{slice.Spec.Driver}/{slice.Spec.Pool.Name}/{device.Name}", taint);
+        select (DeviceClaims.IdOf(slice.Spec.Driver, slice.Spec.Pool.Name, device.Name), taint);
 
     private IEnumerable<DeviceTaint> FindTaints(DeviceRequestAllocationResult device)
     {

@@ -23,5 +23,6 @@ internal static class FlagNames
     public const string StoreKeyFile = "--etcd-keyfile";
     public const string StoreUrls = "--store-endpoints";
     public const string TakeOver = "--take-over-runtime";
+    public const string Validation = "--validation";
     public const string VirtualIP = "--api-virtual-ip";
 }

@@ -52,7 +52,7 @@ internal sealed class ClaimPreparation(ApiClient client, ResourceDrivers drivers
             [
                 .. DeviceClaims.ResultsOf(claim).Where(
                     static result => result is { AdminAccess: not true, ShareID: null })
-                    .Select(static result => $"{result.Driver}/{result.Pool}/{result.Device}"),
+                    .Select(static result => DeviceClaims.IdOf(result.Driver, result.Pool, result.Device)),
             ],
             []);
     }

@@ -23,7 +23,7 @@ internal sealed class ResourceDrivers(NodeSettings settings, TimeProvider time, 
     public ResourceHealth HealthOf(DeviceRecord.Device device)
     {
         (string health, string? message) = Find(device.Driver)?.Health.Of(device) ?? ("Unknown", null);
-        string id = device.Cdi is [var first, ..] ? first : $"{device.Driver}/{device.Pool}/{device.Name}";
+        string id = device.Cdi is [var first, ..] ? first : DeviceClaims.IdOf(device.Driver, device.Pool, device.Name);
         return new ResourceHealth { ResourceID = id, Health = health, Message = message };
     }
 

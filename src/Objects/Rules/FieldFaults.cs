@@ -66,6 +66,13 @@ public sealed class FieldFaults
         }
     }
 
+    /// <summary>All errors in one line, for a message that contains them.</summary>
+    internal string Summarize()
+    {
+        string text = string.Join(", ", All.Select(static error => $"{error.Field}: {error.Message}"));
+        return Count > 1 ? $"[{text}]" : text;
+    }
+
     public void Required(FieldPath field, string detail = "") =>
         Add("FieldValueRequired", field, "Required value", FieldValue.Omitted, detail);
 

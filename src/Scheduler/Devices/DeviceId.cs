@@ -7,5 +7,5 @@ internal readonly record struct DeviceId(string Driver, string Pool, string Name
 {
     public static DeviceId Of(DeviceRequestAllocationResult result) => new(result.Driver, result.Pool, result.Device);
 
-    public override string ToString() => $"{Driver}/{Pool}/{Name}";
+    public override string ToString() => DeviceClaims.IdOf(Driver, Pool, Name);
 }

@@ -18,7 +18,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
 {
     /// <summary>These flags are found anew at each setup, or were for one start.</summary>
     private static readonly string[] NotKept =
-        [FlagNames.DataDirectory, FlagNames.Runtime, InheritedFlags.Without, FlagNames.TakeOver];
+        [FlagNames.DataDirectory, FlagNames.Runtime, InheritedFlags.Without, FlagNames.TakeOver, FlagNames.Validation];
 
     /// <summary>These flags suit a machine in any role and cluster.</summary>
     private static readonly string[] KeptAfterLeaving = [FlagNames.NodeName, ConfigFile.Flag];

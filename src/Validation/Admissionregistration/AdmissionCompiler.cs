@@ -1,6 +1,7 @@
 using Keelson.Cel;
 using Keelson.Cel.Types;
 using Keelson.Cel.Values;
+using Keelson.Objects.AdmissionregistrationV1;
 
 namespace Keelson.Validation.Admissionregistration;
 
@@ -58,6 +59,21 @@ internal sealed class AdmissionCompiler(bool hasParams, Predicate<string> isStor
         AdmissionExpression compiled = Compile(source, ExpressionUse.Variable);
         _variables[name] = Plain(compiled.Program?.OutputType ?? CelType.Dyn);
         return compiled;
+    }
+
+    /// <summary>Declares a policy's variables in order, and returns those that compile.</summary>
+    public Dictionary<string, CelProgram> DeclareAll(IEnumerable<Variable>? variables)
+    {
+        Dictionary<string, CelProgram> programs = [];
+        foreach (Variable variable in variables ?? [])
+        {
+            if (Declare(variable.Name, variable.Expression).Program is { } program)
+            {
+                programs[variable.Name] = program;
+            }
+        }
+
+        return programs;
     }
 
     /// <summary>Errors about a result name some types differently than those of the type checker.</summary>

@@ -74,12 +74,7 @@ internal sealed class DefaultRules
         EmbeddedRules.CheckResource(resource, field: null, found);
         if (found.Count > 0)
         {
-            string text = string.Join(", ", found.All.Select(static error => $"{error.Field}: {error.Message}"));
-            if (found.Count > 1)
-            {
-                text = $"[{text}]";
-            }
-
+            string text = found.Summarize();
             errors.Strict.Invalid(field, Documents.ToFieldValue(value), $"must result in valid metadata: {text}");
         }
 

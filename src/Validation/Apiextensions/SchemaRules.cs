@@ -64,7 +64,8 @@ internal static class SchemaRules
         };
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);
         string insideRootDefault = $"{field}.default.";
-        errors.MarkStrict(start, error => error.Field.StartsWith(insideRootDefault, StringComparison.Ordinal));
+        errors.MarkStrict(start, error => error.Field.StartsWith(insideRootDefault, StringComparison.Ordinal)
+            || error.Field.Contains(".metadata.managedFields[", StringComparison.Ordinal));
     }
 
     /// <summary>Why Kubernetes cannot even tell whether the schema is structural; null if it can.</summary>

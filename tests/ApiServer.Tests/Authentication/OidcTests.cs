@@ -42,7 +42,8 @@ internal sealed class OidcTests
     public async Task StartAsync() => _server = await TestWebhook.StartAsync();
 
     [SetUp]
-    public void Reset() => (_issuer, _time, _metrics) = (new TestIssuer(_server), TestObjects.Clock(), new TestMetrics());
+    public void Reset() =>
+        (_issuer, _time, _metrics) = (new TestIssuer(_server), TestObjects.Clock(), new TestMetrics());
 
     [TearDown]
     public void DisposeMetrics() => _metrics.Dispose();

@@ -280,7 +280,8 @@ public sealed class AggregationTests : IHttpApplication<HttpContext>
         {
             await _api.SendAsync(
                 HttpMethod.Post, "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", $$"""
-                {"metadata":{"name":"{{name}}-1","labels":{"kubernetes.io/service-name":"{{name}}"} },"addressType":"IPv4",
+                {"metadata":{"name":"{{name}}-1","labels":{"kubernetes.io/service-name":"{{name}}"} },
+                 "addressType":"IPv4",
                  "ports":[{"name":"tls","port":{{port}} }],"endpoints":[{{otherEndpoints}}{"addresses":["192.0.2.7"]}]}
                 """);
         }

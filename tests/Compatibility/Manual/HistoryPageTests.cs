@@ -1,5 +1,3 @@
-using Keelson.Compatibility.Processes;
-
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>Goal: the manual's commands for the history and the dashboard work as they are written.</summary>

@@ -11,14 +11,7 @@ internal sealed class MutatingPolicy
     public MutatingPolicy(MutatingAdmissionPolicySpec spec)
     {
         var compiler = AdmissionCompiler.ForStored(spec.ParamKind is not null);
-        foreach (Variable variable in spec.Variables ?? [])
-        {
-            if (compiler.Declare(variable.Name, variable.Expression).Program is { } program)
-            {
-                Variables[variable.Name] = program;
-            }
-        }
-
+        Variables = compiler.DeclareAll(spec.Variables);
         Conditions =
             [.. (spec.MatchConditions ?? []).Select(
                 each => compiler.Compile(each.Expression, ExpressionUse.Condition))];
@@ -32,7 +25,7 @@ internal sealed class MutatingPolicy
             .Any(static program => program?.Uses("namespaceObject") == true);
     }
 
-    public Dictionary<string, CelProgram> Variables { get; } = new(StringComparer.Ordinal);
+    public Dictionary<string, CelProgram> Variables { get; }
 
     public AdmissionExpression[] Conditions { get; }
 

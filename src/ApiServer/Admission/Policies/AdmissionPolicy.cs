@@ -13,7 +13,7 @@ internal sealed class AdmissionPolicy
     private const int MessageLengthMax = 5 * 1024;
 
     private readonly ValidatingAdmissionPolicy _policy;
-    private readonly Dictionary<string, CelProgram> _variables = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CelProgram> _variables;
     private readonly AdmissionExpression[] _conditions;
     private readonly AdmissionExpression[] _rules;
     private readonly AdmissionExpression?[] _messages;
@@ -24,14 +24,7 @@ internal sealed class AdmissionPolicy
         _policy = policy;
         ValidatingAdmissionPolicySpec spec = policy.Spec;
         var compiler = AdmissionCompiler.ForStored(spec.ParamKind is not null);
-        foreach (Variable variable in spec.Variables ?? [])
-        {
-            if (compiler.Declare(variable.Name, variable.Expression).Program is { } program)
-            {
-                _variables[variable.Name] = program;
-            }
-        }
-
+        _variables = compiler.DeclareAll(spec.Variables);
         AdmissionExpression Condition(string source) => compiler.Compile(source, ExpressionUse.Condition);
         _conditions = [.. (spec.MatchConditions ?? []).Select(condition => Condition(condition.Expression))];
         _rules = [.. (spec.Validations ?? []).Select(validation => Condition(validation.Expression))];

@@ -137,8 +137,7 @@ internal sealed class WebhookConverter(WebhookConversion webhook, DefinitionServ
         var errors = new FieldFaults();
         LabelRules.Check(converted.Labels, FieldPath.Of("metadata", "labels"), errors);
         ObjectMetaRules.CheckAnnotations(converted.Annotations, FieldPath.Of("metadata", "annotations"), errors);
-        string text = string.Join(", ", errors.All.Select(static error => $"{error.Field}: {error.Message}"));
-        return errors.Count == 0 ? restored : throw new ObjectFormatException(errors.Count > 1 ? $"[{text}]" : text);
+        return errors.Count == 0 ? restored : throw new ObjectFormatException(errors.Summarize());
     }
 
     private static void Expect(string wanted, string found, string format)
