@@ -1,4 +1,3 @@
-using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
