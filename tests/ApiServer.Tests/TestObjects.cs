@@ -36,5 +36,12 @@ internal static class TestObjects
     }
 
     /// <summary>A clock that stands at <see cref="Now"/> until the test advances it.</summary>
-    public static FakeTimeProvider Clock() => new(Now);
+    public static FakeTimeProvider Clock() => new ClockWithRealTimers();
+
+    /// <summary>Calls to real webhooks and plugins have to time out and retry by themselves.</summary>
+    private sealed class ClockWithRealTimers() : FakeTimeProvider(Now)
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            System.CreateTimer(callback, state, dueTime, period);
+    }
 }

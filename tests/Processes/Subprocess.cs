@@ -24,17 +24,29 @@ public static class Subprocess
     public static async Task<ProcessResult> RunAsync(
         ProcessStartInfo start, string input = "", TimeSpan? timeout = null)
     {
-        start.RedirectStandardInput = true;
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+        using var process = new Process { StartInfo = start };
         try
         {
-            using var process = new ChildProcess(start);
-            process.Write(input);
-            process.EndInput();
-            return await process.WaitForEndAsync(timeout ?? Patience).ConfigureAwait(false);
+            process.Start();
+            // Unlike a ChildProcess, this keeps the line ends as they were printed.
+            Task<string[]> printed =
+                Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            process.StandardInput.Write(input);
+            process.StandardInput.Close();
+            await Task.WhenAll(printed, process.WaitForExitAsync()).WaitAsync(timeout ?? Patience)
+                .ConfigureAwait(false);
+            string[] streams = await printed;
+            return new ProcessResult(process.ExitCode, streams[0], streams[1]);
         }
         catch (Win32Exception exception)
         {
             return new ProcessResult(NotFound, "", exception.Message);
+        }
+        catch (TimeoutException exception)
+        {
+            process.Kill(entireProcessTree: true);
+            throw new TimeoutException($"{start.FileName} did not end within {timeout ?? Patience}", exception);
         }
     }
 }
