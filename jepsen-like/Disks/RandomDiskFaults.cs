@@ -11,6 +11,7 @@ internal sealed class RandomDiskFaults(ChaosOptions options, Cluster cluster, Re
     private const int DelaySecondsMax = 15;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan NotablePause = TimeSpan.FromSeconds(1);
     private static readonly string[] FilePatterns = ["tree-*", "history-*", "root-*", "log-*", "*"];
 
     private readonly Random _random = new(options.Seed);
@@ -56,9 +57,16 @@ internal sealed class RandomDiskFaults(ChaosOptions options, Cluster cluster, Re
             Member member = await cluster.FindAsync(isLeader);
             DiskFault fault = Draw(kind, member);
             clock.Log($"{fault} at the {(isLeader ? "leader" : "follower")} {member.Plan.Name}");
+            TimeSpan pausedBefore = GC.GetTotalPauseDuration();
             DiskOutcome outcome = await new DiskTrial(cluster, member, recorder, stopping).RunAsync(
                 fault, async patience => FaultPlan.Delays.Contains(kind) || await AwaitScrubAsync(member, patience));
             clock.Log($"  {outcome}");
+            TimeSpan paused = GC.GetTotalPauseDuration() - pausedBefore;
+            if (outcome.Pause > NotablePause && paused > NotablePause)
+            {
+                clock.Log($"  meanwhile the clients' own garbage collector paused them for {paused.TotalSeconds:F1} s");
+            }
+
             _outcomes.Add((kind, outcome));
             if (outcome.Failure is not null)
             {

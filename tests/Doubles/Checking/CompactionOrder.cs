@@ -106,16 +106,22 @@ internal static class CompactionOrder
     {
         List<Call> changes = [.. calls.Where(RevisionOrder.IsKnownChange).OrderBy(call => call.Revision)];
         long newest = changes.Count == 0 ? 1 : changes[^1].Revision;
-        foreach (Call call in calls.Where(call => call.Succeeded || call.Outcome == CallOutcome.Unknown))
+        IEnumerable<Call> compactions = calls
+            .Where(call => call.Succeeded || call.Outcome == CallOutcome.Unknown)
+            .Where(call => call.Request is Operation.Compact compact && compact.Revision <= newest);
+        long born = 0;
+        int passed = 0;
+        foreach (Call call in compactions.OrderBy(NeededRevision))
         {
-            if (call.Request is Operation.Compact compact && compact.Revision <= newest)
+            for (; passed < changes.Count && changes[passed].Revision <= NeededRevision(call); passed++)
             {
-                IEnumerable<Call> before =
-                    changes.TakeWhile(change => change.Revision <= Math.Max(call.Revision, compact.Revision));
-                long born = before.Select(change => change.Invoked).DefaultIfEmpty(0).Max();
-                yield return (Math.Max(call.Invoked, born), compact.Revision);
+                born = Math.Max(born, changes[passed].Invoked);
             }
+
+            yield return (Math.Max(call.Invoked, born), RequestedRevision(call));
         }
+
+        static long NeededRevision(Call call) => Math.Max(call.Revision, RequestedRevision(call));
     }
 
     private static bool Contradicts(Call call, long compacted) => call.Succeeded && call.Request switch

@@ -126,7 +126,7 @@ internal static class WatchChecks
     public static string? Resumable(WatchLog log, IReadOnlyList<WatchEvent> all)
     {
         WatchEvent? first = log.Changes.FirstOrDefault();
-        WatchEvent? owed = all.FirstOrDefault(log.Wants);
+        WatchEvent? owed = Owed(log, all).FirstOrDefault();
         return first is null || Same(first, owed) ? null : $"begins with {first} instead of {owed}";
     }
 
@@ -135,8 +135,8 @@ internal static class WatchChecks
     /// </summary>
     public static string? Reliable(WatchLog log, IReadOnlyList<WatchEvent> all)
     {
-        List<WatchEvent> owed = [.. all.Where(log.Wants)];
         List<WatchEvent> came = [.. log.Changes];
+        List<WatchEvent> owed = [.. Owed(log, all).Take(came.Count + 1)];
         int wrong = Enumerable.Range(0, came.Count).FirstOrDefault(
             index => index >= owed.Count || !Same(came[index], owed[index]), -1);
         if (wrong >= 0)
@@ -160,7 +160,7 @@ internal static class WatchChecks
     /// <summary>A compacted previous value may be missing, but must not be wrong.</summary>
     public static string? PreviousValue(WatchLog log, EtcdModel truth, IReadOnlyList<WatchEvent> all)
     {
-        foreach ((WatchEvent change, WatchEvent owed) in log.Changes.Zip(all.Where(log.Wants)))
+        foreach ((WatchEvent change, WatchEvent owed) in log.Changes.Zip(Owed(log, all)))
         {
             KeyValue? right = log.PreviousKeyValue ? owed.Previous : null;
             bool mayBeAbsent = change.KeyValue.ModRevision - 1 < truth.CompactRevision;
@@ -200,6 +200,28 @@ internal static class WatchChecks
         }
 
         return events;
+    }
+
+    /// <summary>
+    /// The events that a watch wants. A long run has many short watches, so this bisects for the start revision.
+    /// </summary>
+    private static IEnumerable<WatchEvent> Owed(WatchLog log, IReadOnlyList<WatchEvent> all)
+    {
+        int first = 0;
+        for (int end = all.Count; first < end;)
+        {
+            int middle = (first + end) / 2;
+            if (all[middle].KeyValue.ModRevision < log.Start)
+            {
+                first = middle + 1;
+            }
+            else
+            {
+                end = middle;
+            }
+        }
+
+        return Enumerable.Range(first, all.Count - first).Select(index => all[index]).Where(log.Wants);
     }
 
     private static string? NeedlesslyCompacted(WatchLog log, List<WatchEvent> came)

@@ -155,10 +155,13 @@ public sealed partial class EtcdModel
     }
 
     private IEnumerable<KeyValue> FindAll(string key, string rangeEnd, long revision) =>
-        _versions.Keys
-            .Where(candidate => KeyInterval.Contains(key, rangeEnd, candidate))
-            .Select(candidate => Find(candidate, revision))
-            .OfType<KeyValue>();
+        KeysIn(key, rangeEnd).Select(candidate => Find(candidate, revision)).OfType<KeyValue>();
+
+    private IEnumerable<string> KeysIn(string key, string rangeEnd) => rangeEnd.Length == 0
+        ? [key]
+        : _versions.Keys
+            .SkipWhile(candidate => string.CompareOrdinal(candidate, key) < 0)
+            .TakeWhile(candidate => KeyInterval.Contains(key, rangeEnd, candidate));
 
     private void Record(KeyValue keyValue, bool deleted)
     {

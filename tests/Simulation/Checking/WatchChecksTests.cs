@@ -1,3 +1,4 @@
+using System.Collections;
 using Keelson.Simulation.Model;
 
 namespace Keelson.Simulation.Checking;
@@ -32,6 +33,23 @@ public sealed class WatchChecksTests
         _log.Items.RemoveRange(3, 2);
         _log.IsCut = true;
         Passes();
+    }
+
+    [Test]
+    public void Check_ShortWatchInALongHistory_ReadsLittleOfTheHistory()
+    {
+        for (int count = 0; count < 10_000; count++)
+        {
+            _truth.Apply(new Operation.Put("a", $"{count}"));
+        }
+
+        List<WatchEvent> history = WatchChecks.AllEvents(_truth);
+        _all = history.GetRange(5000, 3);
+        _log = Watch(new WatchLog("a", "z", _all[0].KeyValue.ModRevision) { PreviousKeyValue = true, IsCut = true });
+        var counted = new CountedEvents(history);
+
+        Assert.That(WatchChecks.Check(_log, _truth, counted), Is.Null);
+        Assert.That(counted.Reads, Is.LessThan(100));
     }
 
     [Test]
@@ -167,5 +185,26 @@ public sealed class WatchChecksTests
     {
         Assert.That(error, Is.Not.Null);
         Assert.That(WatchChecks.Check(_log, _truth, _all), Is.Not.Null, "the whole check includes each part");
+    }
+
+    private sealed class CountedEvents(List<WatchEvent> events) : IReadOnlyList<WatchEvent>
+    {
+        public int Reads { get; private set; }
+
+        public int Count => events.Count;
+
+        public WatchEvent this[int index]
+        {
+            get
+            {
+                Reads++;
+                return events[index];
+            }
+        }
+
+        public IEnumerator<WatchEvent> GetEnumerator() =>
+            Enumerable.Range(0, Count).Select(index => this[index]).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }
