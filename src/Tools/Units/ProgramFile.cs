@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Keelson.Rpc.Certificates;
 
 namespace Keelson.Tools.Units;
 
@@ -25,13 +26,36 @@ internal static class ProgramFile
             return program;
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(Copied)!);
-        File.Delete($"{Copied}.new");
-        File.Copy(program[0], $"{Copied}.new");
-        File.Move($"{Copied}.new", Copied, overwrite: true);
-        Console.Out.WriteLine($"copied this program to {Copied}");
+        string? kept = Copy(program[0], Copied, isOurs: former == Copied);
+        Console.Out.WriteLine($"copied this program to {Copied}{(kept is null ? "" : $"; what was there is {kept}")}");
         return [Copied];
     }
+
+    /// <param name="isOurs">Whether the service runs the target, which this program is then meant to replace.</param>
+    /// <returns>The new name of what was in the way; null if nothing was.</returns>
+    internal static string? Copy(string source, string target, bool isOurs)
+    {
+        string unfinished = target + PrivateFiles.UnfinishedSuffix;
+        Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+        File.Delete(unfinished);
+        File.Copy(source, unfinished);
+        string? kept = null;
+        if (!isOurs && Path.Exists(target) && !IsCopyOf(source, target))
+        {
+            kept = Enumerable.Range(1, int.MaxValue).Select(number => $"{target}.before-setup-{number}")
+                .First(static path => !Path.Exists(path));
+
+            // This renames files and links too.
+            Directory.Move(target, kept);
+        }
+
+        File.Move(unfinished, target, overwrite: true);
+        return kept;
+    }
+
+    private static bool IsCopyOf(string source, string path) =>
+        new FileInfo(path) is { Exists: true, LinkTarget: null } file && file.Length == new FileInfo(source).Length
+        && File.ReadAllBytes(path).SequenceEqual(File.ReadAllBytes(source));
 
     /// <summary>A link takes the copy's place, because other units and open shells know that path.</summary>
     private static void GiveWayToPackage(bool isOurs)

@@ -21,7 +21,8 @@ internal sealed class UnitFolder(string folder)
         RequireOwn(role);
         try
         {
-            File.Create($"{PathOf(role)}.new", bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+            string probe = PathOf(role) + PrivateFiles.UnfinishedSuffix;
+            File.Create(probe, bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
         }
         catch (UnauthorizedAccessException exception)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.NodeAgent.Network.Cni;
@@ -133,9 +134,10 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>containerd notices a file that is renamed within its folder, not one that is moved there.</summary>
     private static void Replace(string path, Action<string> write)
     {
-        File.Delete(path + ".new");
-        write(path + ".new");
-        NativeFiles.Rename(path + ".new", path);
+        string unfinished = path + PrivateFiles.UnfinishedSuffix;
+        File.Delete(unfinished);
+        write(unfinished);
+        NativeFiles.Rename(unfinished, path);
     }
 
     private static void Delete(string path)
