@@ -109,7 +109,7 @@ public sealed partial class StoreNode
     private async Task<LostLogException> WaitForLossAsync(CancellationToken cancellationToken)
     {
         NodeIdentity own = _cluster!.Identity;
-        if (!_options.IsInMemory)
+        if (!_options.IsInMemory && _cluster.IsFounder)
         {
             Task<ClusterId> other = Bootstrap.WaitForOtherClusterAsync(_options, PeerSecurity, own, cancellationToken);
             if (await Task.WhenAny(other, _cluster.Distrusted) == other)

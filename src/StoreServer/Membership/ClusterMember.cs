@@ -52,6 +52,9 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     public NodeIdentity Identity => _start.Origin.Identity;
 
+    /// <summary>A founder computes its cluster's ID from its flags. Other members are told the ID.</summary>
+    public bool IsFounder => _start.Origin.FirstMembers.Count > 0;
+
     /// <summary>Completes when this member was removed from its cluster.</summary>
     public Task Removed => _removed.Task;
 

@@ -83,12 +83,12 @@ internal sealed class DirectoryIds
         }
     }
 
-    /// <summary>Writes the file again, whatever has become of it.</summary>
+    /// <summary>Writes the file again if it is damaged or gone.</summary>
     public void Mend()
     {
         lock (_lock)
         {
-            _isWritten = _ids.Count == 0;
+            _isWritten &= _ids.Count == 0 || IsSound();
             TryWrite();
         }
     }
@@ -114,9 +114,26 @@ internal sealed class DirectoryIds
 
     private void Write()
     {
-        string[] lines = [.. _ids.Select(static pair => $"{pair.Key:x} {pair.Value:x}")];
-        PrivateFiles.Write(Path.Combine(_directory, FileName), string.Join('\n', [.. lines, ChecksumOf(lines), ""]));
+        PrivateFiles.Write(Path.Combine(_directory, FileName), string.Join('\n', [.. Lines(), ""]));
         SnapshotRestore.Sync(_directory);
         _isWritten = true;
+    }
+
+    private bool IsSound()
+    {
+        try
+        {
+            return NoteFile.Read(_directory, FileName) is { } found && found.SequenceEqual(Lines());
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private string[] Lines()
+    {
+        string[] lines = [.. _ids.Select(static pair => $"{pair.Key:x} {pair.Value:x}")];
+        return [.. lines, ChecksumOf(lines)];
     }
 }

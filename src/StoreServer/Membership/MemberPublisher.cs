@@ -13,8 +13,10 @@ namespace Keelson.StoreServer.Membership;
 /// <summary>Publishes the member's name, client URLs and version to the cluster when it starts.</summary>
 internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity, StoreServerOptions options)
 {
-    /// <summary>Short, because it adds to every server's start.</summary>
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
+    /// <summary>The first delays add to every server's start. A member without a majority waits for long.</summary>
+    private const int QuickPolls = 100;
+
+    private static readonly TimeSpan QuickInterval = TimeSpan.FromMilliseconds(1);
 
     /// <summary>
     /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
@@ -59,7 +61,8 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
                 RequestKind.Settings, request, null, ContinuesOn.OwnThread, timeout);
             if (outcome.Error == StoreError.None)
             {
-                await WaitUntilListedAsync(stopping);
+                // Clients may request the member list at any time, so a new cluster's leader must have recorded it.
+                await PollWhileAsync(() => !IsListed(MemberRoster.Read(member.Engine)), stopping);
 
                 // Whoever sees an added member serve may take another one away, so it should vote by then. One that
                 // does not keep up with the leader serves all the same.
@@ -78,15 +81,12 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         }
     }
 
-    /// <summary>
-    /// Clients may request the member list at any time, so this waits until the new cluster's leader has recorded the
-    /// members.
-    /// </summary>
-    private async Task WaitUntilListedAsync(CancellationToken stopping)
+    private static async Task PollWhileAsync(Func<bool> condition, CancellationToken stopping)
     {
-        while (!stopping.IsCancellationRequested && !IsListed(MemberRoster.Read(member.Engine)))
+        for (int polls = 0; !stopping.IsCancellationRequested && condition(); polls++)
         {
-            await Task.Delay(PollInterval, stopping).IgnoreCancellation();
+            await Task.Delay(polls < QuickPolls ? QuickInterval : RetryDelays.WithinRequest, stopping)
+                .IgnoreCancellation();
         }
     }
 
@@ -95,11 +95,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         patience.CancelAfter(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds));
-        while (!patience.IsCancellationRequested && condition())
-        {
-            await Task.Delay(PollInterval, patience.Token).IgnoreCancellation();
-        }
-
+        await PollWhileAsync(condition, patience.Token);
         return !patience.IsCancellationRequested;
     }
 

@@ -192,12 +192,14 @@ internal sealed class ReplacementTests
     /// <summary>
     /// With other members in its flags than the cluster began with, it computes another cluster's ID.
     /// </summary>
-    [Test]
-    public async Task EmptyMember_ThatStartsAlone_WithTheFlagsOfAGrownCluster_IsReplaced([Values] bool isRestarted)
+    [TestCase(false, false)]
+    [TestCase(true, true)]
+    public async Task EmptyMember_ThatStartsAlone_WithTheFlagsOfAGrownCluster_IsReplaced(
+        bool areFoundersReplaced, bool isRestarted)
     {
         await using DiskCluster cluster = await StartAsync();
         DiskMember empty = cluster[2];
-        foreach (DiskMember founder in isRestarted ? cluster.Members : [])
+        foreach (DiskMember founder in areFoundersReplaced ? cluster.Members : [])
         {
             await founder.RestartAsync(() => founder.Delete("*"));
         }
