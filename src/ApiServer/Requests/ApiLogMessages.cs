@@ -125,6 +125,9 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1147, LogLevel.Warning, "--validation is ignored: the cluster began with strict validation")]
     public static partial void ValidationNotRelaxed(this ILogger logger, string mode);
 
+    [LoggerMessage(1148, LogLevel.Warning, "--validation could not be stored, and has no effect yet; retrying")]
+    public static partial void ValidationNotStored(this ILogger logger, string reason);
+
     [LoggerMessage(1151, LogLevel.Warning, "old changes could not be deleted from the history; retrying")]
     public static partial void HistoryNotTrimmed(this ILogger logger, string reason);
 }

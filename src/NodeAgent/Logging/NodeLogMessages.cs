@@ -56,6 +56,9 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4030, LogLevel.Warning, "the directory of a deleted volume could not be removed; retrying")]
     public static partial void DirectoryNotRemoved(this ILogger logger, string volume, string reason);
 
+    [LoggerMessage(4031, LogLevel.Warning, "the node could not report its directory volumes; retrying")]
+    public static partial void DirectoriesNotReported(this ILogger logger, string reason);
+
     [LoggerMessage(4020, LogLevel.Warning, "failed to register or unregister a plugin; retrying")]
     public static partial void PluginFailed(this ILogger logger, string socket, string reason);
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Keelson.Client;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Logging;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Volumes;
 
@@ -26,10 +28,15 @@ internal sealed class DirectoryReports(AgentContext agent)
             {
                 await ReportMissingAsync(cancellation);
                 await ReportFoundAsync(found ??= new(FindAll().Chunk(ReportedMax)), cancellation);
+                agent.Logger.Recovered(nameof(NodeLogMessages.DirectoriesNotReported));
             }
-            catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+            catch (Exception exception) when (ApiException.IsTransient(exception))
             {
-                // The heartbeat logs why the node cannot be written.
+                // The heartbeat logs why the API server does not respond.
+            }
+            catch (ApiException exception)
+            {
+                agent.Logger.DirectoriesNotReported(exception.Message);
             }
 
             await Task.Delay(Period, agent.Time, cancellation);

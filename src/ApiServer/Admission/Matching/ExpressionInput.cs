@@ -13,6 +13,8 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
     public const string OverBudget =
         "validation failed due to running out of cost budget, no further validation rules will be run";
 
+    public const string NotCompiled = "compilation error";
+
     public CelValue Params { get; init; } = CelNull.Instance;
 
     public Func<CelValue> NamespaceObject { get; init; } = static () => CelNull.Instance;
@@ -43,7 +45,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
             results[index] = expression is null ? CelNull.Instance
                 : found switch
                 {
-                    null => new CelError($"compilation error: {expression.Error}"),
+                    null => new CelError($"{NotCompiled}: {expression.Error}"),
                     { Error: { } error } =>
                         new CelError($"expression '{expression.Source}' resulted in error: {error}"),
                     { } result => result.Value,

@@ -27,7 +27,7 @@ internal sealed record PolicyFinding(string Message, string Reason)
     /// <summary>The value of the metric label.</summary>
     public string ErrorType => !IsError ? "no_error"
         : Message.EndsWith(ExpressionInput.OverBudget, StringComparison.Ordinal) ? "out_of_budget"
-        : Message.StartsWith("compilation", StringComparison.Ordinal) ? "compile_error"
+        : Message.StartsWith(ExpressionInput.NotCompiled, StringComparison.Ordinal) ? "compile_error"
         : "invalid_error";
 
     public static PolicyFinding OfError(string message) => new(message, Invalid) { IsError = true };

@@ -161,8 +161,16 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
     {
         if (_pendingValidation is { } wanted)
         {
-            await store.ChooseValidationAsync(wanted, stop);
-            _pendingValidation = null;
+            try
+            {
+                await store.ChooseValidationAsync(wanted, stop);
+                _pendingValidation = null;
+                logger.Recovered(nameof(ApiLogMessages.ValidationNotStored));
+            }
+            catch (IOException exception)
+            {
+                logger.ValidationNotStored(exception.Message);
+            }
         }
 
         ValidationMode stored = await ReadValidationAsync(stop);
