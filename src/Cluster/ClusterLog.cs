@@ -16,4 +16,13 @@ internal static partial class ClusterLog
         LogLevel.Warning,
         "the cluster has no members at {Addresses}, which the options name; AddMemberAsync admits them")]
     public static partial void UnknownMembers(this ILogger logger, string addresses);
+
+    [LoggerMessage(82, LogLevel.Information, "the replica at {Address} has left the cluster, which is to have {Count}")]
+    public static partial void ReplicaRemoved(this ILogger logger, Uri address, int count);
+
+    [LoggerMessage(83, LogLevel.Warning, "the replica at {Address} is no longer wanted, but still a member: {Reason}")]
+    public static partial void ReplicaNotRemoved(this ILogger logger, Uri address, string reason);
+
+    [LoggerMessage(84, LogLevel.Critical, "this replica cannot go on, and stops the program: start it again")]
+    public static partial void StopsProgram(this ILogger logger);
 }

@@ -1,3 +1,4 @@
+using Keelson.Remote;
 using Keelson.Store;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -21,5 +22,28 @@ public static class ClusterServiceExtensions
         services.AddSingleton<IKeelsonStore>(
             static provider => new MemberStore(provider.GetRequiredService<ClusterService>()));
         return services;
+    }
+
+    /// <summary>
+    /// Adds an embedded, a replicated or a remote store as <see cref="IKeelsonStore"/>, whichever the text describes.
+    /// </summary>
+    /// <param name="services">The services to which the store is added.</param>
+    /// <param name="connectionString">As for <see cref="StoreConnection.OpenAsync"/>.</param>
+    /// <exception cref="ArgumentException">The text describes no store.</exception>
+    public static IServiceCollection AddKeelson(this IServiceCollection services, string? connectionString)
+    {
+        var parsed = new ConnectionText(connectionString);
+        if (parsed.Remote is { } remote)
+        {
+            return services.AddKeelsonRemote(remote);
+        }
+
+        if (parsed.Cluster is { } cluster)
+        {
+            return services.AddKeelsonCluster(cluster);
+        }
+
+        return services.AddKeelsonStore(
+            parsed.Directory, options => options with { HistoryRetention = parsed.HistoryRetention });
     }
 }

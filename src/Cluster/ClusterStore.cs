@@ -1,10 +1,12 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Keelson.Base;
+using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
+using Keelson.Store.Host.Engine;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
@@ -38,22 +40,27 @@ public sealed class ClusterStore : IAsyncDisposable
 
     private readonly StoreNode _node;
     private readonly KeyValueStore _store;
+    private readonly ReplicaKeeper? _keeper;
     private int _isDisposed;
 
-    private ClusterStore(StoreNode node, ClusterStoreOptions options, long timeoutMilliseconds)
+    private ClusterStore(StoreNode node, ClusterStoreOptions options)
     {
         _node = node;
         _store = new KeyValueStore(
-            options.Directory, new StoreOptions { LoggerFactory = options.LoggerFactory }, () => node.Engine,
-            timeoutMilliseconds, node.SynchronizeAsync);
-        _ = LogRemovalAsync(node, options);
+            options.Directory, options.Store with { LoggerFactory = options.LoggerFactory }, node);
+        _ = ReportEndAsync(options);
+        if (options.Replicas is { } replicas)
+        {
+            ILogger logger = options.LoggerFactory?.CreateLogger(ClusterLog.Category) ?? NullLogger.Instance;
+            _keeper = new ReplicaKeeper(this, replicas, options.Members[options.Name], logger);
+            _keeper.Start();
+        }
     }
 
     /// <summary>
-    /// The store. Reads are local and immediate, and see all of this program's writes; those of other programs arrive a
-    /// moment later. Call <see cref="SynchronizeAsync"/> first to see them too. Without a majority reads continue, and
-    /// writes end with <see cref="StoreError.TimedOut"/>: they may still take effect. Transactions, locks,
-    /// <c>ChangeAsync</c>, <c>GetOrCreateAsync</c> and the cache see the writes of all programs, and need a majority.
+    /// The store. Writes and asynchronous reads see the writes of all programs, and end with
+    /// <see cref="StoreError.TimedOut"/> without a majority; such a write may still take effect. Synchronous reads are
+    /// local and need no majority. They see all of this program's writes, and those of others a moment later.
     /// </summary>
     public IKeelsonStore Store => _store;
 
@@ -62,6 +69,15 @@ public sealed class ClusterStore : IAsyncDisposable
     /// see <see cref="KeelsonStoreExtensions.RunAsLeaderAsync"/>.
     /// </summary>
     public bool IsLeader => _node.IsLeader;
+
+    /// <summary>The members by name, as this one knows them. It is a local read.</summary>
+    /// <exception cref="StoreException">Stopped.</exception>
+    public IReadOnlyList<StoreMember> Members =>
+    [
+        .. _node.Members.List().OrderBy(static each => each.Name, StringComparer.Ordinal).Select(each =>
+            new StoreMember(
+                each.Name, new Uri(each.PeerURLs[0]), each.ID == _node.Leader.Value, _node.Members.Reaches(each))),
+    ];
 
     /// <summary>Completes if this member cannot go on: its disk failed, or it was removed from the cluster.</summary>
     public Task Stopped => Task.WhenAny(_node.Failed, _node.Removed);
@@ -82,6 +98,7 @@ public sealed class ClusterStore : IAsyncDisposable
     public static async Task<ClusterStore> StartAsync(
         ClusterStoreOptions options, CancellationToken cancellationToken = default)
     {
+        options = MemberOptions.Complete(options);
         StoreServerOptions member = MemberOptions.Of(options);
         try
         {
@@ -94,7 +111,7 @@ public sealed class ClusterStore : IAsyncDisposable
             }
 
             WarnOfUnknownMembers(node, options);
-            return new ClusterStore(node, options, member.RequestTimeoutMilliseconds);
+            return new ClusterStore(node, options);
         }
         catch (DiskException cause)
         {
@@ -112,6 +129,16 @@ public sealed class ClusterStore : IAsyncDisposable
             throw new StoreException(error);
         }
     }
+
+    /// <summary>
+    /// Writes a backup of this member's copy while writes continue, as <see cref="KeyValueStore.SnapshotAsync"/> does.
+    /// It needs no majority. Call <see cref="SynchronizeAsync"/> first to include the latest writes of other programs.
+    /// </summary>
+    /// <param name="destination">Receives the backup in order. It is neither flushed nor closed.</param>
+    /// <param name="cancellationToken">Cancels the backup.</param>
+    /// <returns>The revision of the backup.</returns>
+    public ValueTask<Revision> SnapshotAsync(Stream destination, CancellationToken cancellationToken = default) =>
+        _store.SnapshotAsync(destination, cancellationToken);
 
     /// <summary>
     /// Admits another program. Start it afterwards, with an empty directory; it votes once it has the data.
@@ -153,6 +180,11 @@ public sealed class ClusterStore : IAsyncDisposable
             return;
         }
 
+        if (_keeper is not null)
+        {
+            await _keeper.DisposeAsync();
+        }
+
         await _store.DisposeAsync();
         await _node.StopAsync(reason: "");
         await _node.DisposeAsync();
@@ -173,7 +205,7 @@ public sealed class ClusterStore : IAsyncDisposable
         [
             .. options.Members.Values.Where(address => MemberAt(node, address) is null).Select(MemberOptions.TextOf),
         ];
-        if (unknown.Length > 0)
+        if (unknown.Length > 0 && options.Replicas is null)
         {
             options.LoggerFactory?.CreateLogger(ClusterLog.Category).UnknownMembers(string.Join(", ", unknown));
         }
@@ -183,10 +215,17 @@ public sealed class ClusterStore : IAsyncDisposable
         member => member.PeerURLs.Any(url => new Uri(url).Authority == address.Authority));
 
     /// <summary>The program may not look at <see cref="Stopped"/>, and would wonder why its writes time out.</summary>
-    private static async Task LogRemovalAsync(StoreNode node, ClusterStoreOptions options)
+    private async Task ReportEndAsync(ClusterStoreOptions options)
     {
-        await node.Removed;
-        LoggerOf(options).Removed();
+        await Stopped;
+        if (((IStoreMember)_node).Failure is { } failure)
+        {
+            options.Store.SurvivingFailure().Failed(failure);
+        }
+        else if (Volatile.Read(ref _isDisposed) == 0)
+        {
+            LoggerOf(options).Removed();
+        }
     }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+using Keelson.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cluster;
@@ -6,7 +8,7 @@ namespace Keelson.Cluster;
 public sealed record ClusterStoreOptions
 {
     /// <summary>This member's name, which is one of <see cref="Members"/>.</summary>
-    public required string Name { get; init; }
+    public string Name { get; init; } = "";
 
     /// <summary>This member's directory. It is created if it does not exist, and no other member uses it.</summary>
     public required string Directory { get; init; }
@@ -16,11 +18,16 @@ public sealed record ClusterStoreOptions
     /// started with the same ones. Three survive the loss of one, five that of two. They apply only when a cluster is
     /// formed: afterwards <see cref="ClusterStore.AddMemberAsync"/> admits others.
     /// </summary>
-    public required IReadOnlyDictionary<string, Uri> Members { get; init; }
+    public IReadOnlyDictionary<string, Uri> Members { get; init; } = ReadOnlyDictionary<string, Uri>.Empty;
+
+    /// <summary>
+    /// Replicas that form the cluster by themselves, instead of <see cref="Name"/> and <see cref="Members"/>.
+    /// </summary>
+    public ClusterReplicas? Replicas { get; init; }
 
     /// <summary>
     /// Where this member listens, if that is not its own address in <see cref="Members"/>. An address that names a host
-    /// needs it: <c>http://0.0.0.0:2380</c> listens on all networks.
+    /// needs it: <c>http://0.0.0.0:2380</c> listens on all networks, as replicas with host names do by default.
     /// </summary>
     public Uri? Listen { get; init; }
 
@@ -44,9 +51,15 @@ public sealed record ClusterStoreOptions
 
     /// <summary>
     /// How long earlier revisions stay readable at least; null for ever, in which case they take space until somebody
-    /// calls <see cref="Store.IKeelsonStore.CompactAsync"/>.
+    /// calls <see cref="IKeelsonStore.CompactAsync"/>.
     /// </summary>
     public TimeSpan? HistoryRetention { get; init; }
+
+    /// <summary>
+    /// Sizes and limits, which should be the same on all members. A failure calls <see cref="StoreOptions.Failed"/>
+    /// only if that is set.
+    /// </summary>
+    public StoreOptions Store { get; init; } = new();
 
     /// <summary>Creates the member's logger; null for no logs.</summary>
     public ILoggerFactory? LoggerFactory { get; init; }

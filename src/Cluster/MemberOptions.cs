@@ -10,6 +10,42 @@ internal static class MemberOptions
         nameof(ClusterStoreOptions.IsJoining),
         nameof(ClusterStore.AddMemberAsync));
 
+    /// <summary>Fills in what follows from the replicas and from the store's options.</summary>
+    /// <exception cref="ArgumentException">Some options do not fit together.</exception>
+    public static ClusterStoreOptions Complete(ClusterStoreOptions options)
+    {
+        options.Store.Check();
+        options = options with
+        {
+            HistoryRetention = options.HistoryRetention ?? options.Store.HistoryRetention,
+            LoggerFactory = options.LoggerFactory ?? options.Store.LoggerFactory,
+        };
+        bool hasMembers = options.Members.Count > 0 || options.Name.Length > 0 || options.IsJoining;
+        if (hasMembers == (options.Replicas is not null))
+        {
+            throw new ArgumentException(
+                $"expected either {nameof(options.Replicas)}, or {nameof(options.Name)} and {nameof(options.Members)}, "
+                + $"found {(hasMembers ? "both" : "neither")}",
+                nameof(options));
+        }
+
+        if (options.Replicas is not { } replicas)
+        {
+            return options;
+        }
+
+        int ordinal = replicas.FindOrdinal();
+        Uri own = replicas.AddressOf(ordinal);
+        bool isHostName = own is { HostNameType: UriHostNameType.Dns, IsLoopback: false };
+        return options with
+        {
+            Name = ClusterReplicas.NameOf(ordinal),
+            Members = Enumerable.Range(0, replicas.Count).Union([ordinal])
+                .ToDictionary(ClusterReplicas.NameOf, replicas.AddressOf),
+            Listen = options.Listen ?? (isHostName ? new Uri($"{own.Scheme}://0.0.0.0:{own.Port}") : own),
+        };
+    }
+
     /// <exception cref="ArgumentException">Some options do not fit together.</exception>
     public static StoreServerOptions Of(ClusterStoreOptions options)
     {
@@ -39,6 +75,14 @@ internal static class MemberOptions
             NamesFutureMembers = true,
             ReplacesMembers = options.ReplacesMembers,
             Names = Names,
+            Replicas = options.Replicas is { Count: var count }
+                ? [.. Enumerable.Range(0, count).Select(ClusterReplicas.NameOf)]
+                : null,
+            Engine = options.Store,
+            RequestBytesMax = options.Store.RequestBytesMax,
+            TxnOperationsMax = options.Store.TransactionOperationsMax,
+            WatchProgressNotifyInterval = options.Store.WatchProgressInterval,
+            ScrubInterval = options.Store.ScrubInterval ?? TimeSpan.Zero,
         };
         // An embedded member needs no client URLs, but a server's validation requires them.
         StoreServerOptions serving = clients.Length > 0

@@ -19,6 +19,12 @@ internal sealed class MemberStore(ClusterService service) : IKeelsonStore
 
     public RangeResult Range(RangeQuery query) => Store.Range(query);
 
+    public ValueTask<KeyValue?> GetAsync(Bytes key, CancellationToken cancellationToken = default) =>
+        Store.GetAsync(key, cancellationToken);
+
+    public ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default) =>
+        Store.RangeAsync(query, cancellationToken);
+
     public ValueTask<PutResult> PutAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
         Store.PutAsync(key, value, options, cancellationToken);

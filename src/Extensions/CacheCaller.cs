@@ -3,14 +3,15 @@ using Keelson.Store.Host.Proposals;
 
 namespace Keelson.Extensions;
 
-/// <summary>Writes to the store for one call of the cache.</summary>
+/// <summary>Calls the store for one call of the cache.</summary>
 /// <param name="Waits">
 /// Whether the caller blocks on the call. Its thread then does the write itself, because blocked callers may occupy the
 /// whole thread pool and leave no thread for the write.
 /// </param>
 internal readonly record struct CacheCaller(IKeelsonStore Store, bool Waits, CancellationToken Cancellation)
 {
-    public ValueTask SynchronizeAsync() => CompletedWrites.WaitAsync(Store, new StoreCaller(Cancellation, Waits));
+    public ValueTask<KeyValue?> GetAsync(Bytes key) =>
+        LatestReads.GetAsync(Store, key, new StoreCaller(Cancellation, Waits));
 
     public ValueTask<TransactionResult> TransactAsync(Transaction transaction) =>
         Waits ? new(Store.Transact(transaction)) : Store.TransactAsync(transaction, Cancellation);

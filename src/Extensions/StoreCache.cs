@@ -149,8 +149,7 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     {
         ArgumentNullException.ThrowIfNull(key);
         caller.Cancellation.ThrowIfCancellationRequested();
-        await caller.SynchronizeAsync();
-        KeyValue? entry = store.Get(prefix + key);
+        KeyValue? entry = await caller.GetAsync(prefix + key);
         return entry is null || CacheExpiry.Read(entry.Value.Span).IsExpired(Now) ? null : entry;
     }
 

@@ -15,7 +15,6 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
 
     public override void Load()
     {
-        CompletedWrites.Wait(store);
         Revision revision = Read();
         _follower ??= FollowAsync(revision);
     }
@@ -27,7 +26,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         // The program and a change may reload the settings at the same time; the later read must win.
         lock (_reading)
         {
-            RangeResult found = store.Range(KeyRange.Prefix(prefix));
+            RangeResult found = LatestReads.Range(store, KeyRange.Prefix(prefix));
             // Build a new dictionary, since readers may still use the old one.
             var data = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
             foreach (KeyValue setting in found.KeyValues)
@@ -87,8 +86,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         }
         catch (Exception exception) when (!IsOver(exception))
         {
-            // A replicated store or a disk may be unavailable for a while. A replicated store also stops without a
-            // cause when it installs a snapshot from another member.
+            // A majority, a server or a disk may be unavailable for a while.
             await Task.Delay(RetryDelays.AfterFailure, _disposed.Token);
         }
 

@@ -8,7 +8,7 @@ namespace Keelson.Extensions;
 
 /// <summary>
 /// Opens the store when the host starts, so that a program without its data does not begin to serve, and compacts the
-/// revisions that are old enough.
+/// revisions that are old enough. A server's revisions are not this program's to compact.
 /// </summary>
 internal sealed class StoreService(
     IKeelsonStore store,
@@ -17,7 +17,7 @@ internal sealed class StoreService(
     TimeProvider? time = null) : BackgroundService
 {
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        options.Value.HistoryRetention is { } retention
+        options.Value.HistoryRetention is { } retention && store is not IServerStore
             ? new RetentionLoop(store, retention, time ?? TimeProvider.System, new StoreLogger(logger))
                 .RunAsync(stoppingToken)
             : Task.CompletedTask;

@@ -57,12 +57,9 @@ internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : I
     }
 
     /// <summary>Another instance may just have made or revoked a key.</summary>
-    private IEnumerable<StoredElement> Read()
-    {
-        CompletedWrites.Wait(store);
-        return store.Range(KeyRange.Prefix(prefix)).KeyValues
+    private IEnumerable<StoredElement> Read() =>
+        LatestReads.Range(store, KeyRange.Prefix(prefix)).KeyValues
             .Select(static found => new StoredElement(found, XElement.Parse(found.Value.ToString())));
-    }
 
     private sealed class StoredElement(KeyValue stored, XElement element) : IDeletableElement
     {

@@ -1,11 +1,12 @@
 using Keelson.Base.Identity;
+using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store;
 
 /// <summary>
-/// The operations of a store: reads, writes, transactions, watches and leases. <see cref="KeyValueStore"/> implements
-/// them. The tests of a program can use a simpler implementation.
+/// The operations of a store: reads, writes, transactions, watches and leases. They mean the same whether the store is
+/// embedded, replicated or remote. The tests of a program can use a simpler implementation.
 /// </summary>
 public interface IKeelsonStore
 {
@@ -18,8 +19,24 @@ public interface IKeelsonStore
     /// <inheritdoc cref="KeyValueStore.Get"/>
     KeyValue? Get(Bytes key);
 
+    /// <inheritdoc cref="KeyValueStore.GetAsync"/>
+    async ValueTask<KeyValue?> GetAsync(Bytes key, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
+        return Get(key);
+    }
+
     /// <inheritdoc cref="KeyValueStore.Range"/>
     RangeResult Range(RangeQuery query);
+
+    /// <inheritdoc cref="KeyValueStore.RangeAsync"/>
+    async ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
+        return Range(query);
+    }
 
     /// <inheritdoc cref="KeyValueStore.PutAsync"/>
     ValueTask<PutResult> PutAsync(
@@ -80,6 +97,22 @@ public interface IKeelsonStore
     /// <inheritdoc cref="KeyValueStore.GetLeaseTimeToLive"/>
     TimeSpan? GetLeaseTimeToLive(LeaseId id);
 
+    /// <inheritdoc cref="KeyValueStore.GetLeaseTimeToLiveAsync"/>
+    async ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
+        return GetLeaseTimeToLive(id);
+    }
+
     /// <inheritdoc cref="KeyValueStore.ListLeases"/>
     IReadOnlyList<LeaseId> ListLeases();
+
+    /// <inheritdoc cref="KeyValueStore.ListLeasesAsync"/>
+    async ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
+        return ListLeases();
+    }
 }

@@ -67,8 +67,7 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
-        return store.GetLockHolder(name) is null
+        return await store.GetLockHolderAsync(name, cancellationToken) is null
             ? await JoinAsync(store, name, options ?? new StoreLockOptions(), waits: false, cancellationToken)
             : null;
     }
@@ -79,12 +78,24 @@ public static partial class KeelsonStoreExtensions
     /// so on a replicated store it may be behind.
     /// </summary>
     public static KeyValue? GetLockHolder(this IKeelsonStore store, Bytes name) =>
-        LockQueue.Candidates(store.Range(LockQueue.Below(name)).KeyValues, name)
-            .MinBy(static entry => entry.CreateRevision);
+        LockQueue.FindHolder(store.Range(LockQueue.Below(name)), name);
+
+    /// <summary>Like <see cref="GetLockHolder"/>, but linearizable.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="name">The name of the lock or election.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public static async ValueTask<KeyValue?> GetLockHolderAsync(
+        this IKeelsonStore store, Bytes name, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        return LockQueue.FindHolder(
+            await LatestReads.RangeAsync(store, LockQueue.Below(name), new StoreCaller(cancellationToken)), name);
+    }
 
     /// <summary>
     /// Runs work on one leader among all who call this with the same name. When the leadership is lost, the work is
-    /// cancelled, and begins again when this program leads once more.
+    /// cancelled, and begins again when this program leads once more. So does work that ends with a
+    /// <see cref="StoreException"/> that <see cref="StoreException.IsTransient"/>, as it does without a majority.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="name">The name of the election: that of a lock, which the leader holds.</param>
@@ -102,12 +113,12 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(work);
+        options ??= new StoreLockOptions();
         bool isDone = false;
         while (!isDone)
         {
             CallerContext.Leave();
-            await using StoreLock held = await WaitToLeadAsync(
-                store, name, options ?? new StoreLockOptions(), cancellationToken);
+            await using StoreLock held = await WaitToLeadAsync(store, name, options, cancellationToken);
             using var leading = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, held.Lost);
             try
             {
@@ -118,6 +129,11 @@ public static partial class KeelsonStoreExtensions
                 when (held.Lost.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
             {
                 // Somebody else leads now.
+            }
+            catch (StoreException exception) when (exception.IsTransient)
+            {
+                // The next term has another key, so a guarded write that timed out cannot take effect in it.
+                await Task.Delay(RetryDelays.AfterFailure, options.TimeProvider, cancellationToken);
             }
         }
     }
@@ -132,11 +148,8 @@ public static partial class KeelsonStoreExtensions
             {
                 return await store.AcquireLockAsync(name, options, cancellationToken);
             }
-            catch (StoreException exception)
-                when (exception.Error is StoreError.TimedOut or StoreError.TooManyRequests or StoreError.NoSpace
-                    or StoreError.Stopped && exception.InnerException is null)
+            catch (StoreException exception) when (exception.IsTransient || exception.Error == StoreError.NoSpace)
             {
-                // A store stops without a cause when it installs a snapshot from another member.
                 await Task.Delay(RetryDelays.AfterFailure, options.TimeProvider, cancellationToken);
             }
         }

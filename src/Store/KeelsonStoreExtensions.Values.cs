@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store;
 
@@ -31,8 +32,7 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(factory);
-        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
-        if (store.Get(key) is { } found)
+        if (await LatestReads.GetAsync(store, key, new StoreCaller(cancellationToken)) is { } found)
         {
             return found;
         }
@@ -63,12 +63,11 @@ public static partial class KeelsonStoreExtensions
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(change);
-        // No write confirms the read if the function throws, or leaves a missing key missing.
-        await CompletedWrites.WaitAsync(store, new StoreCaller(cancellationToken));
         if (!KeyUpdateQueues.HasWaiters(store, key))
         {
-            (bool succeeded, KeyValue? after) = await TryChangeAsync(
-                store, key, store.Get(key), change, cancellationToken);
+            // No write confirms the read if the function throws, or leaves a missing key missing.
+            KeyValue? before = await LatestReads.GetAsync(store, key, new StoreCaller(cancellationToken));
+            (bool succeeded, KeyValue? after) = await TryChangeAsync(store, key, before, change, cancellationToken);
             if (succeeded)
             {
                 return after;
@@ -125,6 +124,17 @@ public static partial class KeelsonStoreExtensions
         return new StoreCollection<T>(store, prefix, serializer);
     }
 
+    /// <summary>The transaction behind <c>CreateAsync</c> and <c>UpdateAsync</c>.</summary>
+    internal static async ValueTask<ConditionalPutResult> PutWhenAsync(
+        this IKeelsonStore store, Condition condition, Bytes key, Operation put, CancellationToken cancellationToken)
+    {
+        await CallerThread.LeaveAsync();
+        var transaction = new Transaction { When = [condition], Then = [put], Otherwise = [Operation.Get(key)] };
+        TransactionResult result = await store.TransactAsync(transaction, cancellationToken);
+        KeyValue? existing = result.Results[0].KeyValues is [KeyValue found, ..] ? found : null;
+        return new ConditionalPutResult(result.Succeeded, result.Revision, existing);
+    }
+
     /// <summary>Used under contention: queues behind this program's other callers for the key.</summary>
     private static async ValueTask<KeyValue?> ChangeQueuedAsync(
         IKeelsonStore store, Bytes key, Func<KeyValue?, Bytes?> change, CancellationToken cancellationToken)
@@ -132,7 +142,7 @@ public static partial class KeelsonStoreExtensions
         using KeyUpdateQueues.KeyTicket ticket = KeyUpdateQueues.Join(store, key);
         await ticket.WaitAsync(cancellationToken);
         bool succeeded = false;
-        KeyValue? found = store.Get(key);
+        KeyValue? found = await LatestReads.GetAsync(store, key, new StoreCaller(cancellationToken));
         while (!succeeded)
         {
             (succeeded, found) = await TryChangeAsync(store, key, found, change, cancellationToken);

@@ -8,7 +8,7 @@ public static partial class KeelsonStoreExtensions
 {
     /// <summary>
     /// Reads keys in ascending order, however many there are: all at one revision, and with little memory, because they
-    /// are read in pages.
+    /// are read in pages. The read is linearizable.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="query">What to read, for example <c>KeyRange.Prefix("ships/")</c>.</param>
@@ -22,7 +22,8 @@ public static partial class KeelsonStoreExtensions
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        foreach (RangeResult page in ReadPages(store, query, cancellationToken))
+        var pages = new RangePages(store, query);
+        while (await pages.ReadAsync(cancellationToken) is { } page)
         {
             foreach (KeyValue found in page.KeyValues)
             {
@@ -34,7 +35,7 @@ public static partial class KeelsonStoreExtensions
         }
     }
 
-    /// <summary><see cref="EnumerateAsync"/> for code that does not await.</summary>
+    /// <summary><see cref="EnumerateAsync"/> for code that does not await. The read is local.</summary>
     /// <param name="store">The store.</param>
     /// <param name="query">What to read, for example <c>KeyRange.Prefix("ships/")</c>.</param>
     /// <exception cref="StoreException">
@@ -42,7 +43,8 @@ public static partial class KeelsonStoreExtensions
     /// </exception>
     public static IEnumerable<KeyValue> Enumerate(this IKeelsonStore store, RangeQuery query)
     {
-        foreach (RangeResult page in ReadPages(store, query, CancellationToken.None))
+        var pages = new RangePages(store, query);
+        while (pages.Read() is { } page)
         {
             foreach (KeyValue found in page.KeyValues)
             {
@@ -53,6 +55,7 @@ public static partial class KeelsonStoreExtensions
 
     /// <summary>
     /// Reads one page of keys, for a list in a user interface or a web API. All pages show the revision of the first.
+    /// The first page is a local read.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="query">What to read; <see cref="RangeQuery.Limit"/> is the size of a page.</param>
@@ -67,24 +70,26 @@ public static partial class KeelsonStoreExtensions
     /// </exception>
     public static RangePage GetPage(this IKeelsonStore store, RangeQuery query, string? continuationToken = null)
     {
-        ArgumentNullException.ThrowIfNull(query);
-        RangeQuery rest = query;
-        if (continuationToken is not null && !PageToken.TryContinue(query, continuationToken, out rest))
-        {
-            throw new StoreException(
-                StoreError.Malformed, new FormatException("the continuation token is not one of this query"));
-        }
+        RangeQuery rest = Continue(query, continuationToken);
+        // The page before may have come from another member of a cluster, which was ahead of this one.
+        bool isBehind = continuationToken is not null && store is not IServerStore && rest.Revision > store.Revision;
+        return PageOf(rest, isBehind ? LatestReads.Range(store, rest) : store.Range(rest));
+    }
 
-        if (continuationToken is not null && rest.Revision > store.Revision)
-        {
-            // The page before came from another member of a cluster, which was ahead of this one.
-            CompletedWrites.Wait(store);
-        }
-
-        RangeResult result = store.Range(rest);
-        Revision revision = rest.Revision ?? result.Revision;
-        string? next = result.More ? PageToken.Create(revision, result.KeyValues[^1].Key) : null;
-        return new RangePage(revision, result.KeyValues, next);
+    /// <summary>Like <see cref="GetPage"/>, with a first page that is linearizable.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="query">What to read; <see cref="RangeQuery.Limit"/> is the size of a page.</param>
+    /// <param name="continuationToken">The token of the page before; null for the first.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public static async ValueTask<RangePage> GetPageAsync(
+        this IKeelsonStore store,
+        RangeQuery query,
+        string? continuationToken = null,
+        CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        RangeQuery rest = Continue(query, continuationToken);
+        return PageOf(rest, await store.RangeAsync(rest, cancellationToken));
     }
 
     /// <summary><see cref="IKeelsonStore.WatchAsync"/> with the token's conventional parameter name.</summary>
@@ -101,19 +106,23 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default) =>
         store.WatchAsync(keys, from, options, cancellation: cancellationToken);
 
-    private static IEnumerable<RangeResult> ReadPages(
-        IKeelsonStore store, RangeQuery query, CancellationToken cancellationToken)
+    private static RangeQuery Continue(RangeQuery query, string? continuationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
-        RangeQuery? rest = query with { CountOnly = false };
-        int pageSize = RangePaging.FirstSize;
-        while (rest is not null)
+        RangeQuery rest = query;
+        if (continuationToken is not null && !PageToken.TryContinue(query, continuationToken, out rest))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            RangeResult page = store.Range(rest with { Limit = RangePaging.Limit(rest.Limit, pageSize) });
-            yield return page;
-            pageSize = RangePaging.NextSize(page.KeyValues);
-            rest = RangePaging.Rest(rest, page);
+            throw new StoreException(
+                StoreError.Malformed, new FormatException("the continuation token is not one of this query"));
         }
+
+        return rest;
+    }
+
+    private static RangePage PageOf(RangeQuery query, RangeResult result)
+    {
+        Revision revision = query.Revision ?? result.Revision;
+        string? next = result.More ? PageToken.Create(revision, result.KeyValues[^1].Key) : null;
+        return new RangePage(revision, result.KeyValues, next);
     }
 }

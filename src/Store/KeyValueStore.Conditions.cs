@@ -1,5 +1,4 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store;
 
@@ -14,7 +13,7 @@ public sealed partial class KeyValueStore
     /// <exception cref="StoreException">EmptyKey, LeaseNotFound, RequestTooLarge.</exception>
     public ValueTask<ConditionalPutResult> CreateAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
-        PutWhenAsync(Condition.Missing(key), key, Operation.Put(key, value, options), cancellationToken);
+        this.PutWhenAsync(Condition.Missing(key), key, Operation.Put(key, value, options), cancellationToken);
 
     /// <summary>
     /// Updates a key if it was not changed since it was read (compare-and-swap). Otherwise it is not changed, and is
@@ -34,16 +33,6 @@ public sealed partial class KeyValueStore
         Revision expectedRevision,
         PutOptions? options = null,
         CancellationToken cancellationToken = default) =>
-        PutWhenAsync(
+        this.PutWhenAsync(
             Condition.Unchanged(key, expectedRevision), key, Operation.Put(key, value, options), cancellationToken);
-
-    private async ValueTask<ConditionalPutResult> PutWhenAsync(
-        Condition condition, Bytes key, Operation put, CancellationToken cancellationToken)
-    {
-        await CallerThread.LeaveAsync();
-        var transaction = new Transaction { When = [condition], Then = [put], Otherwise = [Operation.Get(key)] };
-        TransactionResult result = await TransactAsync(transaction, cancellationToken);
-        KeyValue? existing = result.Results[0].KeyValues is [KeyValue found, ..] ? found : null;
-        return new ConditionalPutResult(result.Succeeded, result.Revision, existing);
-    }
 }

@@ -70,8 +70,11 @@ public sealed partial class KeyValueStore
     /// <summary>The engine does not give the cause to callers that are waiting when it stops.</summary>
     private static bool IsStopped(Exception exception) => exception is StoreException { Error: StoreError.Stopped };
 
-    /// <summary>The exception has no cause only while a snapshot from another member is being installed.</summary>
-    private StoreException Stopped() => new(
-        StoreError.Stopped,
-        _current().Failure ?? (_isDisposed ? new ObjectDisposedException("", "it was closed") : null));
+    /// <summary>The exception has no cause only while a member of a cluster takes the others' data.</summary>
+    private StoreException Stopped()
+    {
+        Exception? failure = _member is null ? _current().Failure : _member.Failure;
+        return new StoreException(
+            StoreError.Stopped, failure ?? (_isDisposed ? new ObjectDisposedException("", "it was closed") : null));
+    }
 }

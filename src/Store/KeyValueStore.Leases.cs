@@ -61,16 +61,27 @@ public sealed partial class KeyValueStore
         return ttlSeconds > 0;
     }
 
-    /// <summary>The remaining time of a lease; null if it has expired.</summary>
+    /// <summary>The remaining time of a lease; null if it has expired. The read is local.</summary>
     /// <exception cref="StoreDiskException">The disk cannot be read.</exception>
     public TimeSpan? GetLeaseTimeToLive(LeaseId id) => Read<TimeSpan?>(engine =>
         engine.TryGetLease(id, null, out LeaseStatus lease)
             ? TimeSpan.FromMilliseconds(lease.RemainingMilliseconds)
             : null);
 
-    /// <summary>All leases, in the order in which they expire.</summary>
+    /// <summary>All leases, in the order in which they expire. The read is local.</summary>
     /// <exception cref="StoreDiskException">The disk cannot be read.</exception>
     public IReadOnlyList<LeaseId> ListLeases() => Read(static engine => engine.ListLeases());
+
+    /// <summary>The remaining time of a lease after all completed writes; null if it has expired.</summary>
+    /// <param name="id">The lease.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        ReadLatestAsync("LeaseTimeToLive", id, static (store, id) => store.GetLeaseTimeToLive(id), cancellationToken);
+
+    /// <summary>All leases after all completed writes.</summary>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
+        ReadLatestAsync("LeaseLeases", argument: 0, static (store, _) => store.ListLeases(), cancellationToken);
 
     private async ValueTask<LeaseGrant> GrantLeaseForAsync(StoreCaller caller, TimeSpan timeToLive, LeaseId id)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
@@ -12,7 +13,8 @@ public sealed partial class KeyValueStore
     /// <summary>
     /// Returns the changes of <paramref name="keys"/> until it is cancelled: in order, without gaps or repetitions, and
     /// with all changes of one revision together. A slow consumer costs the store a cursor and no memory, because it
-    /// reads older changes from the revision history.
+    /// reads older changes from the revision history. The watch goes on by itself after a lost connection, and after a
+    /// member has taken the others' data.
     /// </summary>
     /// <param name="keys">The keys to watch.</param>
     /// <param name="from">
@@ -31,40 +33,87 @@ public sealed partial class KeyValueStore
         WatchChangesOptions? options = null,
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
+        CallerContext.Leave();
         // etcd's watch treats the empty key as the smallest possible key, so it would never report anything.
         Refuse(keys == default ? StoreError.EmptyKey : StoreError.None);
         WarnOfPrefix(keys);
-        using WatchSubscription subscription = Engine.Watches.Open();
-        subscription.Create(new WatchRequest
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        Revision next = from ?? default;
+        if (IsReplicated && next.Value == 0)
         {
-            Key = keys.Start,
-            RangeEnd = keys.End,
-            StartRevision = from ?? default,
-            PreviousKeyValue = options?.ReturnPrevious ?? false,
-        });
+            next = Revision.Next();
+        }
+
         while (true)
         {
-            // Needed for each item, because the consumer continues the enumeration on its own thread.
+            using WatchSubscription subscription = await SubscribeAsync(cancellation);
+            subscription.Create(new WatchRequest
+            {
+                Key = keys.Start,
+                RangeEnd = keys.End,
+                StartRevision = next,
+                PreviousKeyValue = options?.ReturnPrevious ?? false,
+                // Without progress, an idle watch would resume at a revision that was compacted long ago.
+                ProgressNotify = IsReplicated,
+            });
             await CallerThread.LeaveAsync();
-            if (!await subscription.WaitAsync(cancellation))
+            while (await subscription.WaitAsync(cancellation))
             {
-                throw Stopped();
-            }
-
-            while (subscription.TryTake(out WatchItem? item))
-            {
-                // Checked here too, because a consumer that is slower than the writers never waits.
-                cancellation.ThrowIfCancellationRequested();
-                if (item is WatchItem.Compacted)
+                while (subscription.TryTake(out WatchItem? item))
                 {
-                    throw new StoreException(StoreError.Compacted);
+                    // Checked here too, because a consumer that is slower than the writers never waits.
+                    cancellation.ThrowIfCancellationRequested();
+                    switch (item)
+                    {
+                        case WatchItem.Compacted:
+                            throw new StoreException(StoreError.Compacted);
+                        case WatchItem.Progress when item.HeaderRevision >= next:
+                            next = item.HeaderRevision.Next();
+                            break;
+                        case WatchItem.Events events:
+                            next = events.Covered.Next();
+                            yield return WatchBatch.Decode(events);
+                            break;
+                    }
                 }
 
-                if (item is WatchItem.Events events)
-                {
-                    yield return WatchBatch.Decode(events);
-                }
+                // Needed for each item, because the consumer continues the enumeration on its own thread.
+                await CallerThread.LeaveAsync();
             }
+
+            await WaitToResumeAsync(cancellation);
+        }
+    }
+
+    private async ValueTask<WatchSubscription> SubscribeAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                return Engine.Watches.Open();
+            }
+            catch (StoreException exception) when (IsStopped(exception))
+            {
+                await CallerThread.LeaveAsync();
+                await WaitToResumeAsync(cancellation);
+            }
+        }
+    }
+
+    /// <summary>A member ends its watches for a snapshot, for a repair, and while its disk stalls.</summary>
+    /// <exception cref="StoreException">Stopped: the store does not come back.</exception>
+    private async ValueTask WaitToResumeAsync(CancellationToken cancellation)
+    {
+        if (IsReplicated && !_isDisposed)
+        {
+            await Task.Delay(RetryDelays.UntilReady, cancellation);
+        }
+
+        StoreException stopped = Stopped();
+        if (!IsReplicated || !stopped.IsTransient)
+        {
+            throw stopped;
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
@@ -51,7 +50,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private readonly string _directory;
     private readonly StoreLogger? _logger;
     private readonly Func<StoreEngine> _current;
-    private readonly Func<ValueTask<StoreError>>? _synchronize;
+    private readonly IStoreMember? _member;
     private readonly StoreEngine? _owned;
     private readonly StoreMeter _meter;
     private readonly long _requestBytesMax;
@@ -82,30 +81,22 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _logger?.Opened(Location, Revision.Value);
     }
 
-    /// <summary>The store of a cluster member, whose engine is opened and closed elsewhere.</summary>
+    /// <summary>The store of a cluster member.</summary>
     /// <param name="directory">Tells the stores of one program apart.</param>
     /// <param name="options">The logger and the request size limit.</param>
-    /// <param name="current">The member's engine, which is replaced when the member installs a snapshot.</param>
-    /// <param name="timeoutMilliseconds">The timeout of a write, which cannot complete without a quorum.</param>
-    /// <param name="synchronize">Completes when the member has applied all writes that have completed.</param>
-    internal KeyValueStore(
-        string directory,
-        StoreOptions options,
-        Func<StoreEngine> current,
-        long timeoutMilliseconds,
-        Func<ValueTask<StoreError>> synchronize)
+    internal KeyValueStore(string directory, StoreOptions options, IStoreMember member)
     {
-        _synchronize = synchronize;
+        _member = member;
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
-        _current = current;
-        _meter = new StoreMeter(current, directory, MetricsUse.AreUsed);
+        _current = () => member.Engine;
+        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
         _requestBytesMax = options.OwnRequestBytesMax;
-        _timeoutMilliseconds = timeoutMilliseconds;
-        _overflow = new OverflowQueue(timeoutMilliseconds);
+        _timeoutMilliseconds = member.TimeoutMilliseconds;
+        _overflow = new OverflowQueue(_timeoutMilliseconds);
     }
 
-    /// <summary>The newest revision.</summary>
+    /// <summary>The newest revision. A member of a cluster may be behind the others.</summary>
     public Revision Revision => _current().State.Revision;
 
     /// <summary>The oldest revision that can be read; -1 when nothing was ever compacted.</summary>
@@ -152,7 +143,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         new("", options.SurvivingFailure(), opened => StoreEngine.OpenEmbedded(disk, opened));
 
     /// <summary>Whether other members take writes too, so that reads may be behind.</summary>
-    internal bool IsReplicated => _synchronize is not null;
+    internal bool IsReplicated => _member is not null;
 
     /// <summary>Where the store is, for its logs.</summary>
     private string Location => _directory.Length == 0 ? "memory" : _directory;
@@ -201,64 +192,6 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         KeyValue? previous = response is null ? null : ResponseDecoder.Previous(response.Written);
         response?.Release();
         return new PutResult(outcome.Revision, previous);
-    }
-
-    /// <summary>Reads the current version of a key; null if the key does not exist.</summary>
-    /// <exception cref="StoreException">EmptyKey.</exception>
-    public KeyValue? Get(Bytes key)
-    {
-        StoreEngine engine = BeginGet(key.Span);
-        try
-        {
-            return engine.Readers.Get(key.Span);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException)
-        {
-            throw ReportRead(cause);
-        }
-    }
-
-    /// <summary>
-    /// Copies the current value of a key into the caller's buffer and allocates nothing: for programs that read very
-    /// often.
-    /// </summary>
-    /// <param name="key">At least one byte.</param>
-    /// <param name="destination">Receives the value.</param>
-    /// <returns>Whether the key exists.</returns>
-    /// <exception cref="StoreException">EmptyKey.</exception>
-    public bool TryGetValue(ReadOnlySpan<byte> key, IBufferWriter<byte> destination)
-    {
-        StoreEngine engine = BeginGet(key);
-        try
-        {
-            return engine.Readers.TryCopyValue(key, destination);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException)
-        {
-            throw ReportRead(cause);
-        }
-    }
-
-    /// <summary>Reads keys in ascending order, at the current or an older revision.</summary>
-    /// <exception cref="StoreException">EmptyKey, Compacted, FutureRevision.</exception>
-    /// <exception cref="StoreDamageException">The bytes on the disk are not the ones that were written.</exception>
-    /// <exception cref="StoreDiskException">The disk cannot be read.</exception>
-    public RangeResult Range(RangeQuery query)
-    {
-        ArgumentNullException.ThrowIfNull(query);
-        _meter.CountRange();
-        WarnOfPrefix(query.Keys);
-        var request = new ProtoBuffer();
-        RequestEncoder.Range(request, query);
-        Refuse(RequestValidator.CheckRange(request.Written));
-        var response = new ProtoBuffer();
-        var range = RangeRequest.Parse(request.Written);
-        List<KeyValue> keyValues = [];
-        Refuse(Read(range, keyValues, response, out Revision current));
-        RangeResult result = ResponseDecoder.Range(response.Written, current, keyValues);
-        request.Release();
-        response.Release();
-        return result;
     }
 
     /// <summary>Deletes keys, all in one revision. If none of them exists, there is no new revision.</summary>
@@ -328,15 +261,15 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
     /// <summary>
     /// An empty transaction only takes its place after all completed writes, which needs no entry in the log. See
-    /// <see cref="CompletedWrites"/>.
+    /// <see cref="LatestReads"/>.
     /// </summary>
     private async ValueTask<Revision> SynchronizeAsync(StoreCaller caller)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         caller.Cancellation.ThrowIfCancellationRequested();
-        if (_synchronize is not null)
+        if (_member is not null)
         {
-            Refuse(await caller.FollowAsync(_synchronize()));
+            Refuse(await caller.FollowAsync(_member.SynchronizeAsync()));
         }
 
         return Engine.State.Revision;
@@ -417,55 +350,16 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         }
     }
 
-    private StoreEngine BeginGet(ReadOnlySpan<byte> key)
-    {
-        _meter.CountRange();
-        Refuse(key.IsEmpty ? StoreError.EmptyKey : StoreError.None);
-        return Engine;
-    }
+    private ValueTask<RequestOutcome> ProposeAsync(
+        RequestKind kind, ProtoBuffer request, ProtoBuffer? response, StoreCaller caller) => StoreTraces.IsOn
+        ? TraceCommitAsync(kind, request, response, caller)
+        : CommitAsync(kind, request, response, caller);
 
-    private StoreError Read(
-        scoped in RangeRequest request, List<KeyValue> keyValues, ProtoBuffer response, out Revision current)
-    {
-        try
-        {
-            return Engine.Readers.Range(request, keyValues, response, out current);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException)
-        {
-            throw ReportRead(cause);
-        }
-    }
+    private ValueTask<RequestOutcome> TraceCommitAsync(
+        RequestKind kind, ProtoBuffer request, ProtoBuffer? response, StoreCaller caller) =>
+        StoreTraces.RunAsync(kind.ToString(), Location, () => CommitAsync(kind, request, response, caller));
 
-    private T Read<T>(Func<StoreEngine, T> read)
-    {
-        try
-        {
-            return read(Engine);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException)
-        {
-            throw ReportRead(cause);
-        }
-    }
-
-    private async ValueTask<T> ReadAsync<T>(Func<StoreEngine, ValueTask<T>> read)
-    {
-        try
-        {
-            return await read(Engine);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException)
-        {
-            throw ReportRead(cause);
-        }
-        catch (StoreException exception) when (IsStopped(exception))
-        {
-            throw Stopped();
-        }
-    }
-
-    private async ValueTask<RequestOutcome> ProposeAsync(
+    private async ValueTask<RequestOutcome> CommitAsync(
         RequestKind kind, ProtoBuffer request, ProtoBuffer? response, StoreCaller caller)
     {
         if (caller.Cancellation.IsCancellationRequested)

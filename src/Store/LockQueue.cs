@@ -34,6 +34,9 @@ internal sealed class LockQueue
     public static IEnumerable<KeyValue> Candidates(IEnumerable<KeyValue> found, Bytes name) =>
         found.Where(each => !each.Key.Span[(name.Length + 1)..].Contains((byte)'/'));
 
+    public static KeyValue? FindHolder(RangeResult below, Bytes name) =>
+        Candidates(below.KeyValues, name).MinBy(static entry => entry.CreateRevision);
+
     public static KeyRange Below(Bytes name) => KeyRange.Prefix((byte[])[.. name.Span, (byte)'/']);
 
     public async ValueTask JoinAsync(Bytes holder, LeaseId lease, CancellationToken cancellationToken) =>

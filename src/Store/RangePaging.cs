@@ -17,7 +17,8 @@ internal static class RangePaging
     public static int Limit(int limit, int pageSize) => limit == 0 ? pageSize : Math.Min(limit, pageSize);
 
     /// <summary>As many keys as fit into a page, if the next ones are as large as these.</summary>
-    public static int NextSize(IReadOnlyList<KeyValue> page)
+    /// <param name="scale">How many times larger than usual the page may be.</param>
+    public static int NextSize(IReadOnlyList<KeyValue> page, int scale = 1)
     {
         long bytes = 1;
         foreach (KeyValue found in page)
@@ -25,7 +26,7 @@ internal static class RangePaging
             bytes += found.Key.Length + found.Value.Length;
         }
 
-        return (int)Math.Clamp(PageBytes * (long)page.Count / bytes, 1, SizeMax);
+        return (int)Math.Clamp(scale * PageBytes * (long)page.Count / bytes, 1, scale * SizeMax);
     }
 
     /// <summary>What is left to read after a page; null if nothing is.</summary>

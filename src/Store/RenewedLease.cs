@@ -28,6 +28,7 @@ public sealed class RenewedLease : IAsyncDisposable
     private readonly TaskCompletionSource _ending = new();
     private readonly Task _renewals;
     private long _renewed;
+    private TimeSpan _promised;
     private bool _hasFailed;
 
     /// <param name="store">The store that granted the lease.</param>
@@ -40,7 +41,7 @@ public sealed class RenewedLease : IAsyncDisposable
         _time = time;
         _renewed = granted;
         Id = grant.Id;
-        TimeToLive = grant.TimeToLive;
+        TimeToLive = _promised = grant.TimeToLive;
         _renewals = RenewAsync();
     }
 
@@ -90,7 +91,7 @@ public sealed class RenewedLease : IAsyncDisposable
         }
     }
 
-    private TimeSpan Left => TimeToLive - _time.GetElapsedTime(_renewed);
+    private TimeSpan Left => _promised - _time.GetElapsedTime(_renewed);
 
     /// <summary>The time until the next renewal.</summary>
     private TimeSpan RenewalDelay => _hasFailed ? RetryDelay : TimeToLive / RenewalsPerTtl;
@@ -134,19 +135,25 @@ public sealed class RenewedLease : IAsyncDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _stopped.Token);
         try
         {
-            bool isAlive = await _store.KeepLeaseAliveAsync(Id, linked.Token);
-            if (isAlive)
-            {
-                _renewed = began;
-            }
-
-            _hasFailed = false;
-            return isAlive;
+            TimeSpan promised = await RenewOnceAsync(linked.Token);
+            (_renewed, _promised) = (began, promised);
+            _hasFailed = promised < TimeToLive;
+            return promised > TimeSpan.Zero;
         }
         catch (Exception) when (!_stopped.IsCancellationRequested)
         {
             _hasFailed = true;
             return true;
         }
+    }
+
+    private async ValueTask<TimeSpan> RenewOnceAsync(CancellationToken cancellation)
+    {
+        if (_store is IServerStore server)
+        {
+            return await server.RenewAsync(Id, cancellation);
+        }
+
+        return await _store.KeepLeaseAliveAsync(Id, cancellation) ? TimeToLive : TimeSpan.Zero;
     }
 }

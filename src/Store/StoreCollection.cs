@@ -44,10 +44,21 @@ public sealed class StoreCollection<T>
     /// <summary>The serialized value, for operations of a transaction; <see cref="Read"/> is the inverse.</summary>
     public Bytes ValueOf(T value) => _serializer.Serialize(value);
 
-    /// <summary>Reads a value; null, or the default of a value type, if the key does not exist.</summary>
+    /// <summary>
+    /// Reads a value linearizably; null, or the default of a value type, if the key does not exist.
+    /// </summary>
+    /// <param name="key">At least one byte.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public async ValueTask<T?> GetAsync(Bytes key, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        return await _store.GetAsync(KeyOf(key), cancellationToken) is { } found ? Read(found) : default;
+    }
+
+    /// <summary>Reads a value locally; null, or the default of a value type, if the key does not exist.</summary>
     public T? Get(Bytes key) => TryGetValue(key, out T? value) ? value : default;
 
-    /// <summary>Reads a value.</summary>
+    /// <summary>Reads a value locally.</summary>
     /// <returns>Whether the key exists.</returns>
     public bool TryGetValue(Bytes key, [MaybeNullWhen(false)] out T value)
     {
@@ -147,4 +158,18 @@ public sealed class StoreCollection<T>
             yield return new(NameOf(found), Read(found));
         }
     }
+
+    /// <summary>
+    /// Returns the whole collection, and then again after its changes, until it is cancelled. If the store has
+    /// compacted changes that were not delivered, the collection is listed again, and the difference is returned.
+    /// </summary>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <exception cref="StoreException">Stopped: the store was closed or has failed. PermissionDenied.</exception>
+    public IAsyncEnumerable<CollectionState<T>> WatchAsync(CancellationToken cancellationToken = default) =>
+        CollectionFollower<T>.FollowAsync(_store, this, cancellationToken);
+
+    /// <summary>Reads the collection into memory, and keeps that copy current until it is disposed.</summary>
+    /// <param name="cancellationToken">Cancels the wait for the first list.</param>
+    public ValueTask<LiveView<T>> OpenViewAsync(CancellationToken cancellationToken = default) =>
+        LiveView<T>.OpenAsync(this, cancellationToken);
 }

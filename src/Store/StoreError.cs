@@ -80,4 +80,10 @@ public enum StoreError
     /// The settings that the request was checked against have changed, and it had no effect. Only in a server.
     /// </summary>
     ConditionFailed,
+
+    /// <summary>A server does not know the user or its password, or the user's roles do not cover the keys.</summary>
+    PermissionDenied,
+
+    /// <summary>A server has responded with an error that is none of the others. A write may still happen.</summary>
+    Unknown,
 }

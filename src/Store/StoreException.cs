@@ -9,7 +9,7 @@ public sealed class StoreException : Exception
     }
 
     /// <param name="error">The reason.</param>
-    /// <param name="inner">What made the store stop; null if nothing failed.</param>
+    /// <param name="inner">What made the store stop or the call fail; null if nothing failed.</param>
     public StoreException(StoreError error, Exception? inner)
         : base(inner is null ? TextOf(error) : $"{TextOf(error)}: {inner.Message}", inner)
     {
@@ -24,6 +24,13 @@ public sealed class StoreException : Exception
 
     /// <summary>The reason.</summary>
     public StoreError Error { get; }
+
+    /// <summary>
+    /// Whether the same call may succeed later by itself: the store is busy or has no majority, or this member is
+    /// taking the others' data. The failed write may have taken place, unless the error is TooManyRequests.
+    /// </summary>
+    public bool IsTransient => Error is StoreError.TimedOut or StoreError.TooManyRequests
+        || (Error == StoreError.Stopped && InnerException is null);
 
     /// <param name="error">The reason.</param>
     /// <param name="limit">The option that sets the limit, and its value.</param>
@@ -51,6 +58,8 @@ public sealed class StoreException : Exception
         StoreError.TimedOut => "the request timed out: it may still happen",
         StoreError.Canceled => "the request was canceled: it may still happen",
         StoreError.ConditionFailed => "the settings have changed since the request was decided on: nothing happened",
+        StoreError.PermissionDenied => "access denied: check the user, its password and its roles",
+        StoreError.Unknown => "the server's response is none that a store gives",
         _ => $"the request was refused: {error}",
     };
 }

@@ -25,7 +25,7 @@ public sealed record WatchBatch(IReadOnlyList<WatchChange> Changes, Revision Rev
         return new WatchBatch(changes, events.Covered);
     }
 
-    private static WatchChange Change(ReadOnlySpan<byte> message)
+    internal static WatchChange Change(ReadOnlySpan<byte> message)
     {
         bool isDelete = false;
         KeyValue? current = null;

@@ -80,6 +80,10 @@ public sealed partial class StoreNode
         {
             await ServeAsync(stopping);
         }
+        else if (_options.Replicas is not null)
+        {
+            throw new LostLogException("this replica has left its cluster") { IsRemoval = true };
+        }
     }
 
     /// <summary>Returns when the member works in its cluster, was removed from it, or is stopped.</summary>
@@ -148,7 +152,8 @@ public sealed partial class StoreNode
         }
 
         var replacement = new SelfReplacement(_options, directory, PeerSecurity, _logger);
-        if (!_options.ReplacesMembers || _options.ForceNewCluster || replacement.Contacts.Length == 0)
+        bool isAllowed = _options.ReplacesMembers || loss.IsRemoval;
+        if (!isAllowed || _options.ForceNewCluster || replacement.Contacts.Length == 0)
         {
             ExceptionDispatchInfo.Throw(loss.InnerException ?? loss);
         }
@@ -239,12 +244,13 @@ public sealed partial class StoreNode
         _logger.LocalMember(id, _cluster.Identity.Cluster.ToString());
     }
 
-    private Store.StoreOptions EngineOptions() => new Store.StoreOptions
+    private Store.StoreOptions EngineOptions() => ((_options.Engine ?? new Store.StoreOptions()) with
     {
         RequestBytesMax = (int)_options.RequestBytesMax,
         TransactionOperationsMax = (int)_options.TxnOperationsMax,
-        HistoryFilesMax = DescriptorBudget.OfThisProcess().HistoryFilesMax,
-        LeaseTtlSecondsMin = _options.LeaseSecondsMin,
+        HistoryFilesMax = Math.Min(
+            DescriptorBudget.OfThisProcess().HistoryFilesMax, _options.Engine?.HistoryFilesMax ?? int.MaxValue),
+        LeaseTtlSecondsMin = Math.Max(_options.LeaseSecondsMin, _options.Engine?.LeaseTtlSecondsMin ?? 0),
         WatchProgressInterval = _options.WatchProgressNotifyInterval,
         Observer = new EngineMetrics(_meter, _options.WarningApplyDuration, _logger)
         {
@@ -256,7 +262,7 @@ public sealed partial class StoreNode
         Rebuilt = _disk.NoteRepair,
         Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
             : (_options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default).ForRealTime(),
-    }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    }).Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>The engine has checked its own files; the others are the server's.</summary>
     private void EndScrub(DateTimeOffset time)
@@ -283,6 +289,11 @@ public sealed partial class StoreNode
 
         await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(tls, _stopping.Token);
         _options = await ClusterDiscovery.CompleteAsync(disk, _options, _logger, _stopping.Token);
+        if (_options.Replicas is not null)
+        {
+            _options = await new ReplicaRendezvous(_options, tls, _logger).RunAsync(disk, _stopping.Token);
+        }
+
         return await Bootstrap.FindAsync(disk, _options, tls, _stopping.Token);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Raft;
 using Keelson.Rpc.Health;
@@ -29,7 +30,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer;
 
 /// <summary>A store node: opens its directory, serves clients, stops cleanly.</summary>
-public sealed partial class StoreNode : IAsyncDisposable
+public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 {
     /// <summary>Why a removed member's node stops, in etcd's words.</summary>
     public const string RemovedReason = "the member has been permanently removed from the cluster";
@@ -97,6 +98,15 @@ public sealed partial class StoreNode : IAsyncDisposable
     /// <summary>Whether this member is the Raft leader.</summary>
     internal bool IsLeader => _member?.Replica.Status.Role == RaftRole.Leader;
 
+    /// <summary>The leader that this member knows; 0 for none.</summary>
+    internal MemberId Leader => _member?.Running?.Status.Leader ?? default;
+
+    StoreEngine IStoreMember.Engine => Engine;
+
+    Exception? IStoreMember.Failure => _failure;
+
+    long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
+
     private IFileCalls FileCalls =>
         _options.UnsafeNoFsync ? new UnsyncedFileCalls(_options.FileCalls) : _options.FileCalls;
 
@@ -127,6 +137,8 @@ public sealed partial class StoreNode : IAsyncDisposable
     /// Completes when this member has applied everything that was acknowledged by now, by any member.
     /// </summary>
     internal ValueTask<StoreError> SynchronizeAsync() => _member!.Replica.ReadAsync();
+
+    ValueTask<StoreError> IStoreMember.SynchronizeAsync() => SynchronizeAsync();
 
     /// <summary>Stops serving, lets running requests finish, closes the directory.</summary>
     public async Task StopAsync(string reason)

@@ -54,7 +54,8 @@ internal sealed class SourceFile
         && Project == "Keelson.Store"
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"
             or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "CallerContext"
-            or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "CompletedWrites";
+            or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
+            or "CollectionFollower" or "LiveView";
 
     public IEnumerable<MemberDeclarationSyntax> TopLevelTypes =>
         Root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)

@@ -37,6 +37,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Objects", "lib/net10.0/Keelson.Objects.dll")]
     [TestCase("Keelson.Store", "lib/net10.0/Keelson.Store.dll")]
     [TestCase("Keelson.Operators", "lib/net10.0/Keelson.Operators.dll")]
+    [TestCase("Keelson.Remote", "lib/net10.0/Keelson.Remote.dll")]
     [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
     [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
     public void Package_Opened_HasWhatAStrangerLooksFor(string name, string file)
@@ -65,6 +66,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Objects", 3)]
     [TestCase("Keelson.Store", 1)]
     [TestCase("Keelson.Operators", 1)]
+    [TestCase("Keelson.Remote", 1)]
     [TestCase("Keelson.Testing", 7)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
@@ -88,6 +90,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Objects")]
     [TestCase("Keelson.Store")]
     [TestCase("Keelson.Operators")]
+    [TestCase("Keelson.Remote")]
     [TestCase("Keelson.Testing", "ref/net10.0")]
     public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net10.0")
     {
@@ -137,6 +140,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Cluster")]
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Operators")]
+    [TestCase("Keelson.Remote")]
     [TestCase("Keelson.Testing")]
     public async Task Package_WithTheFolderAsItsOnlySource_IsAdded(string name)
     {

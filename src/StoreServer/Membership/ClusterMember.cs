@@ -291,6 +291,12 @@ internal sealed class ClusterMember : IAsyncDisposable
     private IReadOnlyList<InitialMember> FirstMembers()
     {
         IReadOnlyList<InitialMember> named = InitialMembers.Of(_options);
+        if (_options.Replicas is not null)
+        {
+            // A replica's options also name those that join later.
+            return [.. named.Where(each => _start.Origin.FirstMembers.Contains(each.Id))];
+        }
+
         return named.Count == 1 ? [named[0] with { Id = Identity.Member }] : named;
     }
 }

@@ -72,6 +72,10 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <summary>The members, as this one knows them.</summary>
     public IReadOnlyList<Member> List() => MemberRoster.Read(member.Engine).Members;
 
+    /// <summary>Whether this member is that one, or has a connection to it.</summary>
+    public bool Reaches(Member other) =>
+        other.ID == Identity.Member.Value || network.ConnectedTo(new MemberId(other.ID)) is not null;
+
     /// <summary>Responds to another member, or to an unknown peer that wants to become one.</summary>
     public async Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
@@ -11,6 +12,8 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class NonMemberClient(StoreServerOptions options, PeerTls tls)
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+
+    private IEnumerable<string> OwnUrls => options.InitialAdvertisePeerUrls.Select(static url => url.ToString());
 
     /// <summary>Asks for a change of the members.</summary>
     public async Task<RpcStatus> AskLeaderAsync(
@@ -31,6 +34,14 @@ internal sealed class NonMemberClient(StoreServerOptions options, PeerTls tls)
     public async Task<(MemberListResponse? List, string Obstacle)> ListAsync(
         IReadOnlyList<EndpointUrl> urls, CancellationToken cancellation)
     {
+        (MemberListResponse[] lists, string obstacle) = await ListAllAsync(urls, cancellation);
+        return (lists.FirstOrDefault(), obstacle);
+    }
+
+    /// <summary>The lists of all that respond, the most recent first, and why the others do not.</summary>
+    public async Task<(MemberListResponse[] Lists, string Obstacle)> ListAllAsync(
+        IReadOnlyList<EndpointUrl> urls, CancellationToken cancellation)
+    {
         PeerCaller caller = CallerOf(default, default);
         var request = new PeerRequest(PeerRequestKind.MemberList, default);
         PeerResponse[] responses =
@@ -38,8 +49,31 @@ internal sealed class NonMemberClient(StoreServerOptions options, PeerTls tls)
         return (
             responses.Where(static response => response.Status.IsOK)
                 .OrderByDescending(static response => response.Index)
-                .Select(static response => MemberListResponse.Parser.ParseFrom(response.Message.Span)).FirstOrDefault(),
-            string.Join("; ", responses.Select(static response => response.Status.Message)));
+                .Select(static response => MemberListResponse.Parser.ParseFrom(response.Message.Span)).ToArray(),
+            string.Join("; ", responses.Select(static response => response.Status.Message).OfType<string>()));
+    }
+
+    /// <summary>Asks for a new member at this process's address. Returns the obstacle, or nothing.</summary>
+    public Task<string> AskToBeAddedAsync(MemberListResponse existing, CancellationToken cancellation) =>
+        AskForChangeAsync(
+            existing,
+            new PeerRequest(PeerRequestKind.MemberAdd, new MemberAddRequest { PeerURLs = { OwnUrls } }.ToByteArray()),
+            cancellation);
+
+    /// <summary>Returns the obstacle, or nothing.</summary>
+    public async Task<string> AskForChangeAsync(
+        MemberListResponse existing, PeerRequest request, CancellationToken cancellation)
+    {
+        // A caller that names the cluster needs a member ID, so one is made up.
+        MemberId self = NodeIdentity.MemberOf(OwnUrls, nameof(NonMemberClient));
+        RpcStatus status = await AskLeaderAsync(existing, self, request, cancellation);
+        if (status == EtcdErrors.Unhealthy || status == EtcdErrors.NotEnoughStartedMembers)
+        {
+            return "one of its members is down, and with one more it would lack a majority. Start that one, or "
+                + "remove it";
+        }
+
+        return status == EtcdErrors.NotLeader ? "it has no leader: most of its members must run" : $"{status.Message}";
     }
 
     private PeerCaller CallerOf(ClusterId cluster, MemberId self) => new(new PeerOptions

@@ -2,9 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Google.Protobuf;
-using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Rpc;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 
@@ -40,7 +38,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
 
             if (existing is not null)
             {
-                problem = Explain(await RemoveOrAddAsync(existing, here, cancellation));
+                problem = await RemoveOrAddAsync(existing, here, cancellation);
             }
 
             await Task.Delay(RetryDelays.UntilReady, cancellation);
@@ -49,12 +47,6 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
         throw new IOException($"the cluster at {string.Join(", ", options.Introducers)} did not add this member: "
             + problem);
     }
-
-    private static string Explain(RpcStatus status) =>
-        status == EtcdErrors.Unhealthy || status == EtcdErrors.NotEnoughStartedMembers
-            ? "one of its members is down, and with one more it would lack a majority. Start that one, or remove it"
-        : status == EtcdErrors.NotLeader ? "it has no leader: most of its members must run"
-        : $"{status.Message}";
 
     /// <summary>A member that is added and cannot start would block the next addition.</summary>
     private void RequireFreePorts()
@@ -74,7 +66,7 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
     }
 
     /// <summary>One step: removes the member that was at this address, or adds this one.</summary>
-    private async Task<RpcStatus> RemoveOrAddAsync(
+    private async Task<string> RemoveOrAddAsync(
         MemberListResponse existing, Member? here, CancellationToken cancellation)
     {
         if (existing.Members.FirstOrDefault(member => member != here && member.Name == options.Name) is { } sameName)
@@ -90,11 +82,12 @@ internal sealed class SelfIntroduction(StoreServerOptions options, PeerTls tls)
             throw new IOException($"the member {here.Name} runs at {string.Join(", ", _urls)}: choose another address");
         }
 
-        PeerRequest request = here is null
-            ? new(PeerRequestKind.MemberAdd, new MemberAddRequest { PeerURLs = { _urls } }.ToByteArray())
-            : new(PeerRequestKind.MemberRemove, new MemberRemoveRequest { ID = here.ID }.ToByteArray());
-        // A caller that names the cluster needs a member ID, so one is made up.
-        MemberId self = NodeIdentity.MemberOf(_urls, nameof(SelfIntroduction));
-        return await _cluster.AskLeaderAsync(existing, self, request, cancellation);
+        if (here is null)
+        {
+            return await _cluster.AskToBeAddedAsync(existing, cancellation);
+        }
+
+        byte[] removal = new MemberRemoveRequest { ID = here.ID }.ToByteArray();
+        return await _cluster.AskForChangeAsync(existing, new(PeerRequestKind.MemberRemove, removal), cancellation);
     }
 }

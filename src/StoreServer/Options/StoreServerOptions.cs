@@ -264,6 +264,14 @@ public sealed record StoreServerOptions
     /// </summary>
     internal bool NamesFutureMembers { get; init; }
 
+    /// <summary>
+    /// The names of the replicas that are wanted, by ordinal; null for a member that people add and remove.
+    /// </summary>
+    internal IReadOnlyList<string>? Replicas { get; init; }
+
+    /// <summary>An embedding program's sizes of caches and files.</summary>
+    internal Store.StoreOptions? Engine { get; init; }
+
     /// <summary>The names of settings in error messages.</summary>
     internal SettingNames Names { get; init; } = SettingNames.Flags;
 

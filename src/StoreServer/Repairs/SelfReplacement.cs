@@ -41,14 +41,28 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
     /// </exception>
     public async Task RunAsync(LostLogException loss, CancellationToken stopping)
     {
+        if (loss.IsRemoval)
+        {
+            // The disk is not at fault, so this counts as no repair.
+            logger.Rejoins();
+            await HandOverAsync(loss, stopping);
+            return;
+        }
+
         var journal = new RepairJournal(directory, TimeProvider.System, logger);
         journal.RequireWorthRepair(loss.Cause);
         logger.LostLog(loss.Cause);
+        MemberId successor = await HandOverAsync(loss, stopping);
+        journal.Add(RepairEvent.Replaced, loss.Cause);
+        logger.ReplacedMember(successor.ToString());
+    }
+
+    private async Task<MemberId> HandOverAsync(LostLogException loss, CancellationToken stopping)
+    {
         MemberStart start = await WaitForSuccessorAsync(loss, stopping);
         new PeersFile(directory, [], logger).Keep(start.Others);
         _files.HandTo(start.Origin, loss.Cause);
-        journal.Add(RepairEvent.Replaced, loss.Cause);
-        logger.ReplacedMember(start.Origin.Identity.Member.ToString());
+        return start.Origin.Identity.Member;
     }
 
     private async Task<MemberStart> WaitForSuccessorAsync(LostLogException loss, CancellationToken stopping)
@@ -60,14 +74,16 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
             (MemberListResponse? existing, string obstacle) = await _cluster.ListAsync(Contacts, stopping);
             if (existing is { Members.Count: > 0 })
             {
-                Member here = await FindOwnAsync(existing, old, loss, stopping);
-                if (!QuorumRules.IsStarted(here) && here.ID != old?.Member.Value)
+                Member? here = await FindOwnAsync(existing, old, loss, stopping);
+                if (here is not null && !QuorumRules.IsStarted(here) && here.ID != old?.Member.Value)
                 {
                     // An earlier attempt has added it, or somebody did by hand.
                     return Bootstrap.Join(existing, here);
                 }
 
-                obstacle = await AskAsync(existing, here, stopping);
+                obstacle = here is null
+                    ? await _cluster.AskToBeAddedAsync(existing, stopping)
+                    : await AskAsync(existing, here, stopping);
             }
             else if (existing is not null)
             {
@@ -84,7 +100,8 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
         }
     }
 
-    private async Task<Member> FindOwnAsync(
+    /// <summary>Null only for a replica, which may add itself.</summary>
+    private async Task<Member?> FindOwnAsync(
         MemberListResponse existing, NodeIdentity? old, LostLogException loss, CancellationToken stopping)
     {
         string urls = string.Join(", ", options.InitialAdvertisePeerUrls);
@@ -102,8 +119,10 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
         string advice = options.IsUnattended
             ? "move this master's data directory away, and join it again with `keelson token create --master`"
             : $"{options.Names.Addition} comes first";
-        return ExistingMembers.FindAt(existing, options)
-            ?? throw new IOException($"{loss.Cause}, and the cluster has no member at {urls}: {advice}");
+        Member? here = ExistingMembers.FindAt(existing, options);
+        return here is not null || options.Replicas is not null
+            ? here
+            : throw new IOException($"{loss.Cause}, and the cluster has no member at {urls}: {advice}");
     }
 
     /// <summary>Listens as the successor while the leader decides. Returns the obstacle, or nothing.</summary>

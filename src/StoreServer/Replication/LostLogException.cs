@@ -12,4 +12,7 @@ internal sealed class LostLogException(string cause, Exception? inner = null)
 
     /// <summary>The member began a new cluster because nobody responded, and has since found its old one.</summary>
     public bool IsFalseStart { get; init; }
+
+    /// <summary>The log is whole, but belongs to a replica that has left its cluster and is wanted again.</summary>
+    public bool IsRemoval { get; init; }
 }

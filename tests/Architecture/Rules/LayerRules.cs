@@ -102,6 +102,7 @@ internal static class LayerRules
             ["SchedulerLogMessages.cs", "SchedulerMetrics.cs", "SchedulerOptions.cs", "Siblings.cs"],
             ["Devices", "Pods", "Volumes"], ["Cluster"],
             ["Filters", "Queue"], ["Scores"], ["Decisions"], ["Writes"], [Layers.Top]),
+        new("Keelson.Remote", ["RemoteStoreOptions.cs"], ["Calls"], [Layers.Top]),
         new("Keelson.StoreServer",
             ["Logging"], ["Options", "Replication"], ["CatchUp", "Certificates", "Metrics"], ["Peers"],
             ["Membership"], ["Access", "Discovery", "Repairs"], ["Serving", "Takeover"], ["Gateway"], ["KeysV2"],

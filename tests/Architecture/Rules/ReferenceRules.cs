@@ -9,10 +9,11 @@ internal static class ReferenceRules
         ["Raft"] = ["Base"],
         ["Store"] = ["Base"],
         ["Extensions"] = ["Base", "Store"],
+        ["Remote"] = ["Store"],
         ["Rpc"] = ["Base"],
         ["Etcd"] = ["Base", "Rpc"],
         ["StoreServer"] = ["Base", "Raft", "Store", "Rpc", "Etcd"],
-        ["Cluster"] = ["Base", "Store", "StoreServer"],
+        ["Cluster"] = ["Base", "Remote", "Store", "StoreServer"],
         ["Objects"] = ["Base"],
         ["Cel"] = ["Base", "Objects"],
         ["Validation"] = ["Base", "Objects", "Cel"],
@@ -38,7 +39,7 @@ internal static class ReferenceRules
     private static readonly string[] Published =
         [
             "Keelson.Base", "Keelson.Store", "Keelson.Extensions", "Keelson.Cluster", "Keelson.Client",
-            "Keelson.Objects", "Keelson.Operators", "Keelson.Testing",
+            "Keelson.Objects", "Keelson.Operators", "Keelson.Remote", "Keelson.Testing",
         ];
 
     // Abstractions only: the program that embeds the store chooses the implementations.

@@ -15,7 +15,9 @@ public sealed class PublicApiTests
     private static readonly string Recording = Path.Combine(Folder, "testdata/api.zip");
 
     private static readonly string[] Libraries =
-        ["Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Store", "Testing", "Validation"];
+    [
+        "Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Remote", "Store", "Testing", "Validation",
+    ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("keelson-test-").FullName;
 
@@ -79,7 +81,7 @@ public sealed class PublicApiTests
         {
             "KeyValue.Key", "KeyValue.Value", "RangeQuery.Keys",
             "LeaderElectionOptions.Identity", "LeaderElectionOptions.Name", "LeaderElectionOptions.Namespace",
-            "ClusterStoreOptions.Directory", "ClusterStoreOptions.Members", "ClusterStoreOptions.Name",
+            "ClusterStoreOptions.Directory", "RemoteStoreOptions.Endpoints",
         }), "only a new type may require something");
     }
 

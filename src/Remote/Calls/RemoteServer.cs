@@ -1,0 +1,115 @@
+using System.Text;
+using Grpc.Core;
+using Grpc.Net.Client;
+using Keelson.Base.Codec;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.Remote.Calls;
+
+/// <summary>One server: the connection to it, and the token that it has given to the user.</summary>
+internal sealed class RemoteServer : IDisposable
+{
+    private const int TokenField = 2;
+
+    private readonly RemoteStoreOptions _options;
+    private readonly ILogger _logger;
+    private readonly GrpcChannel _channel;
+    private readonly SemaphoreSlim _greeting = new(1);
+    private volatile Metadata? _headers;
+    private volatile bool _hasFailed;
+
+    public RemoteServer(Uri address, RemoteStoreOptions options)
+    {
+        Address = address;
+        _options = options;
+        _logger = options.LoggerFactory?.CreateLogger("Keelson.Remote") ?? NullLogger.Instance;
+        _channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions
+        {
+            HttpHandler = new ServerDialer(options).CreateHandler(address),
+            DisposeHttpClient = true,
+            MaxReceiveMessageSize = options.ResponseBytesMax,
+        });
+        Invoker = _channel.CreateCallInvoker();
+    }
+
+    public Uri Address { get; }
+
+    public CallInvoker Invoker { get; }
+
+    /// <summary>The headers of every call; null until the server has responded, and after it has failed.</summary>
+    public Metadata? Headers => _headers;
+
+    /// <summary>
+    /// Signs the user in. Without a user it makes a call that changes nothing, because a frozen server accepts
+    /// connections, and a write that was sent there cannot go to another.
+    /// </summary>
+    /// <exception cref="RpcException">The server does not respond, or refuses the user.</exception>
+    public async ValueTask<Metadata> GreetAsync(DateTime deadline, CancellationToken cancellation)
+    {
+        // One caller greets for all: a password costs a server a tenth of a second.
+        if (!await _greeting.WaitAsync(Math.Max(0, (int)(deadline - DateTime.UtcNow).TotalMilliseconds), cancellation))
+        {
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, ""));
+        }
+
+        try
+        {
+            Metadata headers = _headers ??= await AskAsync(deadline, cancellation);
+            if (_hasFailed)
+            {
+                _hasFailed = false;
+                _logger.ServerRecovered(Address);
+            }
+
+            return headers;
+        }
+        finally
+        {
+            _greeting.Release();
+        }
+    }
+
+    /// <summary>Makes the next call greet again, unless another has done so since these headers were taken.</summary>
+    public void Forget(Metadata? headers) => Interlocked.CompareExchange(ref _headers, null, headers);
+
+    public void NoteFailure(string reason)
+    {
+        _headers = null;
+        if (!Interlocked.Exchange(ref _hasFailed, true))
+        {
+            _logger.ServerFailed(Address, reason);
+        }
+    }
+
+    public void Dispose() => _channel.Dispose();
+
+    private async ValueTask<Metadata> AskAsync(DateTime deadline, CancellationToken cancellation)
+    {
+        // With this header, a member that is cut off refuses calls and ends watches, instead of keeping them waiting.
+        var headers = new Metadata { { "hasleader", "true" } };
+        var settings = new CallOptions(headers, deadline, cancellation);
+        try
+        {
+            if (_options.User is null)
+            {
+                using AsyncUnaryCall<byte[]> empty = Invoker.AsyncUnaryCall(RemoteMethods.Txn, null, settings, []);
+                await empty.ResponseAsync;
+                return headers;
+            }
+
+            var request = new ProtoBuffer();
+            request.Bytes(1, Encoding.UTF8.GetBytes(_options.User));
+            request.Bytes(2, Encoding.UTF8.GetBytes(_options.Password!));
+            using AsyncUnaryCall<byte[]> call =
+                Invoker.AsyncUnaryCall(RemoteMethods.Authenticate, null, settings, request.Finish());
+            byte[] response = await call.ResponseAsync;
+            return [.. headers, new("token", Encoding.UTF8.GetString(RemoteMessages.FieldOf(response, TokenField)))];
+        }
+        catch (RpcException exception) when (exception.Status.Detail == CallErrors.NoUsers)
+        {
+            // Clients get their users before authentication is turned on. They sign in when a call is refused.
+            return headers;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Keelson.Remote.Calls;
+
+/// <summary>Opens connections, with the certificates that the files have at that moment.</summary>
+internal sealed class ServerDialer(RemoteStoreOptions options)
+{
+    /// <summary>Long enough for one lost packet, and short enough to try other servers within a call.</summary>
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(4);
+
+    /// <summary>etcd hangs up on pings that are less than 5 s apart (--grpc-keepalive-min-time).</summary>
+    private static readonly TimeSpan PingInterval = TimeSpan.FromSeconds(6);
+
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(5);
+
+    public SocketsHttpHandler CreateHandler(Uri address) => new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        UseProxy = false,
+        // Each watch has a stream, and a server may limit the streams of a connection.
+        EnableMultipleHttp2Connections = true,
+        PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+        KeepAlivePingDelay = PingInterval,
+        KeepAlivePingTimeout = PingTimeout,
+        KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+        InitialHttp2StreamWindowSize = 1 << 20,
+        // With a callback, the gRPC library lets each call connect, which then knows whether it reached the server.
+        ConnectCallback = (_, cancellation) => DialAsync(address, cancellation),
+    };
+
+    /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
+    public SslClientAuthenticationOptions ReadTls()
+    {
+        var policy = new X509ChainPolicy
+        {
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        try
+        {
+            if (options.Authority is { } authority)
+            {
+                policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+                policy.CustomTrustStore.AddRange(ReadCertificates(authority));
+            }
+
+            return new SslClientAuthenticationOptions
+            {
+                CertificateChainPolicy = policy,
+                ApplicationProtocols = [SslApplicationProtocol.Http2],
+                ClientCertificateContext = options.Certificate is { } own ? ReadOwn(own) : null,
+            };
+        }
+        catch (Exception exception) when (exception is CryptographicException or ArgumentException)
+        {
+            string?[] files = [options.Authority, options.Certificate, options.Key];
+            throw new IOException($"{string.Join(", ", files.OfType<string>())}: {exception.Message}", exception);
+        }
+    }
+
+    private static X509Certificate2Collection ReadCertificates(string path)
+    {
+        X509Certificate2Collection found = [];
+        found.ImportFromPemFile(path);
+        return found.Count > 0 ? found : throw new IOException($"expected PEM certificates in {path}, found none");
+    }
+
+    private SslStreamCertificateContext ReadOwn(string path)
+    {
+        var pair = X509Certificate2.CreateFromPemFile(path, options.Key);
+        if (OperatingSystem.IsWindows())
+        {
+            // Schannel cannot use a key that exists only in this process (dotnet/runtime, issue 23749).
+            using X509Certificate2 ephemeral = pair;
+            pair = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
+        }
+
+        return SslStreamCertificateContext.Create(pair, ReadCertificates(path), offline: true);
+    }
+
+    private async ValueTask<Stream> DialAsync(Uri address, CancellationToken cancellation)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(DialTimeout);
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(address.IdnHost, address.Port, timeout.Token);
+            var stream = new NetworkStream(socket, ownsSocket: true);
+            return address.Scheme == "https" ? await SecureAsync(stream, address.IdnHost, timeout.Token) : stream;
+        }
+        catch (Exception exception)
+        {
+            socket.Dispose();
+            if (exception is OperationCanceledException && !cancellation.IsCancellationRequested)
+            {
+                throw new SocketException((int)SocketError.TimedOut);
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>The handler uses a TLS stream as it is.</summary>
+    private async ValueTask<SslStream> SecureAsync(Stream stream, string host, CancellationToken cancellation)
+    {
+        SslClientAuthenticationOptions tls = ReadTls();
+        tls.TargetHost = host;
+        var secured = new SslStream(stream);
+        try
+        {
+            await secured.AuthenticateAsClientAsync(tls, cancellation);
+            return secured;
+        }
+        catch
+        {
+            await secured.DisposeAsync();
+            throw;
+        }
+    }
+}

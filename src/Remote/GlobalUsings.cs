@@ -1,0 +1,1 @@
+global using RemoteMethod = Grpc.Core.Method<byte[], byte[]>;

@@ -1,0 +1,19 @@
+using Keelson.Store;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.Remote;
+
+/// <summary>Registers a remote store in a program that uses dependency injection.</summary>
+public static class RemoteServiceExtensions
+{
+    /// <summary>
+    /// Adds a store that servers hold, as <see cref="IKeelsonStore"/> and <see cref="RemoteStore"/>. It logs to the
+    /// program's loggers, and is closed with the container.
+    /// </summary>
+    public static IServiceCollection AddKeelsonRemote(this IServiceCollection services, RemoteStoreOptions options) =>
+        services
+            .AddSingleton(provider => new RemoteStore(
+                options with { LoggerFactory = options.LoggerFactory ?? provider.GetService<ILoggerFactory>() }))
+            .AddSingleton<IKeelsonStore>(static provider => provider.GetRequiredService<RemoteStore>());
+}

@@ -1,0 +1,160 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Keelson.Base;
+using Keelson.Base.Codec;
+using Keelson.Base.Identity;
+
+namespace Keelson.Store;
+
+/// <summary>Lists a collection, applies its changes, and lists it again when some were compacted.</summary>
+internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection<T> collection)
+{
+    private readonly ImmutableSortedDictionary<Bytes, T>.Builder _items =
+        ImmutableSortedDictionary.CreateBuilder<Bytes, T>(
+            Comparer<Bytes>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span)));
+
+    private readonly ImmutableDictionary<Bytes, Exception>.Builder _unreadable =
+        ImmutableDictionary.CreateBuilder<Bytes, Exception>();
+
+    /// <summary>A store that was restored from a backup may use a revision again for another value.</summary>
+    private readonly Dictionary<Bytes, (Revision Revision, ulong Hash)> _versions = [];
+
+    private HashSet<Bytes> _changed = [];
+
+    public static async IAsyncEnumerable<CollectionState<T>> FollowAsync(
+        IKeelsonStore store, StoreCollection<T> collection, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        CallerContext.Leave();
+        var follower = new CollectionFollower<T>(store, collection);
+        while (true)
+        {
+            Revision listed = await follower.ListAsync(cancellation);
+            yield return follower.TakeState(listed);
+
+            // After each yield this runs in the caller's synchronization context again.
+            CallerContext.Leave();
+            await using IAsyncEnumerator<WatchBatch> batches = store
+                .WatchAsync(collection.Keys, listed.Next(), cancellation: cancellation)
+                .GetAsyncEnumerator(cancellation);
+            while (await TryMoveAsync(batches, cancellation))
+            {
+                follower.Apply(batches.Current);
+                yield return follower.TakeState(batches.Current.Revision);
+                CallerContext.Leave();
+            }
+        }
+    }
+
+    private static bool NeedsNewList(StoreException exception) =>
+        exception.IsTransient || exception.Error == StoreError.Compacted;
+
+    /// <summary>False if the collection must be listed again.</summary>
+    private static async ValueTask<bool> TryMoveAsync(
+        IAsyncEnumerator<WatchBatch> batches, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await batches.MoveNextAsync())
+            {
+                return true;
+            }
+        }
+        catch (StoreException exception) when (NeedsNewList(exception))
+        {
+            // The next list has the result of the changes that were missed.
+        }
+
+        await Task.Delay(RetryDelays.UntilReady, cancellation);
+        return false;
+    }
+
+    private async ValueTask<Revision> ListAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                return await ListOnceAsync(cancellation);
+            }
+            catch (StoreException exception) when (NeedsNewList(exception))
+            {
+                await Task.Delay(RetryDelays.AfterFailure, cancellation);
+            }
+        }
+    }
+
+    private async ValueTask<Revision> ListOnceAsync(CancellationToken cancellation)
+    {
+        HashSet<Bytes> gone = [.. _versions.Keys];
+        Revision? listed = null;
+        var pages = new RangePages(store, collection.Keys);
+        while (await pages.ReadAsync(cancellation) is { } page)
+        {
+            listed ??= page.Revision;
+            foreach (KeyValue found in page.KeyValues)
+            {
+                gone.Remove(collection.NameOf(found));
+                Set(found);
+            }
+        }
+
+        foreach (Bytes name in gone)
+        {
+            Remove(name);
+        }
+
+        return listed!.Value;
+    }
+
+    private void Apply(WatchBatch batch)
+    {
+        foreach (WatchChange change in batch.Changes)
+        {
+            if (change.IsDelete)
+            {
+                Remove(collection.NameOf(change.KeyValue));
+            }
+            else
+            {
+                Set(change.KeyValue);
+            }
+        }
+    }
+
+    private void Set(KeyValue found)
+    {
+        Bytes name = collection.NameOf(found);
+        (Revision, ulong) version = (found.ModRevision, Hash64.Compute(found.Value.Span));
+        if (_versions.GetValueOrDefault(name) == version)
+        {
+            return;
+        }
+
+        Remove(name);
+        _versions[name] = version;
+        try
+        {
+            _items[name] = collection.Read(found);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // One bad value must not stop every program that follows the collection.
+            _unreadable[name] = exception;
+        }
+    }
+
+    private void Remove(Bytes name)
+    {
+        _items.Remove(name);
+        _unreadable.Remove(name);
+        _versions.Remove(name);
+        _changed.Add(name);
+    }
+
+    private CollectionState<T> TakeState(Revision revision)
+    {
+        var state = new CollectionState<T>(revision, _items.ToImmutable(), _unreadable.ToImmutable(), _changed);
+        _changed = [];
+        return state;
+    }
+}

@@ -1,0 +1,17 @@
+namespace Keelson.Store.Host.Engine;
+
+/// <summary>A member of a cluster, whose engine is opened and closed elsewhere.</summary>
+internal interface IStoreMember
+{
+    /// <summary>The engine is replaced when the member installs a snapshot or repairs itself.</summary>
+    StoreEngine Engine { get; }
+
+    /// <summary>Why the member has stopped for good; null while it runs or may come back.</summary>
+    Exception? Failure { get; }
+
+    /// <summary>The timeout of a write, which cannot complete without a majority.</summary>
+    long TimeoutMilliseconds { get; }
+
+    /// <summary>Completes when the member has applied all writes that have completed.</summary>
+    ValueTask<StoreError> SynchronizeAsync();
+}
