@@ -67,6 +67,14 @@ public sealed class BlockedPoolTests : StoreFixture
             await store.PutAsync($"{caller}", "1");
             await change;
         },
+        ["GetAsync"] = static (store, caller) => store.GetCollection<int>("c/").GetAsync($"{caller}").AsTask(),
+        ["RangeAsync"] = static (store, _) => store.RangeAsync(KeyRange.All).AsTask(),
+        ["GetPageAsync"] = static (store, _) => store.GetPageAsync(KeyRange.All).AsTask(),
+        ["GetLockHolderAsync"] = static (store, _) => store.GetLockHolderAsync("lock").AsTask(),
+        ["GetLeaseTimeToLiveAsync"] = static (store, _) => store.GetLeaseTimeToLiveAsync(new(1)).AsTask(),
+        ["ListLeasesAsync"] = static (store, _) => store.ListLeasesAsync().AsTask(),
+        ["OpenViewAsync"] = static async (store, _) =>
+            await (await store.GetCollection<int>("c/").OpenViewAsync()).DisposeAsync(),
         ["ImportAsync"] = static (store, caller) =>
             store.ImportAsync([new KeyValuePair<Bytes, Bytes>($"{caller}", "1")]),
         ["SnapshotAsync"] = static (store, _) => store.SnapshotAsync(Stream.Null).AsTask(),

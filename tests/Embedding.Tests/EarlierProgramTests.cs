@@ -1,3 +1,5 @@
+using Keelson.Store;
+
 namespace Keelson.Embedding.Tests;
 
 /// <summary>Programs that were written against the first API compile against today's, and do what they did.</summary>
@@ -46,5 +48,17 @@ public sealed class EarlierProgramTests
         {
             Directory.Delete(directory, recursive: true);
         }
+    }
+
+    /// <summary>The mock refuses every asynchronous method, as one does that was set up before they existed.</summary>
+    [Test]
+    public async Task Helpers_OnAMockWithOnlySynchronousReads_UseThose()
+    {
+        await using var store = KeyValueStore.OpenInMemory();
+        await store.PutAsync("k", "v");
+        IKeelsonStore mock = Plugins.SynchronousStore.Over(store);
+
+        Assert.That($"{(await mock.GetOrCreateAsync("k", static _ => new("new"))).Value}", Is.EqualTo("v"));
+        Assert.That(await mock.EnumerateAsync(KeyRange.All).CountAsync(), Is.EqualTo(1));
     }
 }

@@ -17,7 +17,9 @@ public sealed class GuideTests
         global using System.Threading.Tasks;
         global using Keelson.Cluster;
         global using Keelson.Extensions;
+        global using Keelson.Remote;
         global using Keelson.Store;
+        global using Microsoft.Extensions.Configuration;
         global using Microsoft.AspNetCore.Builder;
         global using Microsoft.AspNetCore.DataProtection;
         global using Microsoft.AspNetCore.Http;
@@ -43,6 +45,7 @@ public sealed class GuideTests
         new[]
         {
             "docs/embedding.md", "src/Cluster/README.md", "src/Extensions/README.md", "src/Store/README.md",
+            "docs/sharing.md", "src/Remote/README.md",
         }.SelectMany(static page =>
             File.ReadAllText(Path.Combine(Root(), page)).Split("```csharp\n").Skip(1).Select((part, index) =>
                 new TestCaseData(part.Split("```")[0]).SetArgDisplayNames($"{page}, {index + 1}")));

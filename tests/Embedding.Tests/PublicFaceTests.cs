@@ -23,6 +23,7 @@ public sealed class PublicFaceTests
 
     [TestCase(typeof(KeyValueStore))]
     [TestCase(typeof(KeelsonExtensions))]
+    [TestCase(typeof(Keelson.Remote.RemoteStore))]
     public void Members_OfThePackage_AllHaveASummary(Type one)
     {
         HashSet<string> documented = ReadDocumented(one.Assembly);

@@ -1,0 +1,53 @@
+using Keelson.Cluster;
+using Keelson.Store;
+using Keelson.Wire;
+
+namespace Keelson.Embedding.Tests;
+
+/// <summary>Goal: one line chooses the store, and a mistake in it is named.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class ConnectionTests : IDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Test]
+    [RetryOnTakenPort]
+    public async Task Data_OfAnEmbeddedStore_IsReplicatedAndServed_ByOtherLines()
+    {
+        string clients = $"http://127.0.0.1:{LoopbackPort.FindFree()}";
+        await using (StoreConnection embedded = await StoreConnection.OpenAsync($"directory = '{_directory}';"))
+        {
+            await embedded.Store.PutAsync("greeting", "hello");
+        }
+
+        await using StoreConnection replicated = await StoreConnection.OpenAsync(
+            $"Directory={_directory};Replicas=1;Ordinal=0;Clients={clients};"
+            + $"Address=http://127.0.0.1{{n}}:{LoopbackPort.FindFree()}");
+        await using StoreConnection remote = await StoreConnection.OpenAsync($"Endpoints={clients}");
+
+        Assert.That(replicated.Cluster!.Members, Has.Count.EqualTo(1));
+        Assert.That($"{(await remote.Store.GetAsync("greeting"))?.Value}", Is.EqualTo("hello"));
+
+        Task watching = remote.Store.WatchAsync("greeting").CollectAsync();
+        await remote.Store.PutAsync("greeting", "farewell");
+        await remote.DisposeAsync();
+        Assert.That(await Patience.ErrorOfAsync(() => watching), Is.EqualTo(StoreError.Stopped));
+    }
+
+    [TestCase(null, "with Directory=./data or Endpoints=")]
+    [TestCase("Directory=d;Replica=3", "found replica")]
+    [TestCase("Directory=d;HistoryRetention=60", "a duration such as")]
+    [TestCase("Directory=d;Replicas=3;Address=http://web.invalid:2380", "such as http://web-{n}")]
+    [TestCase("Directory=d;Replicas=0;Address=http://web-{n}.invalid:2380", "expected 1 to 9 replicas")]
+    [TestCase("Directory=d;Replicas=3;Address=http://127.0.0.1:700{n}", "set Ordinal")]
+    [TestCase("Endpoints=a.invalid:2379", "such as http://host:2379")]
+    [TestCase("Endpoints=http://a.invalid;Password=secret", "both User and Password")]
+    [TestCase("Endpoints=http://a.invalid;Authority=ca.crt", "expected https")]
+    public async Task Mistake_IsNamed(string? line, string advice)
+    {
+        ArgumentException? refusal = await Assert.CatchAsync<ArgumentException>(() => StoreConnection.OpenAsync(line));
+        Assert.That(refusal!.Message, Does.Contain(advice).And.Not.Contain("secret"));
+    }
+}

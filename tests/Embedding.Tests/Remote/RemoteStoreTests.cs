@@ -1,0 +1,159 @@
+using Keelson.Cluster;
+using Keelson.Embedding.Tests.Cluster;
+using Keelson.Remote;
+using Keelson.Store;
+
+namespace Keelson.Embedding.Tests.Remote;
+
+/// <summary>Goal: a remote store gets past failed servers, certificates and tokens, and repeats no write.</summary>
+[TestFixture("keelson")]
+[TestFixture("etcd")]
+[Category("System")]
+[Parallelizable(ParallelScope.All)]
+public sealed class RemoteStoreTests(string program)
+{
+    [Test]
+    [Category("Slow")]
+    public async Task Calls_WhileEachServerIsKilled_LoseAndRepeatNothing()
+    {
+        using var servers = new TestServers(program, 3);
+        await servers.StartAsync();
+        await using var store = new RemoteStore(servers.Options);
+        Task<List<WatchChange>> watching = store.WatchAsync("count").CollectAsync();
+        Task killing = KillEachAsync(servers);
+        List<string> acknowledged = [];
+
+        for (int count = 0; !killing.IsCompleted; count++)
+        {
+            try
+            {
+                PutResult put = await store.PutAsync("count", $"{count}");
+                acknowledged.Add($"{count}");
+                Assert.That((await store.GetAsync("count"))!.ModRevision, Is.GreaterThanOrEqualTo(put.Revision));
+                await Task.Delay(5);
+            }
+            catch (StoreException exception) when (exception.IsTransient && !acknowledged.Contains($"{count}"))
+            {
+                // Only a write may fail. The watch shows whether it took place.
+            }
+        }
+
+        await killing;
+        await store.PutAsync("count", "last");
+        KeyValue[] seen = [.. (await watching).Select(static change => change.KeyValue)];
+        Assert.That(acknowledged, Is.Not.Empty);
+        Assert.That(seen.Select(static each => $"{each.Value}"), Is.Unique.And.SupersetOf(acknowledged));
+        Assert.That(seen.Select(static each => each.Version), Is.EqualTo(Enumerable.Range(1, seen.Length)));
+    }
+
+    [Test]
+    [Category("Slow")]
+    public async Task Clients_OfAFrozenServer_TurnToAnother()
+    {
+        using var servers = new TestServers(program, 3);
+        await servers.StartAsync();
+        // Each client begins at a random server, so one of twenty almost surely begins at the frozen one.
+        var two = servers.Options with { Endpoints = [.. servers.Options.Endpoints.Take(2)] };
+        RemoteStore[] stores = [.. Enumerable.Range(0, 20).Select(_ => new RemoteStore(two))];
+        Task<List<WatchChange>>[] watches = [.. stores.Select(static store => store.WatchAsync("k").CollectAsync())];
+        await Task.WhenAll(stores.Select(static store => store.PutAsync("k", "v").AsTask()));
+
+        servers[0].Signal("STOP");
+        await Task.WhenAll(stores.Select(static store => store.GetAsync("k").AsTask()));
+        await stores[0].PutAsync("k", "last");
+
+        Assert.That(await Task.WhenAll(watches), Has.All.Count.EqualTo(stores.Length));
+        Array.ForEach(stores, static store => store.Dispose());
+    }
+
+    [Test]
+    public async Task User_SignsInWhenNeeded_AndHasOnlyItsRights()
+    {
+        using var servers = new TestServers(program, 1);
+        await servers.StartAsync("--bcrypt-cost=4");
+        await using var store = new RemoteStore(servers.Options with { User = "app", Password = "secret" });
+        Task<List<WatchChange>> watching = store.WatchAsync(KeyRange.Prefix("app/")).CollectAsync();
+        await store.PutAsync("app/1", "before there are users");
+        await servers.RunEtcdctlAsync(
+            "user add root:top", "user add app:secret", "role add app", "user grant-role app app",
+            "role grant-permission app --prefix readwrite app/", "auth enable");
+        await store.PutAsync("app/2", "with a token");
+
+        await servers.StartAsync();
+        PutResult last = await store.PutAsync("app/3", "last");
+
+        Assert.That(await watching, Has.Count.EqualTo(2));
+        Assert.That(store.Revision, Is.EqualTo(last.Revision));
+        await using var wrong = new RemoteStore(servers.Options with { User = "app", Password = "guess" });
+        await using var nobody = new RemoteStore(servers.Options);
+        StoreError[] errors =
+        [
+            await Patience.ErrorOfAsync(async () => await store.PutAsync("other", "")),
+            await Patience.ErrorOfAsync(() => store.WatchAsync(KeyRange.Between("app/", "z")).CollectAsync()),
+            await Patience.ErrorOfAsync(async () => await wrong.GetAsync("app/1")),
+            await Patience.ErrorOfAsync(async () => await nobody.GetAsync("app/1")),
+        ];
+        Assert.That(errors, Has.All.EqualTo(StoreError.PermissionDenied));
+    }
+
+    [Test]
+    public async Task Tls_NeedsTheRightCertificatesOnBothSides()
+    {
+        using var servers = new TestServers(program, 1, "https");
+        using var files = new MemberFiles($"{servers.Root}/pki");
+        using var strangers = new MemberFiles($"{servers.Root}/other");
+        (ClusterCertificates server, ClusterCertificates client) = (files.Issue("server"), files.Issue("client"));
+        await servers.StartAsync(
+            $"--cert-file={server.Certificate}", $"--key-file={server.Key}", $"--trusted-ca-file={server.Authority}",
+            "--client-cert-auth");
+        RemoteStoreOptions right =
+            servers.Options with { Authority = client.Authority, Certificate = client.Certificate, Key = client.Key };
+        await using var store = new RemoteStore(right);
+        await store.PutAsync("k", "right");
+
+        foreach (RemoteStoreOptions wrong in new[]
+        {
+            right with { Certificate = null, Key = null },
+            right with { Authority = strangers.Issue("stranger").Authority },
+            right with { Endpoints = [new($"https://localhost:{right.Endpoints[0].Port}")] },
+        })
+        {
+            await using var refused = new RemoteStore(wrong with { Timeout = TimeSpan.FromSeconds(1) });
+            await Patience.ErrorOfAsync(async () => await refused.PutAsync("k", "wrong"));
+        }
+
+        Assert.That((await store.GetAsync("k"))!.Version, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task View_OfAStoreThatWentBack_ListsAgain()
+    {
+        using var servers = new TestServers(program, 1);
+        await servers.StartAsync();
+        await using var store = new RemoteStore(servers.Options);
+        StoreCollection<int> numbers = store.GetCollection<int>("numbers/");
+        await numbers.PutAsync("one", 1);
+        await numbers.PutAsync("two", 2);
+        await using LiveView<int> view = await numbers.OpenViewAsync();
+        await numbers.PutAsync("three", 3);
+        await Patience.UntilAsync(() => view.Current.Items.Count == 3);
+
+        servers[0].Kill();
+        Directory.Delete($"{servers.Root}/0", recursive: true);
+        await servers.StartAsync();
+        await numbers.PutAsync("one", -1);
+
+        await Patience.UntilAsync(() => view.Current.Items.Values.SequenceEqual([-1]));
+        using var sample = KeelsonProcess.StartSample("RemoteStore", $"{servers.Options.Endpoints[0]}");
+        Assert.That((await sample.WaitForEndAsync()).Output, Is.EqualTo("voyage 1\n"));
+    }
+
+    private static async Task KillEachAsync(TestServers servers)
+    {
+        for (int index = 0; index < servers.Options.Endpoints.Count; index++)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1));
+            await servers.StartAsync(index);
+        }
+    }
+}
