@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
-.PHONY: bench-cluster bench-raft bench-embedded bench-micro bench-api bench-scheduler bench-network
+.PHONY: bench-cluster bench-raft bench-embedded bench-remote bench-micro bench-api bench-scheduler bench-network
 .PHONY: bench-disks bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
 
 ##@ Build and run
@@ -128,6 +128,10 @@ bench-raft: ## Compare replication with DotNext.Net.Cluster
 bench-embedded: ## Compare the embedded store with SQLite, LiteDB and RocksDB
 ## ROUNDS=5 CASE=word
 	@ROUNDS="$(or $(ROUNDS),5)" eng/bench-embedded.sh $(CASE)
+
+bench-remote: ## Compare the remote store's client with dotnet-etcd
+## ROUNDS=5
+	@eng/bench-remote.sh "$(or $(ROUNDS),5)"
 
 bench-micro: ## Run the microbenchmarks
 ## ONLY=word

@@ -50,4 +50,12 @@ root.SetAction(line =>
     ResultTable.Show(all, times);
     ResultFile.Append(line.GetRequiredValue(results), "embedded", all);
 });
+Argument<string> server = new("server") { Description = "etcd, keelson or name=path" };
+Command remote = new("remote", "Keelson.Remote beside dotnet-etcd") { server, rounds, dataRoot, results };
+remote.SetAction((line, _) => RemoteClients.CompareAsync(
+    line.GetRequiredValue(server),
+    line.GetValue(rounds),
+    Path.GetFullPath(line.GetRequiredValue(dataRoot)),
+    line.GetRequiredValue(results)));
+root.Add(remote);
 return await root.Parse(args).InvokeAsync();
