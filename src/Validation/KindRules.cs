@@ -143,7 +143,7 @@ public static class KindRules
         }
 
         InitResizeRules.Check(value, before, errors);
-        if (isLast && errors.Count == 0)
+        if (isLast && !errors.RefusesSince(0))
         {
             ObjectMetaRules.Check(value.Metadata, faultsOfName, errors);
         }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -9,7 +10,7 @@ using Keelson.Validation.Warnings;
 namespace Keelson.ApiServer.Registry;
 
 /// <summary>Validates the object of a write, and warns about a valid one (apiserver, pkg/registry/rest).</summary>
-internal static class WriteValidation
+internal static partial class WriteValidation
 {
     public static StatusError? Run(AdmissionRequest admitted)
     {
@@ -19,8 +20,7 @@ internal static class WriteValidation
         if (errors.Count > 0 && before is { Kind.Custom: null } && MayKeepErrors(errors))
         {
             // An object that was stored under older rules may keep its errors, or it could never lose a finalizer.
-            HashSet<FieldFault> known = [.. StoredErrorsOf(before, request)];
-            errors = [.. errors.Where(error => !known.Contains(error))];
+            errors = WithoutStored(errors, StoredErrorsOf(before, request));
         }
 
         if (errors.Count > 0)
@@ -54,6 +54,18 @@ internal static class WriteValidation
 
     /// <summary>An error without a field refuses the request as such, or stands for errors that were cut off.</summary>
     private static bool MayKeepErrors(IReadOnlyList<FieldFault> errors) => errors[^1].Field != "[]";
+
+    /// <summary>An element's error moves with it in its list. Each stored error excuses only one such error.</summary>
+    private static FieldFault[] WithoutStored(IReadOnlyList<FieldFault> errors, IReadOnlyList<FieldFault> stored)
+    {
+        List<FieldFault> moved = [.. stored.Except(errors).Select(WithoutIndexes)];
+        return [.. errors.Except(stored).Where(error => !moved.Remove(WithoutIndexes(error)))];
+
+        static FieldFault WithoutIndexes(FieldFault error) => error with { Field = Index().Replace(error.Field, "") };
+    }
+
+    [GeneratedRegex(@"\[\d+\]")]
+    private static partial Regex Index();
 
     private static IReadOnlyList<FieldFault> StoredErrorsOf(KubernetesObject stored, WriteRequest request) =>
         request.Rules is null ? request.Kind.Strategy.CheckStored(stored, request) : Check(stored, stored, request);

@@ -122,7 +122,7 @@ internal static partial class ApiLogMessages
     [LoggerMessage(1146, LogLevel.Information, "the cluster's validation was changed")]
     public static partial void ValidationChanged(this ILogger logger, string mode);
 
-    [LoggerMessage(1147, LogLevel.Warning, "--validation is ignored: the cluster began with strict validation")]
+    [LoggerMessage(1147, LogLevel.Warning, "a cluster that began with strict validation ignores --validation")]
     public static partial void ValidationNotRelaxed(this ILogger logger, string mode);
 
     [LoggerMessage(1148, LogLevel.Warning, "--validation could not be stored, and has no effect yet; retrying")]

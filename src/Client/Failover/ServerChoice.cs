@@ -81,7 +81,10 @@ internal sealed class ServerChoice(
     {
         try
         {
-            await (_outage?.Task ?? Task.CompletedTask).WaitAsync(limit, time, cancellation);
+            if (_outage is { } outage)
+            {
+                await outage.Task.WaitAsync(limit, time, cancellation);
+            }
         }
         catch (TimeoutException)
         {

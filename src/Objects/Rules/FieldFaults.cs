@@ -47,6 +47,12 @@ public sealed class FieldFaults
     public int Count => _state.Errors.Count + _state.Omitted;
 
     /// <summary>
+    /// Whether an error since <paramref name="start"/> refuses the request. Only then may later rules be skipped.
+    /// </summary>
+    internal bool RefusesSince(int start) =>
+        Count > start && (_state.Omitted > 0 || _state.Errors.Skip(start).Any(static error => !error.IsTolerated));
+
+    /// <summary>
     /// Runs rules that may repeat errors added since <paramref name="start"/>; a second error for the same field is
     /// dropped.
     /// </summary>

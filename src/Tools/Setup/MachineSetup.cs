@@ -46,15 +46,16 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await ContainerdUnit.StartAsync(new OwnContainerd(_directory), folder);
         }
 
-        int code = await InstallAsync(new UnitInstaller(folder, shared));
+        UnitPlan settled = plan with { Program = ProgramFile.Settle(plan.Program, former.Unit?.Program) };
+        int code = await InstallAsync(new UnitInstaller(folder, shared), settled);
         if (code == ExitCode.Success)
         {
-            InstalledUnit installed = InstalledUnit.Find(folder)!;
-            (former with { Unit = installed }).Keep(installed.Flags);
+            KeepFlags(folder);
             HintFile.SetUp.Write(_directory, []);
             DataDirectories.Forget(former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
             await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
+            await DropValidationAsync(folder, settled);
             await WaitForEncryptionAsync();
             return await ToolRunner.RunOnClusterAsync(DescribeAsync);
         }
@@ -129,9 +130,8 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             .RequireNoOtherAsync(plan.Runtime!);
     }
 
-    private async Task<int> InstallAsync(UnitInstaller installer)
+    private async Task<int> InstallAsync(UnitInstaller installer, UnitPlan settled)
     {
-        UnitPlan settled = plan with { Program = ProgramFile.Settle(plan.Program, former.Unit?.Program) };
         var systemd = new Systemctl(TimeProvider.System);
         bool mustStop =
             plan.Role == "join" && MachineFile.Find(_directory) is not null && plan.FindUnusablePath() is null;
@@ -150,6 +150,24 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
 
         return code;
+    }
+
+    private void KeepFlags(UnitFolder folder)
+    {
+        InstalledUnit installed = InstalledUnit.Find(folder)!;
+        (former with { Unit = installed }).Keep(installed.Flags);
+    }
+
+    /// <summary>The cluster has stored the choice. Each restart would otherwise undo a later one.</summary>
+    private async Task DropValidationAsync(UnitFolder folder, UnitPlan settled)
+    {
+        if (settled.Flags.Find(FlagNames.Validation) is not null)
+        {
+            FlagSet lasting = settled.Flags.Where(static flag => flag.Name != FlagNames.Validation);
+            folder.Write(plan.Role, UnitFile.Of(settled with { Flags = lasting }));
+            KeepFlags(folder);
+            await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
+        }
     }
 
     private static async Task<bool> IsRunningAsync()

@@ -110,7 +110,7 @@ internal sealed class DefaultRules
 
         int start = errors.Count;
         EmbeddedRules.Check(value, schema, field, errors);
-        if (errors.Count == start)
+        if (!errors.RefusesSince(start))
         {
             ValueRules.CheckDefault(value, schema, field, errors);
         }

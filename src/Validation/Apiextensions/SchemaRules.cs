@@ -55,11 +55,11 @@ internal static class SchemaRules
 
         FieldFault[] ofDefaults = [.. errors.All.Skip(start)];
         Check(root, new SchemaLocation(field) { IsRoot = true }, errors);
-        var sound = new ValidSchemaParts(errors.All.Skip(start))
+        var sound = new ValidSchemaParts(errors.All.Skip(start).Where(static error => !error.IsTolerated))
         {
             // Errors that were cut off could be anywhere.
             IsEmpty = compiled is null || errors.IsFull,
-            HasValidStructureAndDefaults = ofDefaults.Length == 0,
+            HasValidStructureAndDefaults = Array.TrueForAll(ofDefaults, static error => error.IsTolerated),
             DefaultErrors = ofDefaults.Except(defaults.Unpruned),
         };
         ExpressionRules.Check(compiled ?? new SchemaCompiler().Compile(root), field, sound, errors);

@@ -120,7 +120,7 @@ internal sealed class VersionRules(
             if (!schema.DeepEquals(FindBefore(version)?.Schema?.OpenAPIV3Schema))
             {
                 SchemaRules.Check(schema, root, errors);
-                errors.InvalidIf(root, "", errors.Count == start ? SchemaRules.FindUnreadable(schema) : null);
+                errors.InvalidIf(root, "", errors.RefusesSince(start) ? null : SchemaRules.FindUnreadable(schema));
             }
         }
 

@@ -70,6 +70,42 @@ public sealed class RaisedClusterTests
     }
 
     [Test]
+    public async Task StoredError_MayMoveInItsList_ButNotMultiply()
+    {
+        static string With(string finalizers) => $$"""
+            {'kind':'ConfigMap','apiVersion':'v1',
+            'metadata':{'name':'old','namespace':'default','finalizers':[{{finalizers}}]} }
+            """.Replace('\'', '"');
+        await using StoreNode store = await TestApiServer.StartStoreAsync(_folder.FullName);
+        await using TestApiServer api = await TestApiServer.StartAsync(static options => options, store.KeyValues);
+        await PutAsync(store, "/registry/configmaps/default/old", With("'example.com/a','bad'"));
+
+        await api.ExpectAsync(422, HttpMethod.Put, $"{ConfigMaps}/old", With("'bad','example.com/a','bad'"));
+        await api.ExpectAsync(200, HttpMethod.Put, $"{ConfigMaps}/old", With("'bad'"));
+    }
+
+    [Test]
+    public async Task ToleratedError_SkipsNoOtherRule()
+    {
+        await using StoreNode store = await TestApiServer.StartStoreAsync(_folder.FullName);
+        await PutAsync(store, "/registry/namespaces/default", Namespace);
+        await PutAsync(store, "/registry/clusterversion", "1.36");
+        await using TestApiServer api = await TestApiServer.StartAsync(static options => options, store.KeyValues);
+
+        await api.ExpectAsync(201, HttpMethod.Post, "/api/v1/namespaces/default/podtemplates", """
+            {"metadata":{"name":"v"},"template":{"spec":{
+            "volumes":[{"name":"v","downwardAPI":{"items":[{"path":"a","resourceFieldRef":{"containerName":"a"}}]}}],
+            "containers":[{"name":"a","image":"a","volumeMounts":[{"name":"v","mountPath":"/a"}]}]}}}
+            """);
+        await api.ExpectAsync(422, HttpMethod.Post, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", """
+            {"metadata":{"name":"xs.example.com"},"spec":{"group":"example.com","scope":"Cluster",
+            "names":{"plural":"xs","kind":"X"},"versions":[{"name":"v1","served":true,"storage":true,"schema":{
+            "openAPIV3Schema":{"type":"object","x-kubernetes-validations":[{"rule":"((("}],
+            "properties":{"a":{"type":"integer","format":"int32","default":3000000000}}}}}]}}
+            """);
+    }
+
+    [Test]
     public async Task NewCluster_CannotBecomeLenient()
     {
         await using TestApiServer api =

@@ -169,7 +169,8 @@ internal sealed partial class TutorialTests : PageFixture
         Assert.That(
             machine.Try($"{SetupOf(commands[1])} --container-runtime-endpoint {OwnSocket}").Errors,
             Does.Contain("default/db").And.Contain("would run a second time"));
-        machine.Run($"{SetupOf(commands[1])} --max-pods 77");
+        machine.Run($"{SetupOf(commands[1])} --max-pods 77 --validation strict");
+        Assert.That(machine.Run("systemctl show -p ExecStart keelson"), Does.Not.Contain("--validation"));
         machine.Run("mkdir /etc/keelson; echo 'max-pods: 78' >/etc/keelson/config.yaml");
         Assert.That(machine.Try("keelson status").Output, Does.Contain("max-pods has no effect"));
         machine.Run("rm /etc/keelson/config.yaml", commands[1], "systemctl cat keelson | grep -e --max-pods=77");

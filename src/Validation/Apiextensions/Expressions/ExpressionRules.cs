@@ -37,7 +37,7 @@ internal sealed class ExpressionRules
         var top = new RuleLocation(new SchemaView(root, IsResource: true), field, CountMax: 1);
         int start = errors.Count;
         CheckDefaults(top, sound.OfDefaults(), new CelBudget(CelBudget.ForRules), errors);
-        bool hasValidDefaults = sound.HasValidStructureAndDefaults && errors.Count == start;
+        bool hasValidDefaults = sound.HasValidStructureAndDefaults && !errors.RefusesSince(start);
         List<RuleLocation> wellFormed = [];
         CheckWellFormed(top, wellFormed, errors);
         if (hasValidDefaults)
@@ -71,7 +71,7 @@ internal sealed class ExpressionRules
             int start = errors.Count;
             var check = new ExpressionCheck(budget, errors);
             if (check.CheckDefault(value, value, location.View, location.Field.Child("default"))
-                && errors.Count == start)
+                && !errors.RefusesSince(start))
             {
                 check.CheckDefault(value, null, location.View, location.Field.Child("default"));
             }
@@ -102,7 +102,7 @@ internal sealed class ExpressionRules
             CheckReport(rule, location.View.Schema, location.Field.Child(Name).At(index), errors);
         }
 
-        if (errors.Count == start && location.View.Schema.Rules.Count > 0)
+        if (!errors.RefusesSince(start) && location.View.Schema.Rules.Count > 0)
         {
             wellFormed.Add(location);
         }
