@@ -28,12 +28,13 @@ public sealed record ClusterReplicas(string Address, int Count)
     /// <summary>How long a replica beyond <see cref="Count"/> may be away before the others remove it.</summary>
     public TimeSpan RemovalDelay { get; init; } = TimeSpan.FromSeconds(30);
 
+    internal IEnumerable<Uri> SurplusAddresses => Enumerable.Range(Count, CountMax - Count).Select(AddressOf);
+
     internal static string NameOf(int ordinal) => string.Create(CultureInfo.InvariantCulture, $"replica-{ordinal}");
 
     internal Uri AddressOf(int ordinal) => new(TextOf(ordinal));
 
-    internal bool IsSurplus(Uri address) =>
-        Enumerable.Range(Count, CountMax - Count).Any(ordinal => AddressOf(ordinal) == address);
+    internal bool IsSurplus(Uri address) => SurplusAddresses.Contains(address);
 
     /// <exception cref="ArgumentException">A value is invalid, or this machine is not exactly one replica.</exception>
     internal int FindOrdinal()

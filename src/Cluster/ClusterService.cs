@@ -4,8 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cluster;
 
 /// <summary>Starts the member before the host's other services, and stops it after them.</summary>
-internal sealed class ClusterService(
-    ClusterStoreOptions options, ILoggerFactory loggers, IHostApplicationLifetime? lifetime = null)
+internal sealed class ClusterService(ClusterStoreOptions options, ILoggerFactory loggers)
     : IHostedLifecycleService, IAsyncDisposable
 {
     private ClusterStore? _member;
@@ -16,15 +15,8 @@ internal sealed class ClusterService(
             "expected a host that has started; the store is not open yet. A service may take an IKeelsonStore in its "
             + "constructor, and a ClusterStore when it runs");
 
-    public async Task StartingAsync(CancellationToken cancellationToken)
-    {
-        _member = await ClusterStore.StartAsync(
-            options.LoggerFactory is null ? options with { LoggerFactory = loggers } : options, cancellationToken);
-        if (options.Replicas is not null && lifetime is not null)
-        {
-            _ = StopWithMemberAsync(_member, lifetime);
-        }
-    }
+    public async Task StartingAsync(CancellationToken cancellationToken) => _member = await ClusterStore.StartAsync(
+        options.LoggerFactory is null ? options with { LoggerFactory = loggers } : options, cancellationToken);
 
     public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 
@@ -38,16 +30,4 @@ internal sealed class ClusterService(
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>A replica is replaced or admitted again when it starts, so its supervisor must restart it.</summary>
-    private async Task StopWithMemberAsync(ClusterStore member, IHostApplicationLifetime host)
-    {
-        await member.Stopped;
-        if (!host.ApplicationStopping.IsCancellationRequested)
-        {
-            loggers.CreateLogger(ClusterLog.Category).StopsProgram();
-            Environment.ExitCode = 1;
-            host.StopApplication();
-        }
-    }
 }

@@ -21,6 +21,11 @@ public static class ClusterServiceExtensions
         services.AddSingleton(static provider => provider.GetRequiredService<ClusterService>().Member);
         services.AddSingleton<IKeelsonStore>(
             static provider => new MemberStore(provider.GetRequiredService<ClusterService>()));
+        if (options.Replicas is not null)
+        {
+            services.AddHostedService<ReplicaSupervisor>();
+        }
+
         return services;
     }
 
@@ -45,5 +50,16 @@ public static class ClusterServiceExtensions
 
         return services.AddKeelsonStore(
             parsed.Directory, options => options with { HistoryRetention = parsed.HistoryRetention });
+    }
+
+    /// <summary>Adds a store that the program has opened, and closes after its host has stopped.</summary>
+    public static IServiceCollection AddKeelson(this IServiceCollection services, StoreConnection connection)
+    {
+        if (connection.Cluster is { } member)
+        {
+            services.AddSingleton(member).AddHostedService<ReplicaSupervisor>();
+        }
+
+        return services.AddSingleton(connection.Store);
     }
 }

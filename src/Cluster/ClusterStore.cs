@@ -218,13 +218,16 @@ public sealed class ClusterStore : IAsyncDisposable
     private async Task ReportEndAsync(ClusterStoreOptions options)
     {
         await Stopped;
-        if (((IStoreMember)_node).Failure is { } failure)
+        if (_node.Failed.IsCompleted)
         {
-            options.Store.SurvivingFailure().Failed(failure);
+            options.Store.SurvivingFailure().Failed(((IStoreMember)_node).Failure!);
         }
         else if (Volatile.Read(ref _isDisposed) == 0)
         {
             LoggerOf(options).Removed();
+
+            // No change arrives any more, so a watch that stayed open would pass old data off as current.
+            _node.Engine.Watches.Suspend();
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Keelson.Remote;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.Cluster;
 
@@ -8,6 +9,8 @@ namespace Keelson.Cluster;
 internal sealed class ConnectionText
 {
     private const string Forever = "forever";
+
+    private static readonly string[] TimeFormats = [@"h\:mm\:ss", @"d\.hh\:mm\:ss"];
 
     private readonly DbConnectionStringBuilder _values;
     private readonly List<string> _known = [];
@@ -31,13 +34,22 @@ internal sealed class ConnectionText
                 var time => ParseTime("HistoryRetention", time),
             };
             Cluster = Take("Replicas") is { } count ? ReadCluster(ParseNumber("Replicas", count)) : null;
+            if (Cluster is null && PeersFile.Read(Directory).Count > 0)
+            {
+                // The cluster would discard what was written to it alone.
+                throw new IOException(
+                    $"expected a store of its own in {Directory}, found a member of a cluster: add Replicas and "
+                    + "Address, and shrink the cluster to one replica before you leave them out");
+            }
         }
 
         if (_values.Count > 0)
         {
+            string found = Remote?.Password is null
+                ? string.Join(", ", _values.Keys.Cast<string>())
+                : "more. A password with a semicolon needs quotes";
             throw new ArgumentException(
-                $"expected only {string.Join(", ", _known)} in this connection string, found "
-                + string.Join(", ", _values.Keys.Cast<string>()));
+                $"expected only {string.Join(", ", _known)} in this connection string, found {found}");
         }
     }
 
@@ -56,11 +68,11 @@ internal sealed class ConnectionText
             ? number
             : throw new ArgumentException($"{name}: expected a number, found \"{text}\"");
 
-    /// <summary>.NET takes a bare number for days, and people mean seconds.</summary>
+    /// <summary>.NET's own formats take both 30 and 30:00:00 for days.</summary>
     private static TimeSpan ParseTime(string name, string text) =>
-        text.Split(':').Length == 3 && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time)
+        TimeSpan.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, out TimeSpan time)
             ? time
-            : throw new ArgumentException($"{name}: expected a duration such as 00:00:30, found \"{text}\"");
+            : throw new ArgumentException($"{name}: expected a duration such as 00:00:30 or 1.00:00:00, found {text}");
 
     private static Uri ParseAddress(string name, string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https"

@@ -1,3 +1,4 @@
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cluster;
@@ -8,7 +9,8 @@ internal static class MemberOptions
     private static readonly SettingNames Names = new(
         nameof(ClusterStoreOptions.Members),
         nameof(ClusterStoreOptions.IsJoining),
-        nameof(ClusterStore.AddMemberAsync));
+        nameof(ClusterStore.AddMemberAsync),
+        "stop all, and begin anew from a backup of the best one's directory");
 
     /// <summary>Fills in what follows from the replicas and from the store's options.</summary>
     /// <exception cref="ArgumentException">Some options do not fit together.</exception>
@@ -36,6 +38,12 @@ internal static class MemberOptions
 
         int ordinal = replicas.FindOrdinal();
         Uri own = replicas.AddressOf(ordinal);
+        if (options.Certificates is not null && own.Scheme != "https")
+        {
+            throw new ArgumentException($"expected https, since certificates are given, found {own}", nameof(options));
+        }
+
+        RequireSameAddresses(options.Directory, replicas);
         bool isHostName = own is { HostNameType: UriHostNameType.Dns, IsLoopback: false };
         return options with
         {
@@ -78,6 +86,7 @@ internal static class MemberOptions
             Replicas = options.Replicas is { Count: var count }
                 ? [.. Enumerable.Range(0, count).Select(ClusterReplicas.NameOf)]
                 : null,
+            SurplusUrls = [.. options.Replicas?.SurplusAddresses.Select(Parse) ?? []],
             Engine = options.Store,
             RequestBytesMax = options.Store.RequestBytesMax,
             TxnOperationsMax = options.Store.TransactionOperationsMax,
@@ -116,6 +125,19 @@ internal static class MemberOptions
             throw new ArgumentException(
                 $"{nameof(options.HistoryRetention)}: expected a positive duration, found {retention}",
                 nameof(options));
+        }
+    }
+
+    /// <summary>Replicas would listen at their new addresses, and call each other at the old ones for ever.</summary>
+    private static void RequireSameAddresses(string directory, ClusterReplicas replicas)
+    {
+        Uri[] known = [.. from peer in PeersFile.Read(directory) from url in peer.Urls select new Uri($"{url}")];
+        if (known.Length > 0
+            && !Enumerable.Range(0, ClusterReplicas.CountMax).Select(replicas.AddressOf).Intersect(known).Any())
+        {
+            throw new IOException(
+                $"expected the other replicas at {replicas.Address}, but {directory} knows them at "
+                + $"{string.Join(", ", known.Select(TextOf))}. To change the addresses, begin anew from a backup");
         }
     }
 

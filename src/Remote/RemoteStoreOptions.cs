@@ -43,8 +43,13 @@ public sealed record RemoteStoreOptions
     /// <summary>Null if the options fit together.</summary>
     internal string? FindError()
     {
+        if (Endpoints.Any(static each => each is { IsAbsoluteUri: true, UserInfo: not "" }))
+        {
+            return $"expected the user in {nameof(User)} and {nameof(Password)}, found it in an endpoint";
+        }
+
         if (Endpoints.Count == 0 || !Endpoints.All(static each =>
-            each is { IsAbsoluteUri: true, Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" }))
+            each is { IsAbsoluteUri: true, Scheme: "http" or "https", PathAndQuery: "/" }))
         {
             return $"{nameof(Endpoints)}: expected addresses such as http://10.0.0.1:2379, found \"{this}\"";
         }

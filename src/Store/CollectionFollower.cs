@@ -26,9 +26,9 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     {
         CallerContext.Leave();
         var follower = new CollectionFollower<T>(store, collection);
-        while (true)
+        for (bool isFirst = true; ; isFirst = false)
         {
-            Revision listed = await follower.ListAsync(cancellation);
+            Revision listed = await follower.ListAsync(isFirst, cancellation);
             yield return follower.TakeState(listed);
 
             // After each yield this runs in the caller's synchronization context again.
@@ -68,7 +68,8 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
         return false;
     }
 
-    private async ValueTask<Revision> ListAsync(CancellationToken cancellation)
+    /// <param name="isFirst">The first list fails like any read: the store may be configured wrongly.</param>
+    private async ValueTask<Revision> ListAsync(bool isFirst, CancellationToken cancellation)
     {
         while (true)
         {
@@ -76,7 +77,7 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
             {
                 return await ListOnceAsync(cancellation);
             }
-            catch (StoreException exception) when (NeedsNewList(exception))
+            catch (StoreException exception) when (NeedsNewList(exception) && !(isFirst && exception.IsTransient))
             {
                 await Task.Delay(RetryDelays.AfterFailure, cancellation);
             }

@@ -60,6 +60,7 @@ public sealed partial class KeyValueStore
     private StoreException Refusal(StoreError error) => error switch
     {
         StoreError.Stopped => Stopped(),
+        StoreError.TimedOut when _member?.Failure is not null => Stopped(),
         StoreError.RequestTooLarge => StoreException.OfLimit(
             error, $"{nameof(StoreOptions.RequestBytesMax)} is {_requestBytesMax}"),
         StoreError.TooManyOperations => StoreException.OfLimit(

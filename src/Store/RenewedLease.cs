@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store;
@@ -102,6 +103,8 @@ public sealed class RenewedLease : IAsyncDisposable
 
     private async Task RenewAsync()
     {
+        // Renewals outlast the call that took the lease, and would extend its trace for ever.
+        Activity.Current = null;
         try
         {
             do

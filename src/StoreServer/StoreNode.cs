@@ -103,7 +103,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     StoreEngine IStoreMember.Engine => Engine;
 
-    Exception? IStoreMember.Failure => _failure;
+    Exception? IStoreMember.Failure => _failure ?? (Removed.IsCompleted ? new IOException(RemovedReason) : null);
 
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 

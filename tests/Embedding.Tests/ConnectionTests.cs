@@ -45,6 +45,10 @@ public sealed class ConnectionTests : IDisposable
     [TestCase("Endpoints=a.invalid:2379", "such as http://host:2379")]
     [TestCase("Endpoints=http://a.invalid;Password=secret", "both User and Password")]
     [TestCase("Endpoints=http://a.invalid;Authority=ca.crt", "expected https")]
+    [TestCase("Endpoints=http://root:secret@a.invalid", "found it in an endpoint")]
+    [TestCase("Endpoints=http://a.invalid;User=a;Password=b;secret;Timeout=00:00:01", "needs quotes")]
+    [TestCase("Directory=d;HistoryRetention=24:00:00", "or 1.00:00:00")]
+    [TestCase("Directory=d;Replicas=1;Ordinal=0;Address=http://a{n}.invalid;Key=k;Certificate=c;Authority=a", "https")]
     public async Task Mistake_IsNamed(string? line, string advice)
     {
         ArgumentException? refusal = await Assert.CatchAsync<ArgumentException>(() => StoreConnection.OpenAsync(line));

@@ -24,6 +24,7 @@ public sealed class GuideTests
         global using Microsoft.AspNetCore.DataProtection;
         global using Microsoft.AspNetCore.Http;
         global using Microsoft.Extensions.DependencyInjection;
+        global using Microsoft.Extensions.Logging;
         global using static Around;
 
         static class Around

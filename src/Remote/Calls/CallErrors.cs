@@ -42,22 +42,13 @@ internal static class CallErrors
         || status.Detail is "context deadline exceeded" or "context canceled"
         || WasNotExecuted(status);
 
-    public static string Describe(Status status) => status switch
-    {
-        { StatusCode: StatusCode.DeadlineExceeded, Detail: "" } => "no response",
-        { DebugException: HttpRequestException { HttpRequestError: not HttpRequestError.ConnectionError } lost } =>
-            $"{lost.GetBaseException().Message} If that lasts, the server may expect https, or another certificate",
-        _ => status.DebugException?.GetBaseException().Message ?? status.Detail,
-    };
-
-    public static StoreException ToException(Status status, Uri server)
+    public static StoreException ToException(Status status, RemoteServer server)
     {
         StoreError error = ErrorOf(status);
         bool needsDetail = error is StoreError.TimedOut or StoreError.PermissionDenied or StoreError.Unknown
             or StoreError.RequestTooLarge or StoreError.AnswerTooLarge or StoreError.NoSpace;
-        return new StoreException(
-            error,
-            needsDetail ? new IOException($"{server.Authority}: {Describe(status)}", status.DebugException) : null);
+        string detail = $"{server.Address.Authority}: {server.Describe(status)}";
+        return new StoreException(error, needsDetail ? new IOException(detail, status.DebugException) : null);
     }
 
     private static StoreError ErrorOf(Status status) => status.Detail switch

@@ -18,6 +18,8 @@ internal sealed class RemoteServer : IDisposable
     private readonly SemaphoreSlim _greeting = new(1);
     private volatile Metadata? _headers;
     private volatile bool _hasFailed;
+    private volatile bool _hasResponded;
+    private volatile RpcException? _refusal;
 
     public RemoteServer(Uri address, RemoteStoreOptions options)
     {
@@ -48,6 +50,7 @@ internal sealed class RemoteServer : IDisposable
     public async ValueTask<Metadata> GreetAsync(DateTime deadline, CancellationToken cancellation)
     {
         // One caller greets for all: a password costs a server a tenth of a second.
+        RpcException? earlier = _refusal;
         if (!await _greeting.WaitAsync(Math.Max(0, (int)(deadline - DateTime.UtcNow).TotalMilliseconds), cancellation))
         {
             throw new RpcException(new Status(StatusCode.DeadlineExceeded, ""));
@@ -55,7 +58,13 @@ internal sealed class RemoteServer : IDisposable
 
         try
         {
+            if (_refusal != earlier)
+            {
+                throw new RpcException(_refusal!.Status);
+            }
+
             Metadata headers = _headers ??= await AskAsync(deadline, cancellation);
+            _hasResponded = true;
             if (_hasFailed)
             {
                 _hasFailed = false;
@@ -80,6 +89,19 @@ internal sealed class RemoteServer : IDisposable
         {
             _logger.ServerFailed(Address, reason);
         }
+    }
+
+    public string Describe(Status status)
+    {
+        Exception? cause = status.DebugException;
+        if (!_hasResponded && cause is HttpRequestException { HttpRequestError: not HttpRequestError.ConnectionError })
+        {
+            // With TLS 1.3 a server refuses a client's certificate only after the handshake.
+            return "the server has closed the connection, and may expect "
+                + (Address.Scheme == "http" ? "https" : "a Certificate and Key that it trusts");
+        }
+
+        return cause?.GetBaseException().Message ?? (status.Detail.Length > 0 ? status.Detail : "no response");
     }
 
     public void Dispose() => _channel.Dispose();
@@ -110,6 +132,11 @@ internal sealed class RemoteServer : IDisposable
         {
             // Clients get their users before authentication is turned on. They sign in when a call is refused.
             return headers;
+        }
+        catch (RpcException exception) when (exception.StatusCode == StatusCode.InvalidArgument)
+        {
+            _refusal = exception;
+            throw;
         }
     }
 }

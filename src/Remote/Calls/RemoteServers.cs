@@ -87,8 +87,11 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
                 Metadata? headers = null;
                 try
                 {
+                    // A server that has only just responded is not frozen, and a large read may need all the time.
+                    bool mayTakeLong = server.Headers is null && call.Method != RemoteMethods.LeaseKeepAlive;
                     headers = server.Headers ?? await server.GreetAsync(attempts.NextDeadline, cancellation);
-                    DateTime deadline = call.IsRepeatable ? attempts.NextDeadline : attempts.LastDeadline;
+                    DateTime deadline =
+                        call.IsRepeatable && !mayTakeLong ? attempts.NextDeadline : attempts.LastDeadline;
                     using AsyncUnaryCall<byte[]> sent = server.Invoker.AsyncUnaryCall(
                         call.Method, null, new CallOptions(headers, deadline, cancellation), call.Request);
                     return await sent.ResponseAsync;
@@ -99,7 +102,11 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
                     ThrowIfEnded(cancellation);
                     TimeSpan pause = PrepareRetry(call, server, headers, exception.Status, attempts);
                     await Task.Delay(pause, cancellation);
+                }
+                catch (ObjectDisposedException)
+                {
                     ThrowIfEnded(cancellation);
+                    throw;
                 }
             }
         }
@@ -135,10 +142,10 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
 
         if (!CallErrors.IsOutage(status))
         {
-            throw CallErrors.ToException(status, server.Address);
+            throw CallErrors.ToException(status, server);
         }
 
-        Leave(server, CallErrors.Describe(status));
+        Leave(server, server.Describe(status));
         if (status.StatusCode == StatusCode.DeadlineExceeded)
         {
             attempts.Patience = TimeSpan.FromTicks(Math.Min(2 * attempts.Patience.Ticks, options.Timeout.Ticks));
@@ -149,7 +156,7 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
         bool isSafe = headers is null || call.IsRepeatable || CallErrors.WasNotExecuted(status);
         // An attempt without time would only hide the reason behind a timeout.
         bool hasTime = attempts.Elapsed + pause + RetryDelays.UntilReady < options.Timeout;
-        return isSafe && hasTime ? pause : throw CallErrors.ToException(status, server.Address);
+        return isSafe && hasTime ? pause : throw CallErrors.ToException(status, server);
     }
 
     private sealed class Attempts(TimeSpan timeout, TimeSpan patience)

@@ -79,11 +79,11 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
     {
         if (CallErrors.IsOutage(status))
         {
-            servers.Leave(_server!, CallErrors.Describe(status));
+            servers.Leave(_server!, _server!.Describe(status));
         }
         else if (!CallErrors.NeedsSignIn(status.Detail))
         {
-            throw CallErrors.ToException(status, _server!.Address);
+            throw CallErrors.ToException(status, _server!);
         }
     }
 

@@ -105,6 +105,24 @@ internal sealed class ReplicaRendezvous(StoreServerOptions options, PeerTls tls,
             return null;
         }
 
+        return await FoundAsync(hasData, stopping);
+    }
+
+    /// <summary>While a cluster shrinks, only replicas beyond the count may have its data.</summary>
+    private async Task<StoreServerOptions> FoundAsync(bool hasData, CancellationToken stopping)
+    {
+        (MemberListResponse[] lists, _) = await _cluster.ListAllAsync(options.SurplusUrls, stopping);
+        if (Array.Find(lists, list => ExistingMembers.FindAt(list, options) is not null) is { } existing)
+        {
+            Member here = ExistingMembers.FindAt(existing, options)!;
+            return hasData ? throw RefuseData("the other replicas have a cluster already") : options with
+            {
+                InitialClusterState = "existing",
+                InitialCluster = string.Join(',', existing.Members.Select(
+                    member => $"{(member == here ? options.Name : member.ID)}={member.PeerURLs[0]}")),
+            };
+        }
+
         // Empty founders could outvote the one that has data, so that one begins alone, and the others join it.
         return hasData ? FoundedBy(1) : options;
     }

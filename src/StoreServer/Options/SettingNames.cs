@@ -6,8 +6,12 @@ namespace Keelson.StoreServer.Options;
 /// <param name="Members">The setting that lists the members.</param>
 /// <param name="Joining">The setting with which an added member is started.</param>
 /// <param name="Addition">The way to add a member.</param>
-internal sealed record SettingNames(string Members, string Joining, string Addition)
+/// <param name="Rescue">What to do when most members are lost.</param>
+internal sealed record SettingNames(string Members, string Joining, string Addition, string Rescue)
 {
-    public static SettingNames Flags { get; } =
-        new("--initial-cluster", "--initial-cluster-state existing", "`etcdctl member add`");
+    public static SettingNames Flags { get; } = new(
+        "--initial-cluster",
+        "--initial-cluster-state existing",
+        "`etcdctl member add`",
+        "start the best one with --force-new-cluster");
 }

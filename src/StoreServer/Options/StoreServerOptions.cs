@@ -269,6 +269,9 @@ public sealed record StoreServerOptions
     /// </summary>
     internal IReadOnlyList<string>? Replicas { get; init; }
 
+    /// <summary>The addresses of the ordinals beyond <see cref="Replicas"/>, where some may still run.</summary>
+    internal IReadOnlyList<EndpointUrl> SurplusUrls { get; init; } = [];
+
     /// <summary>An embedding program's sizes of caches and files.</summary>
     internal Store.StoreOptions? Engine { get; init; }
 

@@ -146,11 +146,11 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
         return Explain(await _cluster.AskLeaderAsync(existing, successor.Self, request, stopping));
     }
 
-    private static string Explain(RpcStatus status)
+    private string Explain(RpcStatus status)
     {
         if (status == EtcdErrors.NotLeader)
         {
-            return "the others have no leader. If most members are lost, start the best one with --force-new-cluster";
+            return $"the others have no leader. If most members are lost, {options.Names.Rescue}";
         }
 
         return status == EtcdErrors.NotCapable

@@ -28,7 +28,9 @@ public sealed class MembershipTests : IDisposable
         await first.SynchronizeAsync();
         Assert.That($"{first.Store.Get("answer")?.Value}", Is.EqualTo("welcome"));
 
+        Task watching = second.Store.WatchAsync("greeting").CollectAsync();
         await first.RemoveMemberAsync(_addresses["b"]);
+        Assert.That(await Patience.ErrorOfAsync(() => watching), Is.EqualTo(StoreError.Stopped));
         await second.Stopped.WaitAsync(TimeSpan.FromMinutes(1));
         await first.Store.PutAsync("alone", "again");
 

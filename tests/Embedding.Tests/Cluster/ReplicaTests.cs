@@ -24,6 +24,40 @@ public sealed class ReplicaTests
 
         await ExpectAsync(replicas, count: 3);
         Assert.That(replicas[0].Members.Count(static member => member.IsLeader), Is.EqualTo(1));
+
+        // During a rollout that shrinks the cluster, its count names no other replica.
+        await replicas.StopAsync(0);
+        Directory.Delete(replicas.DirectoryOf(0), recursive: true);
+        await replicas.StartAsync(1);
+        await ExpectAsync(replicas, count: 3);
+    }
+
+    [Test]
+    public async Task Survivor_RunsNeitherAloneNorElsewhere_ButItsBackupBeginsAnew()
+    {
+        await using var replicas = new TestReplicas();
+        await replicas.StartAsync(2);
+        await replicas[1].Store.PutAsync("greeting", "hello");
+        await replicas.StopAsync(0, 1);
+        string directory = replicas.DirectoryOf(1);
+
+        foreach (string rest in (string[])["", "Replicas=2;Ordinal=1;Address=http://127.0.0.2{n}:1"])
+        {
+            await Assert.ThatAsync(
+                () => StoreConnection.OpenAsync($"Directory={directory};{rest}"),
+                Throws.InstanceOf<IOException>().With.Message.StartsWith("expected"));
+        }
+
+        await using (var survivor = KeyValueStore.Open(directory))
+        await using (FileStream backup = File.Create($"{directory}.db"))
+        {
+            await survivor.SnapshotAsync(backup);
+        }
+
+        await using var next = new TestReplicas();
+        await KeyValueStore.RestoreAsync($"{directory}.db", next.DirectoryOf(0));
+        await next.StartAsync(1);
+        await ExpectAsync(next, count: 1);
     }
 
     [Test]

@@ -120,6 +120,7 @@ public sealed class RemoteStoreTests(string program)
         {
             await using var refused = new RemoteStore(wrong with { Timeout = TimeSpan.FromSeconds(1) });
             await Patience.ErrorOfAsync(async () => await refused.PutAsync("k", "wrong"));
+            await Patience.ErrorOfAsync(async () => await refused.GetCollection<int>("c/").OpenViewAsync());
         }
 
         Assert.That((await store.GetAsync("k"))!.Version, Is.EqualTo(1));
