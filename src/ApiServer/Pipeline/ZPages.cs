@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Pipeline;

@@ -1,30 +1,17 @@
 using System.Diagnostics;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Serializers;
 
 /// <summary>A response that is written as JSON and converted, one object at a time; not for watches.</summary>
 internal abstract class ConvertingSerializer(Serializer json) : Serializer
 {
-    /// <summary>The limit of one converted object: indentation can make a deep one a thousand times larger.</summary>
-    public const int ObjectBytesMax = 32 << 20;
-
     private readonly PooledBuffer _json = new();
 
     public override ReadOnlySpan<byte> Terminator => [];
 
     protected bool HasItems { get; private set; }
-
-    /// <exception cref="ObjectFormatException">It is over the limit.</exception>
-    public static void CheckSize(int bytes)
-    {
-        if (bytes > ObjectBytesMax)
-        {
-            throw new ObjectFormatException($"it has over {ObjectBytesMax} bytes when indented: ask for compact JSON");
-        }
-    }
 
     public override void WriteObject(PooledBuffer output, in StoredObject value)
     {

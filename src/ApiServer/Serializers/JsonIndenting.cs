@@ -1,3 +1,4 @@
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Serializers;
@@ -20,7 +21,7 @@ internal static class JsonIndenting
             depth -= isEnd ? 1 : 0;
             if (isEnd != isFirst || previous == ',')
             {
-                ConvertingSerializer.CheckSize(output.Length - start);
+                IndentedSize.Check(output.Length - start);
                 BreakLine(output, depth);
             }
 

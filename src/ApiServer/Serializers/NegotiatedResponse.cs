@@ -1,5 +1,6 @@
 using System.Buffers;
 using Keelson.ApiServer.Requests;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 using Microsoft.AspNetCore.Http;
 

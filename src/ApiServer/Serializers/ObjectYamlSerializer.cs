@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Keelson.ApiServer.Requests;
+using Keelson.Client.Yaml;
 
 namespace Keelson.ApiServer.Serializers;
 

@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
 namespace Keelson.Testing.Waits;

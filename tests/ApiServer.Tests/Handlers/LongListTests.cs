@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
+using Keelson.Client.Yaml;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Tests.Serializers;

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
+using Keelson.Client.Yaml;
 using Keelson.Compare.Cases;
 using Keelson.Objects;
 using Keelson.Objects.Json;

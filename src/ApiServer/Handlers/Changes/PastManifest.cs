@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
-using Keelson.ApiServer.Serializers;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Handlers.Changes;

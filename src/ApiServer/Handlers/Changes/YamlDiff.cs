@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using DiffPlex;
 using DiffPlex.Model;
-using Keelson.ApiServer.Serializers;
+using Keelson.Client.Yaml;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Microsoft.AspNetCore.Http;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Keelson.ApiServer.Handlers.Discovery;
-using Keelson.ApiServer.Serializers;
+using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 using Keelson.Objects.Protobuf;
 

@@ -4,7 +4,7 @@ using Keelson.Objects.Json;
 using SharpYaml;
 using SharpYaml.Events;
 
-namespace Keelson.ApiServer.Serializers;
+namespace Keelson.Client.Yaml;
 
 /// <summary>
 /// A resolved scalar. Kubernetes uses YAML 1.1, in which yes, on and y are true and 0644 is octal (sigs.k8s.io/yaml,

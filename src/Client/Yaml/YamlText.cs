@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Keelson.ApiServer.Serializers;
+namespace Keelson.Client.Yaml;
 
 /// <summary>
 /// Formats strings so that every YAML parser reads the same text. Plain where that is safe, as a literal block for

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Keelson.Objects.Json;
 
-namespace Keelson.ApiServer.Serializers;
+namespace Keelson.Client.Yaml;
 
 /// <summary>Writes JSON as YAML in block style with sorted names, as sigs.k8s.io/yaml does.</summary>
 internal sealed class YamlWriter
@@ -143,7 +143,7 @@ internal sealed class YamlWriter
 
     private void BeginLine(int indent)
     {
-        ConvertingSerializer.CheckSize(_text.Length);
+        IndentedSize.Check(_text.Length);
         _text.Append('\n').Append(' ', indent);
     }
 }
