@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.Client;
@@ -8,8 +9,24 @@ namespace Keelson.Client;
 public sealed record ObjectList<T>(ListMeta Metadata, IReadOnlyList<T> Items)
     where T : KubernetesObject
 {
+    /// <summary>Always "List", as in kubectl's output, where each item names its own kind.</summary>
+    [JsonPropertyName("kind")]
+    public string Kind => "List";
+
+    /// <summary>The version of <see cref="Kind"/>, not that of the items.</summary>
+    [JsonPropertyName("apiVersion")]
+    public string ApiVersion => "v1";
+
+    // JsonSerializer passes null for whatever a document lacks.
+    [JsonPropertyName("metadata")]
+    public ListMeta Metadata { get; init; } = Metadata ?? new();
+
+    [JsonPropertyName("items")]
+    public IReadOnlyList<T> Items { get; init; } = Items ?? [];
+
     /// <summary>The objects that exist too, but are missing from <see cref="Items"/>.</summary>
-    public IReadOnlyList<UndecodableObject> Undecodable { get; init; } = [];
+    [JsonPropertyName("undecodable")]
+    public IReadOnlyList<UndecodableObject> Undecodable { get; init => field = value ?? []; } = [];
 
     internal ObjectList<TOther> Cast<TOther>()
         where TOther : KubernetesObject => new(Metadata, [.. Items.Cast<TOther>()]) { Undecodable = Undecodable };

@@ -1,11 +1,14 @@
+using System.Text.Json.Serialization;
 using Keelson.Objects.Json;
 using Keelson.Objects.Rules;
 
 namespace Keelson.Objects;
 
 /// <summary>A document of the Kubernetes API, with a kind and an apiVersion.</summary>
+[JsonConverter(typeof(KubernetesJsonConverter))]
 public abstract class ApiDocument
 {
+    [JsonIgnore]
     public abstract KindDescription Kind { get; }
 
     /// <summary>A deep copy.</summary>

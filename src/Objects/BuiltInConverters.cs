@@ -14,7 +14,7 @@ internal sealed class BuiltInConverters : JsonConverterFactory
     public override JsonConverter? CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         (JsonConverter?)Find(typeToConvert);
 
-    private static ITableConverter? Find(Type type) =>
+    public static ITableConverter? Find(Type type) =>
         type == typeof(Quantity) ? new CodecConverter<Quantity>(QuantityCodec.ReadJson, QuantityCodec.WriteJson)
         : type == typeof(IntOrString)
             ? new CodecConverter<IntOrString>(IntOrStringCodec.ReadJson, IntOrStringCodec.WriteJson)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Keelson.Objects.ApiextensionsV1;
 using Keelson.Objects.Codecs;
 using Keelson.Objects.Columns;
@@ -17,7 +18,7 @@ namespace Keelson.Objects;
 /// <typeparam name="TSpec">What users want.</typeparam>
 /// <typeparam name="TStatus">What the operator reports, through the status subresource.</typeparam>
 [SuppressMessage("Design", "CA1000", Justification = "They are called on the derived class, without type arguments.")]
-public abstract class CustomResource<TSelf, TSpec, TStatus> : KubernetesObject, IDescribedKind
+public abstract partial class CustomResource<TSelf, TSpec, TStatus> : KubernetesObject, IDescribedKind
     where TSelf : CustomResource<TSelf, TSpec, TStatus>, new()
     where TSpec : class
     where TStatus : class
@@ -28,12 +29,15 @@ public abstract class CustomResource<TSelf, TSpec, TStatus> : KubernetesObject, 
     /// <exception cref="InvalidOperationException">The class lacks its attribute, or that has a mistake.</exception>
     public static KindDescription Definition => Class.Value.Description;
 
+    [JsonIgnore]
     public override KindDescription Kind => Definition;
 
     /// <summary>Every stored object has one.</summary>
+    [JsonIgnore]
     public TSpec Spec { get; set; } = null!;
 
     /// <summary>Null until somebody writes one.</summary>
+    [JsonIgnore]
     public TStatus? Status { get; set; }
 
     /// <summary>The definition that makes a server serve the kind.</summary>

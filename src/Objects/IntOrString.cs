@@ -3,7 +3,7 @@ namespace Keelson.Objects;
 /// <summary>
 /// A number or a string, such as a port and its name, or a count and a percentage (apimachinery, util/intstr).
 /// </summary>
-public readonly record struct IntOrString
+public readonly partial record struct IntOrString
 {
     public IntOrString(int number)
     {

@@ -1,11 +1,14 @@
+using System.Text.Json.Serialization;
 using Keelson.Objects.Columns;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.Objects;
 
 /// <summary>An API object with metadata, which can be stored.</summary>
+[JsonConverter(typeof(KubernetesJsonConverter))]
 public abstract class KubernetesObject : ApiDocument
 {
+    [JsonIgnore]
     public ObjectMeta Metadata { get; set; } = new();
 
     public abstract override KubernetesObject Clone();

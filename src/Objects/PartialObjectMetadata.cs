@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Keelson.Objects.Columns;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
@@ -10,6 +11,7 @@ namespace Keelson.Objects;
 /// An object of any kind, of which only the metadata is known. That is enough to follow owners, to empty a namespace or
 /// to delete the object, and takes a fraction of the memory. The kind may be one that this library does not know.
 /// </summary>
+[JsonConverter(typeof(KubernetesJsonConverter))]
 public sealed class PartialObjectMetadata : KubernetesObject
 {
     internal static readonly TypeTable OwnTable = new(

@@ -9,7 +9,7 @@ namespace Keelson.Objects;
 /// <remarks>
 /// Kubernetes has no upper bound; here it is 10^29, for sums too.
 /// </remarks>
-public readonly struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
+public readonly partial struct Quantity : IEquatable<Quantity>, IComparable<Quantity>
 {
     private const int NanoDigits = 9;
 

@@ -3,7 +3,7 @@ using Keelson.Objects.Json;
 namespace Keelson.Objects;
 
 /// <summary>A JSON value that is kept unchanged except for white space.</summary>
-public sealed class RawJson : IEquatable<RawJson>
+public sealed partial class RawJson : IEquatable<RawJson>
 {
     internal RawJson(ReadOnlyMemory<byte> utf8)
     {

@@ -47,6 +47,7 @@ internal sealed class ClassEmitter
 
         _code.Line();
         _code.Summary(_type.Documentation);
+        _code.Line(SchemeEmitter.ConverterAttribute);
         _code.Block($"public sealed partial class {_type.Name}{Base}", () =>
         {
             TableEmitter.Emit(_code, _catalog, _type);

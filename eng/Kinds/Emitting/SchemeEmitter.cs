@@ -3,6 +3,12 @@ namespace Keelson.Kinds.Emitting;
 /// <summary>Generates the list of all kinds, and the converters of all types.</summary>
 internal static class SchemeEmitter
 {
+    public const string ConverterAttribute =
+        "[global::System.Text.Json.Serialization.JsonConverter(typeof(KubernetesJsonConverter))]";
+
+    /// <summary>Their sources lie in layers below the converter, so their attribute is generated too.</summary>
+    private static readonly string[] Scalars = ["struct Quantity", "record struct IntOrString", "class RawJson"];
+
     public static string Emit(TypeCatalog catalog)
     {
         var code = new CodeText();
@@ -10,6 +16,11 @@ internal static class SchemeEmitter
         code.Line("#nullable enable");
         code.Line("namespace Keelson.Objects;");
         code.Line();
+        foreach (string scalar in Scalars)
+        {
+            code.Line($"{ConverterAttribute} partial {scalar};");
+        }
+
         code.Block("public static partial class Scheme", () =>
         {
             ILookup<bool, DescribedType> byOptIn =
@@ -22,8 +33,10 @@ internal static class SchemeEmitter
                 foreach (DescribedType type in catalog.Types)
                 {
                     string name = type.FullName;
-                    code.Line($"if (type == typeof({name})) return new Custom.CodecConverter<{name}>({name}.ReadJson, "
-                        + $"{name}.WriteJson, {(type.HasJsonByHand ? "null" : $"{name}.Table")});");
+                    // One type argument serves all, or a native program would hold the serializer's types for each.
+                    code.Line($"if (type == typeof({name})) return new Custom.CodecConverter<Tables.IFieldValues>("
+                        + $"{name}.ReadJson, static (json, value) => {name}.WriteJson(json, ({name})value), "
+                        + $"{(type.HasJsonByHand ? "null" : $"{name}.Table")});");
                 }
 
                 code.Line("return null;");

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -16,38 +15,33 @@ internal sealed class CodecConverter<T>(JsonValueReader<T> read, JsonValueWriter
 {
     public TypeTable? Table => table;
 
-    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    public override bool CanConvert(Type typeToConvert) => typeToConvert.IsAssignableTo(typeof(T));
+
+    public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        SerializerBridge.Read(ref reader, Decode);
+
+    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+        SerializerBridge.Write(writer, value, write);
+
+    private static byte[] BytesOf(DocumentNode value) => Encoding.UTF8.GetBytes(Documents.TextOf(value));
+
+    private T Decode(ReadOnlySpan<byte> json)
     {
-        using var value = JsonDocument.ParseValue(ref reader);
+        if (table is not null && LegacyNames.AreIn(json))
+        {
+            DocumentNode renamed = DocumentNode.Parse(json);
+            LegacyNames.Replace(renamed, table);
+            json = BytesOf(renamed);
+        }
+
         try
         {
-            return Decode(value.RootElement);
+            return JsonDocumentReader.Read(json, read, problems: null);
         }
-        catch (ObjectFormatException exception)
+        catch (ObjectFormatException) when (json[0] == '{')
         {
-            // The serializer adds the path to this type of exception only.
-            throw new JsonException(exception.Message.TrimStart(':', ' '), exception);
-        }
-    }
-
-    public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
-    {
-        var output = new PooledBuffer();
-        write(new JsonWriter(output), value);
-        writer.WriteRawValue(output.Written, skipInputValidation: true);
-        output.Release();
-    }
-
-    private T Decode(JsonElement value)
-    {
-        try
-        {
-            return JsonDocumentReader.Read(JsonMarshal.GetRawUtf8Value(value), read, problems: null);
-        }
-        catch (ObjectFormatException) when (value.ValueKind == JsonValueKind.Object)
-        {
-            DocumentNode converted = LegacyScalars.ConvertAll(DocumentNode.Parse(JsonMarshal.GetRawUtf8Value(value)));
-            return JsonDocumentReader.Read(Encoding.UTF8.GetBytes(Documents.TextOf(converted)), read, problems: null);
+            DocumentNode converted = LegacyScalars.ConvertAll(DocumentNode.Parse(json));
+            return JsonDocumentReader.Read(BytesOf(converted), read, problems: null);
         }
     }
 }

@@ -1,0 +1,45 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Keelson.Objects.Custom;
+using Keelson.Objects.Json;
+using Keelson.Objects.Tables;
+
+namespace Keelson.Objects;
+
+/// <summary>Converts whole documents, which name their kind.</summary>
+/// <param name="declared">The class that the program asks for.</param>
+/// <param name="table">Null if that class holds many kinds.</param>
+internal sealed class DocumentConverter(Type declared, TypeTable? table) : JsonConverter<ApiDocument>
+{
+    private readonly KindDescription? _kind = AllKinds.FirstOrDefault(kind => kind.Table == table);
+
+    private static IEnumerable<KindDescription> AllKinds => Scheme.Kinds.Concat(Scheme.OptInKinds);
+
+    public override bool CanConvert(Type typeToConvert) => typeToConvert == declared;
+
+    public override ApiDocument Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        SerializerBridge.Read(ref reader, Decode);
+
+    public override void Write(Utf8JsonWriter writer, ApiDocument value, JsonSerializerOptions options) =>
+        SerializerBridge.Write(writer, value, ObjectJson.Write);
+
+    private ApiDocument Decode(ReadOnlySpan<byte> json)
+    {
+        var named = TypeMeta.Read(json);
+        KindDescription kind = _kind ?? Find(named);
+        // The items of a server's list name no kind.
+        bool mayFit = named.Kind.Length == 0 || named.Kind == kind.Name;
+        return mayFit && ObjectJson.Read(kind, json) is var value && declared.IsInstanceOfType(value)
+            ? value
+            : throw new ObjectFormatException($"expected {declared.Name}, found {named.Kind}");
+    }
+
+    private KindDescription Find(TypeMeta named)
+    {
+        KindDescription kind = AllKinds.FirstOrDefault(each => new TypeMeta(each.ApiVersion, each.Name) == named)
+            ?? throw new ObjectFormatException(
+                $"expected a built-in kind, found apiVersion \"{named.ApiVersion}\" and kind \"{named.Kind}\"; "
+                + $"read it as its own class instead of {declared.Name}");
+        return declared == typeof(PartialObjectMetadata) ? PartialObjectMetadata.Describe(kind) : kind;
+    }
+}
