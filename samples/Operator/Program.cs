@@ -1,8 +1,20 @@
 // An operator with a kind of its own: every Greeting gets a config map with its text, and keeps it.
 using Keelson.Operators;
 using Keelson.Samples.Operator;
-using Microsoft.Extensions.Hosting;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 
-var builder = Host.CreateApplicationBuilder();
-Greeter.AddTo(builder.Services.AddOperator("greeter", options => options.Kubeconfig = args.FirstOrDefault()));
-await builder.Build().RunAsync();
+var builder = WebApplication.CreateSlimBuilder(args);
+var settings = builder.Configuration;
+Greeter.AddTo(builder.Services.AddOperator("greeter", options => options.Kubeconfig = settings["kubeconfig"]));
+builder.Services.AddHealthChecks().AddOperatorCheck();
+
+await using var app = builder.Build();
+if (settings["manifests"] is { } image)
+{
+    app.WriteOperatorManifests(Console.Out, new() { Image = image, HealthPath = "/healthz" });
+    return;
+}
+
+app.MapHealthChecks("/healthz");
+await app.RunAsync();

@@ -25,4 +25,9 @@ internal interface ITestClock
 
     /// <summary>The clock waits for the responses and events that the scheduler's tasks expect from it.</summary>
     IApiConnection Track(IApiConnection connection);
+
+    /// <summary>Tells the test how work has ended, so that a wait which times out can show why.</summary>
+    /// <param name="work">Equal for each attempt: "Greeter for Greeting default/hi".</param>
+    /// <param name="failure">Null after a success.</param>
+    void Report(string work, Exception? failure);
 }

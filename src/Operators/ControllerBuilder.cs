@@ -23,7 +23,13 @@ public sealed class ControllerBuilder<T>
     /// <summary>Also reconciles an object when one changes whose owner references name it as the controller.</summary>
     /// <inheritdoc cref="OperatorBuilder.For" path="/param"/>
     public ControllerBuilder<T> Owns<TOwned>(Func<TOwned, TOwned, bool>? filter = null)
-        where TOwned : KubernetesObject, IDescribedKind => Watches(static (owned, _) => ControllerOf(owned), filter);
+        where TOwned : KubernetesObject, IDescribedKind
+    {
+        _operator.Allow<TOwned>("create", "delete", "patch", "update");
+        // OwnerReferencesPermissionEnforcement asks for this right when a dependent blocks its owner's deletion.
+        _operator.AllowSubresource<T>("finalizers", "update");
+        return Watches(static (owned, _) => ControllerOf(owned), filter);
+    }
 
     /// <summary>Also reconciles the objects that a change of another kind concerns.</summary>
     /// <param name="map">
@@ -58,6 +64,7 @@ public sealed class ControllerBuilder<T>
             throw new ArgumentException($"expected a new name like example.com/bucket, found \"{name}\"", nameof(name));
         }
 
+        _operator.Allow<T>("patch");
         _operator.Services.TryAddScoped<TFinalizer>();
         return this;
     }
@@ -72,6 +79,7 @@ public sealed class ControllerBuilder<T>
         _model.Reconciler = _model.Reconciler is null
             ? static scope => scope.GetRequiredService<TReconciler>()
             : throw new InvalidOperationException($"begin another controller with For<{typeof(T).Name}>()");
+        _model.Name = typeof(TReconciler).Name;
         _model.Workers = workers;
         _operator.Services.TryAddScoped<TReconciler>();
         return _operator;

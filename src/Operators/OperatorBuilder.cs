@@ -39,7 +39,22 @@ public sealed class OperatorBuilder
 
         _model.Caches.Add(static caches => caches.For<T>());
         Services.TryAddSingleton(static provider => provider.GetRequiredService<OperatorCaches>().For<T>().Lister);
-        return this;
+        return Allow<T>("get", "list", "watch");
+    }
+
+    /// <summary>Adds rights to the operator's manifests, beyond those that follow from the other calls.</summary>
+    /// <param name="verbs">RBAC's verbs: "get", "delete".</param>
+    /// <exception cref="ArgumentException">There is no verb, or one is not a word in lower case.</exception>
+    public OperatorBuilder Allow<T>(params string[] verbs)
+        where T : KubernetesObject, IDescribedKind => Add(T.Definition, verbs, subresource: null);
+
+    /// <summary>Like <see cref="Allow"/>, for a subresource such as "scale" or "eviction".</summary>
+    /// <inheritdoc cref="Allow" path="/exception"/>
+    public OperatorBuilder AllowSubresource<T>(string subresource, params string[] verbs)
+        where T : KubernetesObject, IDescribedKind
+    {
+        ArgumentException.ThrowIfNullOrEmpty(subresource);
+        return Add(T.Definition, verbs, subresource);
     }
 
     /// <summary>Caches a kind with an index, for <see cref="ILister{T}.ByIndex"/>.</summary>
@@ -58,8 +73,30 @@ public sealed class OperatorBuilder
     public ControllerBuilder<T> For<T>(Func<T, T, bool>? filter = null)
         where T : KubernetesObject, IDescribedKind
     {
+        if (T.Definition.Subresources.Contains("status"))
+        {
+            AllowSubresource<T>("status", "patch", "update");
+        }
+
         var controller = new ControllerModel<T>();
         _model.Controllers.Add(provider => new ReconcileLoop<T>(provider, controller));
         return new ControllerBuilder<T>(this, controller).Watches(static (own, _) => [ObjectKey.Of(own)], filter);
+    }
+
+    private OperatorBuilder Add(KindDescription kind, string[] verbs, string? subresource)
+    {
+        ArgumentNullException.ThrowIfNull(verbs);
+        // A server accepts any text as a verb, so "get, list" would only fail in the pod.
+        if (verbs.Length == 0 || !verbs.All(IsVerb))
+        {
+            throw new ArgumentException(
+                $"expected verbs such as \"get\", \"list\", found \"{string.Join("\", \"", verbs)}\"", nameof(verbs));
+        }
+
+        _model.Rights.Add(new OperatorRight(kind, [.. verbs], subresource));
+        return this;
+
+        static bool IsVerb(string verb) => verb is { Length: > 0 }
+            && verb.All(static letter => char.IsAsciiLetterLower(letter) || letter is '*' or '-' or ':');
     }
 }

@@ -1,14 +1,18 @@
+using System.Diagnostics.Metrics;
 using Keelson.Client.Caches;
 using Keelson.Client.Events;
+using Keelson.Operators.Manifests;
 using Keelson.Operators.Running;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Keelson.Operators;
 
-/// <summary>Adds an operator to a host.</summary>
+/// <summary>Adds an operator to a host, and ships it.</summary>
 public static class OperatorExtensions
 {
     /// <summary>
@@ -32,6 +36,35 @@ public static class OperatorExtensions
         return new OperatorBuilder(services, model);
     }
 
+    /// <summary>
+    /// Adds a check that fails before the operator's caches are filled, after it has stopped, and while a reconcile is
+    /// <see cref="OperatorOptions.StuckAfter">stuck</see>. It is degraded while a cache cannot follow the server.
+    /// </summary>
+    public static IHealthChecksBuilder AddOperatorCheck(
+        this IHealthChecksBuilder builder,
+        string name = "operator",
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null) =>
+        builder.Add(new HealthCheckRegistration(
+            name, static provider => new OperatorHealthCheck(provider, ModelOf(provider)), failureStatus, tags));
+
+    /// <summary>
+    /// Writes the operator's definitions, service account, roles, bindings and Deployment as YAML. The host need not be
+    /// started, and no cluster is asked. Its <see cref="OperatorOptions"/> must be those that the pod will have.
+    /// </summary>
+    /// <exception cref="ArgumentException">The operator cannot run like that; nothing was written.</exception>
+    /// <exception cref="InvalidOperationException">The host has no operator.</exception>
+    public static void WriteOperatorManifests(this IHost host, TextWriter output, OperatorDeployment deployment)
+    {
+        ArgumentNullException.ThrowIfNull(output);
+        ArgumentNullException.ThrowIfNull(deployment);
+        OperatorOptions options = host.Services.GetRequiredService<IOptions<OperatorOptions>>().Value;
+        output.Write(new OperatorManifests(ModelOf(host.Services), options, deployment).ToYaml());
+    }
+
+    private static OperatorModel ModelOf(IServiceProvider services) => services.GetService<OperatorModel>()
+        ?? throw new InvalidOperationException("this host has no operator; call AddOperator on its services");
+
     private static OperatorModel Register(IServiceCollection services, string name)
     {
         ArgumentNullException.ThrowIfNull(name);
@@ -51,6 +84,9 @@ public static class OperatorExtensions
             provider.GetRequiredService<TimeProvider>(),
             new DetailLogger(provider.GetRequiredService<ILogger<EventRecorder>>())));
         services.AddSingleton(provider => new OperatorCaches(provider, model));
+        services.AddSingleton(static _ => new OperatorState());
+        services.AddSingleton(static provider =>
+            new OperatorMetrics(provider.GetService<IMeterFactory>(), provider.GetRequiredService<OperatorState>()));
         services.AddHostedService(provider => new OperatorService(provider, model));
         return model;
     }

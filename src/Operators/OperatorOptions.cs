@@ -19,4 +19,7 @@ public sealed class OperatorOptions
 
     /// <summary>How long installing definitions and filling caches may take before the host's start fails.</summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromMinutes(2);
+
+    /// <summary>The health check fails while one reconcile has run for longer than this; null for no limit.</summary>
+    public TimeSpan? StuckAfter { get; set; }
 }

@@ -9,7 +9,8 @@ public sealed partial class TestCluster
     /// <param name="condition">Null to wait only for its existence. It is polled, so it may miss a brief state.</param>
     /// <param name="description">The condition in messages; by default its source text.</param>
     /// <exception cref="TimeoutException">
-    /// <see cref="TestClusterOptions.WaitTimeout"/> has passed. The message has the last state and recent events.
+    /// <see cref="TestClusterOptions.WaitTimeout"/> has passed. The message has the last state, recent events,
+    /// and the exceptions of reconcilers that use the <see cref="Clock"/>.
     /// </exception>
     public async Task<T> WaitForAsync<T>(
         string space,

@@ -35,8 +35,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         (_host, _folder, _clock) = (host, folder, clock);
         Client = CreateClient(ClusterFolder.Admin, ClusterFolder.AdminGroup);
         _watches = new ClusterWatches(host, clock);
-        _poller = new ConditionPoller(Client, waitTimeout);
-        _ownPoller = new ConditionPoller(Client, WorkTimeout);
+        _poller = new ConditionPoller(Client, clock.Failures, waitTimeout);
+        _ownPoller = new ConditionPoller(Client, clock.Failures, WorkTimeout);
     }
 
     /// <summary>An administrator's client.</summary>

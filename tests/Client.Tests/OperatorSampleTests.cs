@@ -32,7 +32,8 @@ public sealed partial class OperatorSampleTests
         await using TestServer server = await TestServer.StartAsync();
         ApiClient client = server.Connect();
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        using var sample = KeelsonProcess.StartSample("Operator", server.KubeconfigPath);
+        using var sample = KeelsonProcess.StartSample(
+            "Operator", "--kubeconfig", server.KubeconfigPath, "--urls", "http://127.0.0.1:0");
         while (!(await client.DiscoverAsync(limit.Token)).Any(static kind => kind.Name == nameof(Greeting)))
         {
             await Task.Delay(20, limit.Token);

@@ -45,7 +45,12 @@ internal sealed class Reflector<T>(
     /// <summary>The version with which the current watch passes that barrier; null if it does not.</summary>
     private long? _barrierVersion;
 
+    private volatile Exception? _failure;
+
     public RevisionBarriers Barriers { get; } = new();
+
+    /// <summary>Why the cache does not follow the server; null from the moment that another watch is tried.</summary>
+    public Exception? Failure => _failure;
 
     private bool IsBehindBarrier => !Barriers.HasPassed(_barrier);
 
@@ -192,6 +197,7 @@ internal sealed class Reflector<T>(
             }
             catch (Exception exception) when (MayResume(exception) && !cancellation.IsCancellationRequested)
             {
+                _failure = exception;
                 logger.WatchDelayed(request.Kind.ToString(), exception.Message);
                 await Task.Delay(_backoff.Next(), time, cancellation);
             }
@@ -203,6 +209,7 @@ internal sealed class Reflector<T>(
     {
         long start = time.GetTimestamp();
         bool isEmpty = true;
+        _failure = null;
         try
         {
             await foreach (WatchEvent<KubernetesObject> next in connection.WatchAsync(NextWatch(), cancellation))
@@ -255,6 +262,7 @@ internal sealed class Reflector<T>(
         }
         else
         {
+            _failure = exception;
             logger.ReflectorFailed(request.Kind.ToString(), exception.Message);
         }
     }

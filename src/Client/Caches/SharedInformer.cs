@@ -69,6 +69,9 @@ public sealed class SharedInformer<T> : IInformer
     /// </summary>
     public long ReachedVersion => HasSynced ? _cache.Version.Reached : 0;
 
+    /// <inheritdoc cref="Reflector{T}.Failure"/>
+    internal Exception? Failure => _reflector.Failure;
+
     internal Indexer<T> Indexer => _cache.Objects;
 
     /// <summary>Lets <see cref="ILister{T}.ByIndex"/> find objects by values that are computed from them.</summary>

@@ -11,5 +11,8 @@ internal sealed class ControllerModel<T>
 
     public Func<IServiceProvider, IReconciler<T>>? Reconciler { get; set; }
 
+    /// <summary>The name of the reconciler's class.</summary>
+    public string Name { get; set; } = "";
+
     public int Workers { get; set; }
 }

@@ -12,6 +12,8 @@ internal sealed class OperatorModel(string name)
     /// <summary>Label selectors, by the class of their kind.</summary>
     public Dictionary<Type, string> Selectors { get; } = [];
 
+    public List<OperatorRight> Rights { get; } = [];
+
     public List<Action<OperatorCaches>> Caches { get; } = [];
 
     public List<Func<IServiceProvider, IReconcileLoop>> Controllers { get; } = [];

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Keelson.Base.Tasks;
 using Keelson.Client.Caches;
 using Keelson.Client.Elections;
@@ -17,6 +18,7 @@ internal sealed class OperatorService(IServiceProvider services, OperatorModel m
     private readonly ApiClient _client = services.GetRequiredService<ApiClient>();
     private readonly TimeProvider _time = services.GetRequiredService<TimeProvider>();
     private readonly OperatorCaches _caches = services.GetRequiredService<OperatorCaches>();
+    private readonly OperatorState _state = services.GetRequiredService<OperatorState>();
     private readonly CancellationTokenSource _stop = new();
     private readonly List<IReconcileLoop> _loops = [];
     private Task _running = Task.CompletedTask;
@@ -57,12 +59,15 @@ internal sealed class OperatorService(IServiceProvider services, OperatorModel m
 
     private async Task RunAsync(TaskCompletionSource started)
     {
+        // A span around the host's start would otherwise be the parent of every reconcile.
+        Activity.Current = null;
         await using SharedInformers informers = _caches.Informers;
         try
         {
             model.Caches.ForEach(add => add(_caches));
             model.Controllers.ForEach(create => _loops.Add(create(services)));
             await PrepareAsync();
+            _state.Loops = _loops;
             started.SetResult();
             await (_options.LeaderElection ? CampaignAsync() : ReconcileAsync(_stop.Token));
         }
@@ -72,6 +77,7 @@ internal sealed class OperatorService(IServiceProvider services, OperatorModel m
         }
         finally
         {
+            _state.Loops = null;
             _loops.ForEach(static loop => loop.Dispose());
         }
     }

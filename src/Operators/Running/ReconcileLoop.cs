@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
@@ -25,6 +27,8 @@ internal sealed class ReconcileLoop<T> : IReconcileLoop
     private readonly ILogger _logger;
     private readonly ILister<T> _cache;
     private readonly Workqueue<ObjectKey> _queue;
+    private readonly OperatorMetrics _metrics;
+    private readonly ConcurrentDictionary<ObjectKey, long> _active = new();
     private bool _isLeading;
 
     public ReconcileLoop(IServiceProvider services, ControllerModel<T> model)
@@ -38,11 +42,22 @@ internal sealed class ReconcileLoop<T> : IReconcileLoop
         _client = services.GetRequiredService<ApiClient>();
         _time = services.GetRequiredService<TimeProvider>();
         _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger($"Keelson.Operators.{T.Definition.Name}");
+        _metrics = services.GetRequiredService<OperatorMetrics>();
         _queue = new Workqueue<ObjectKey>(_time);
         OperatorCaches caches = services.GetRequiredService<OperatorCaches>();
         _cache = caches.For<T>().Lister;
         model.Sources.ForEach(connect => connect(caches, Enqueue));
     }
+
+    public string Name => _model.Name;
+
+    public KindDescription Kind => T.Definition;
+
+    public bool IsLeading => Volatile.Read(ref _isLeading);
+
+    public int Waiting => _queue.Count;
+
+    public IReadOnlyDictionary<ObjectKey, long> Active => _active;
 
     public async Task RunAsync(CancellationToken term)
     {
@@ -61,7 +76,7 @@ internal sealed class ReconcileLoop<T> : IReconcileLoop
     /// <summary>A standby would collect keys for ever. Its term begins with all objects.</summary>
     private void Enqueue(ObjectKey key)
     {
-        if (Volatile.Read(ref _isLeading))
+        if (IsLeading)
         {
             _queue.Add(key);
         }
@@ -72,17 +87,20 @@ internal sealed class ReconcileLoop<T> : IReconcileLoop
         // A reconciler that never waits must not hold up the other workers' start, or the renewal of the lease.
         await Task.Yield();
         using IDisposable? hold = _time.Hold();
+        if (_cache.Find(key.Namespace, key.Name) is not { } cached)
+        {
+            ReportToTest(key, failure: null);
+            return;
+        }
+
+        using Activity? span = ReconcileSpans.Start(this, cached);
+        long start = _active[key] = _time.GetTimestamp();
+        string outcome = "cancelled";
         try
         {
-            if (_cache.Find(key.Namespace, key.Name)?.Clone() is not T resource)
-            {
-                return;
-            }
-
-            await using AsyncServiceScope scope = _services.CreateAsyncScope();
-            ReconcileResult result = resource.Metadata.DeletionTimestamp is null
-                ? await ReconcileAsync(resource, scope.ServiceProvider, term)
-                : await FinalizeAsync(resource, scope.ServiceProvider, term);
+            ReconcileResult result = await CallAsync((T)cached.Clone(), term);
+            outcome = result.Delay is null ? "done" : "requeue";
+            ReportToTest(key, failure: null);
             if (result.Delay is { } delay && delay < DelayMax)
             {
                 _queue.AddAfter(key, delay);
@@ -91,15 +109,37 @@ internal sealed class ReconcileLoop<T> : IReconcileLoop
         catch (ApiException refusal) when (refusal.IsConflict && _queue.CountRetries(key) < QuietConflicts)
         {
             term.ThrowIfCancellationRequested();
-            _logger.ReconcileConflicted(T.Definition.Name, key);
+            outcome = "conflict";
+            _logger.ReconcileConflicted(Kind.Name, key);
+            ReportToTest(key, refusal);
             throw;
         }
         catch (Exception exception)
         {
             term.ThrowIfCancellationRequested();
-            _logger.ReconcileFailed(exception, T.Definition.Name, key);
+            outcome = "error";
+            _logger.ReconcileFailed(exception, Kind.Name, key);
+            span?.SetFailure(exception);
+            ReportToTest(key, exception);
             throw;
         }
+        finally
+        {
+            _active.TryRemove(key, out _);
+            span?.SetTag(OperatorMetrics.ResultTag, outcome);
+            _metrics.Record(this, outcome, _time.GetElapsedTime(start));
+        }
+    }
+
+    private void ReportToTest(ObjectKey key, Exception? failure) =>
+        (_time as ITestClock)?.Report($"{Name} for {Kind.Name} {key}", failure);
+
+    private async Task<ReconcileResult> CallAsync(T resource, CancellationToken term)
+    {
+        await using AsyncServiceScope scope = _services.CreateAsyncScope();
+        return resource.Metadata.DeletionTimestamp is null
+            ? await ReconcileAsync(resource, scope.ServiceProvider, term)
+            : await FinalizeAsync(resource, scope.ServiceProvider, term);
     }
 
     private async Task<ReconcileResult> ReconcileAsync(T resource, IServiceProvider scope, CancellationToken term)

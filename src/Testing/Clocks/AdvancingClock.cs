@@ -31,6 +31,8 @@ internal sealed class AdvancingClock : TimeProvider, ITestClock
 
     public WatchProgress Watches { get; } = new();
 
+    public ReconcileFailures Failures { get; } = new();
+
     public TimeProvider Steady { get; }
 
     public TimeProvider Heartbeat => _heartbeat;
@@ -54,6 +56,8 @@ internal sealed class AdvancingClock : TimeProvider, ITestClock
     public IDisposable Hold() => Work.Hold();
 
     public IApiConnection Track(IApiConnection connection) => new TrackedConnection(connection, Work, Watches);
+
+    public void Report(string work, Exception? failure) => Failures.Report(work, failure);
 
     /// <summary>One call at a time.</summary>
     /// <param name="settle">Waits until the cluster has nothing to do.</param>

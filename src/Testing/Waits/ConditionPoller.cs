@@ -2,14 +2,16 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Keelson.Base;
 using Keelson.Objects.CoreV1;
+using Keelson.Testing.Clocks;
 
 namespace Keelson.Testing.Waits;
 
 /// <summary>Reads something until it is as wanted, and otherwise explains what it was.</summary>
 /// <param name="timeout">In real time.</param>
-internal sealed class ConditionPoller(ApiClient client, TimeSpan timeout)
+internal sealed class ConditionPoller(ApiClient client, ReconcileFailures failing, TimeSpan timeout)
 {
     private const int EventsMax = 10;
+    private const int FailuresMax = 5;
 
     private static readonly ExponentialBackoff Delays = new(RetryDelays.UntilThreadActs, RetryDelays.WithinRequest);
 
@@ -51,12 +53,19 @@ internal sealed class ConditionPoller(ApiClient client, TimeSpan timeout)
                     : state is null ? "It does not exist."
                     : $"Last state:\n{StateText.Of(state)}";
                 string events = await DescribeEventsAsync(state as KubernetesObject, cancellation);
-                throw new TimeoutException($"Waited {timeout.TotalSeconds} s for {goal}. {last}{events}", error);
+                (string Work, Exception Failure)[] failures = failing.List();
+                throw new TimeoutException(
+                    $"Waited {timeout.TotalSeconds} s for {goal}. {last}{events}{Describe(failures)}",
+                    error ?? failures.FirstOrDefault().Failure);
             }
 
             await Task.Delay(delay, cancellation);
         }
     }
+
+    private static string Describe((string Work, Exception Failure)[] failures) =>
+        string.Concat(failures.Take(FailuresMax).Select(static each => $"\n{each.Work} threw {each.Failure}"))
+        + (failures.Length > FailuresMax ? $"\n{failures.Length - FailuresMax} more are failing." : "");
 
     private static async Task<(T, Exception?)> TryReadAsync<T>(
         Func<CancellationToken, Task<T>> read, CancellationToken cancellation)

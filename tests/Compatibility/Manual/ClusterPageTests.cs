@@ -63,11 +63,14 @@ internal sealed partial class ClusterPageTests : PageFixture
         string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
         string build = Path.Combine(PeerPrograms.Root, "artifacts/bin/Keelson.Samples.Operator", configuration);
         string[] account = [.. operators.Section("In a pod").Commands];
+        machine.Replacements["dotnet run --project samples/Operator -- --manifests"] =
+            $"dotnet '{build}/Keelson.Samples.Operator.dll' --manifests";
         machine.Run([InClone, .. account, .. MountAccount]);
-        machine.Replacements["dotnet run --project samples/Operator data/admin.kubeconfig"] =
+        machine.Replacements["dotnet run --project samples/Operator -- --kubeconfig data/admin.kubeconfig"] =
             $"{AsInAPod} dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
         string output = machine.Run([InClone, .. operators.Commands.Except(account)]);
         Assert.That(WithoutNumbers(output.Split('\n')), Is.SupersetOf(WithoutNumbers(operators.Output)));
+        machine.Await("curl -fsS http://127.0.0.1:5000/healthz");
     }
 
     [Test]
