@@ -34,6 +34,9 @@ find_missing() {
         need readelf binutils
         need git git
     fi
+    if has_part wine && [ "$(uname -m)" = x86_64 ]; then
+        need wine wine wine64
+    fi
     starts_peers || return 0
     need curl curl
     need openssl openssl

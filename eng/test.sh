@@ -7,8 +7,9 @@
 source "$(dirname "$0")/environment.sh"
 source eng/prerequisites.sh
 source eng/suites.sh
+source eng/portable.sh
 
-all_parts=(basic lint system slow simulation native packages)
+all_parts=(basic lint system slow simulation portable wine native packages)
 
 has_part() { [[ " ${parts[*]} " = *" $1 "* ]]; }
 
@@ -25,7 +26,7 @@ part_basic() {
     local marked='cat == Long || cat == System || cat == Slow || cat == Native || cat == Simulation || cat == Packages'
     local suites
     mapfile -t suites < <(suites_with '\[(Test|TestCase|TestCaseSource)\b')
-    run_suites "cat == Basic || !($marked)" "${suites[@]}"
+    run_suites "cat == Basic || !($marked || cat == Wine)" "${suites[@]}"
 }
 
 # The analyzers have run with the build.

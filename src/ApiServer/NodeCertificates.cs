@@ -61,7 +61,8 @@ public sealed class NodeCertificates : IDisposable
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(
             new X509EnhancedKeyUsageExtension([new Oid(Authority.ServerAuthentication)], critical: false));
-        X509Certificate2 own = request.CreateSelfSigned(now.AddHours(-1), now.AddYears(ValidityYears));
+        X509Certificate2 own = TlsKeys.MakeUsable(
+            request.CreateSelfSigned(now.AddHours(-1), now.AddYears(ValidityYears)));
         var context = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true);
         return new NodeCertificates(() => context, Read(authorities), time);
     }

@@ -1,6 +1,6 @@
 namespace Keelson.Base;
 
-/// <summary>Chooses between Linux's system calls and their slower equivalents in .NET.</summary>
+/// <summary>Chooses between Linux's system calls and the portable path of Windows and macOS.</summary>
 internal static class Platform
 {
     /// <summary>The switch lets tests on Linux take the path of other systems.</summary>

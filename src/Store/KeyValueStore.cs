@@ -63,12 +63,6 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
     private KeyValueStore(string directory, StoreOptions options, Func<StoreOptions, StoreEngine> open)
     {
-        if (!OperatingSystem.IsLinux())
-        {
-            throw new PlatformNotSupportedException(
-                "Keelson.Store needs Linux, also in memory; on Windows and macOS use a container or WSL");
-        }
-
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         StoreEngine engine = _owned = open(WithReports(options));
@@ -116,7 +110,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// <exception cref="StoreDamageException">Durable data is damaged. Nothing was changed.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store. Nothing was changed.</exception>
     /// <exception cref="ArgumentException">Some sizes do not fit together.</exception>
-    /// <exception cref="PlatformNotSupportedException">This is not Linux.</exception>
+    /// <exception cref="PlatformNotSupportedException">This is not Linux, Windows or macOS.</exception>
     public static KeyValueStore Open(string directory, StoreOptions? options = null)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
@@ -136,7 +130,6 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// for tests and caches.
     /// </summary>
     /// <exception cref="ArgumentException">Some sizes do not fit together.</exception>
-    /// <exception cref="PlatformNotSupportedException">This is not Linux.</exception>
     public static KeyValueStore OpenInMemory(StoreOptions? options = null) =>
         Open(new MemoryDisk(), InMemory(options ?? new StoreOptions()));
 

@@ -176,7 +176,7 @@ public sealed partial class StoreNode
             Directories = OpenDirectoryIds(directory, start.Origin.Identity),
         };
         OpenMember(
-            start, PeerSecurity, () => new WatchedDisk(LogDirectory.Open(directory, FileCalls), _disk.Calls), started);
+            start, PeerSecurity, () => new WatchedDisk(LogDirectory.Open(directory, OpenDisk), _disk.Calls), started);
     }
 
     /// <summary>A member that has lost the file of its peers must not take itself for the only one.</summary>
@@ -186,7 +186,7 @@ public sealed partial class StoreNode
 
     private DirectoryIds OpenDirectoryIds(string directory, NodeIdentity identity)
     {
-        using IOwnedDisk disk = LogDirectory.Open(directory, FileCalls);
+        using IOwnedDisk disk = LogDirectory.Open(directory, OpenDisk);
         bool isEmpty = disk.List().All(static name => name == IdentityFile.FileName || !DamagedFiles.HasData(name));
         return new DirectoryIds(directory, identity.Member, isEmpty, _logger);
     }
@@ -275,8 +275,8 @@ public sealed partial class StoreNode
 
     private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)
     {
-        using var disk = RealDisk.Open(directory, FileCalls);
-        if (disk.FindMissingFastPath() is { } missing)
+        using IOwnedDisk disk = OpenDisk(directory);
+        if (disk is LinuxDisk linux && linux.FindMissingFastPath() is { } missing)
         {
             _logger.SlowFileSystem(directory, missing);
         }

@@ -97,8 +97,8 @@ public sealed partial class StoreNode : IAsyncDisposable
     /// <summary>Whether this member is the Raft leader.</summary>
     internal bool IsLeader => _member?.Replica.Status.Role == RaftRole.Leader;
 
-    private IFileCalls FileCalls =>
-        _options.UnsafeNoFsync ? new UnsyncedFileCalls(_options.FileCalls) : _options.FileCalls;
+    private Func<string, IOwnedDisk> OpenDisk =>
+        _options.OpenDisk ?? (_options.UnsafeNoFsync ? RealDisk.OpenUnsynced : RealDisk.Open);
 
     /// <summary>
     /// Null when the node could not start: the log says why. Also null when <paramref name="stopping"/> came first: a

@@ -13,19 +13,19 @@ public sealed class PolledStreamTests
     [Test]
     public async Task Read_ThatContinuesAtOnce_GoesOnOnTheThreadThatWaited()
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(SocketPoller.Clients);
         Assert.That(await Task.Run(() => ThreadAfterReadAsync(pair)), Is.Not.EqualTo("keelson sockets"));
         pair.Stream.ContinuesAtOnce = true;
         Assert.That(await Task.Run(() => ThreadAfterReadAsync(pair)), Is.EqualTo("keelson sockets"));
     }
 
     [Test]
-    public async Task Reads_OfManyStreams_GetAllBytesInOrder()
+    public async Task Reads_OfManyStreams_GetAllBytesInOrder([Values] bool isPolled)
     {
         const int Rounds = 500;
         await Parallel.ForAsync(0, 32, async (number, cancellation) =>
         {
-            using Pair pair = await Pair.ConnectAsync();
+            using Pair pair = await Pair.ConnectAsync(isPolled);
             pair.Stream.ContinuesAtOnce = number % 2 == 0;
             var buffer = new byte[sizeof(int)];
             for (int round = 0; round < Rounds; round++)
@@ -39,9 +39,9 @@ public sealed class PolledStreamTests
     }
 
     [Test]
-    public async Task Read_ThatIsCancelled_LeavesTheBytesToTheNextOne()
+    public async Task Read_ThatIsCancelled_LeavesTheBytesToTheNextOne([Values] bool isPolled)
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         using var source = new CancellationTokenSource();
         var buffer = new byte[8];
         Task<int> read = pair.Stream.ReadAsync(buffer, source.Token).AsTask();
@@ -52,9 +52,9 @@ public sealed class PolledStreamTests
     }
 
     [Test]
-    public async Task Read_WithoutABuffer_WaitsForBytesAndTakesNone()
+    public async Task Read_WithoutABuffer_WaitsForBytesAndTakesNone([Values] bool isPolled)
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         Task<int> read = pair.Stream.ReadAsync(Memory<byte>.Empty).AsTask();
         Assert.That(read.IsCompleted, Is.False);
         await pair.Client.SendAsync(new byte[3]);
@@ -63,9 +63,9 @@ public sealed class PolledStreamTests
     }
 
     [Test]
-    public async Task Read_WhenTheOtherSideEnds_Ends()
+    public async Task Read_WhenTheOtherSideEnds_Ends([Values] bool isPolled)
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         Task<int> read = pair.Stream.ReadAsync(new byte[8]).AsTask();
         pair.Client.Shutdown(SocketShutdown.Send);
         Assert.That(await read.WaitAsync(TimeLimit), Is.Zero);
@@ -73,9 +73,9 @@ public sealed class PolledStreamTests
 
     /// <summary>Both arrive as one event, and the read of the bytes does not fill its buffer.</summary>
     [Test]
-    public async Task Read_AfterTheLastBytesCameWithTheEnd_Ends([Values] bool hasWaited)
+    public async Task Read_AfterTheLastBytesCameWithTheEnd_Ends([Values] bool hasWaited, [Values] bool isPolled)
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         if (hasWaited)
         {
             await ThreadAfterReadAsync(pair);
@@ -89,10 +89,10 @@ public sealed class PolledStreamTests
     }
 
     [Test]
-    public async Task Reads_OfBytesThatArriveMeanwhile_MissNone([Values] bool continuesAtOnce)
+    public async Task Reads_OfBytesThatArriveMeanwhile_MissNone([Values] bool continuesAtOnce, [Values] bool isPolled)
     {
         const int Sends = 20_000;
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         pair.Stream.ContinuesAtOnce = continuesAtOnce;
         var reading = Task.Run(async () =>
         {
@@ -126,9 +126,9 @@ public sealed class PolledStreamTests
     }
 
     [Test]
-    public async Task Read_WhenTheSocketIsClosedHere_Fails([Values] bool isAborted)
+    public async Task Read_WhenTheSocketIsClosedHere_Fails([Values] bool isAborted, [Values] bool isPolled)
     {
-        using Pair pair = await Pair.ConnectAsync();
+        using Pair pair = await Pair.ConnectAsync(isPolled);
         Task<int> read = pair.Stream.ReadAsync(new byte[8]).AsTask();
         if (isAborted)
         {
@@ -140,6 +140,16 @@ public sealed class PolledStreamTests
             await pair.Stream.DisposeAsync();
         }
 
+        Assert.That(async () => await read.WaitAsync(TimeLimit), Throws.InstanceOf<IOException>());
+    }
+
+    [Test]
+    public async Task Read_WhenAbortedOnAnOpenSocket_Fails([Values] bool isPolled)
+    {
+        using Pair pair = await Pair.ConnectAsync(isPolled);
+        using var source = new CancellationTokenSource();
+        Task<int> read = pair.Stream.ReadAsync(new byte[8], source.Token).AsTask();
+        pair.Stream.Abort();
         Assert.That(async () => await read.WaitAsync(TimeLimit), Throws.InstanceOf<IOException>());
     }
 
@@ -220,14 +230,17 @@ public sealed class PolledStreamTests
 
     private sealed record Pair(PolledStream Stream, Socket Client) : IDisposable
     {
-        public static async Task<Pair> ConnectAsync(SocketPoller? poller = null)
+        public static Task<Pair> ConnectAsync(bool isPolled) => ConnectAsync(isPolled ? SocketPoller.Clients : null);
+
+        /// <param name="poller">Null for the reads of Windows and macOS.</param>
+        public static async Task<Pair> ConnectAsync(SocketPoller? poller)
         {
             using var listener = new TcpListener(IPAddress.Loopback, 0);
             listener.Start();
             var client = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await client.ConnectAsync(listener.LocalEndpoint);
             Socket accepted = await listener.AcceptSocketAsync();
-            return new Pair(new PolledStream(accepted, ownsSocket: true, poller ?? SocketPoller.Clients), client);
+            return new Pair(new PolledStream(accepted, ownsSocket: true, poller), client);
         }
 
         public void Dispose()

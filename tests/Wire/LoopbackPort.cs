@@ -38,10 +38,15 @@ public static class LoopbackPort
     /// <summary>False if a program listens there, or a test has reserved it.</summary>
     public static bool TryReserve(int port)
     {
-        var reservation = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        // Only Linux has abstract names. Elsewhere the UDP port with the same number stands in.
+        EndPoint name = OperatingSystem.IsLinux()
+            ? new UnixDomainSocketEndPoint($"\0keelson-test-port-{port}")
+            : new IPEndPoint(IPAddress.Loopback, port);
+        SocketType type = OperatingSystem.IsLinux() ? SocketType.Stream : SocketType.Dgram;
+        var reservation = new Socket(name.AddressFamily, type, ProtocolType.Unspecified);
         try
         {
-            reservation.Bind(new UnixDomainSocketEndPoint($"\0keelson-test-port-{port}"));
+            reservation.Bind(name);
             // The probe does not listen: a child process being started briefly holds a copy, which would block the
             // port.
             using var probe = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

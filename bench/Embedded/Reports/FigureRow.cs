@@ -33,6 +33,9 @@ internal sealed record FigureRow(Figure Figure, string Name)
         new(Figure.ImportTime, "  µs a key"),
     ];
 
+    /// <summary>Whether more is better. All other figures are costs.</summary>
+    public bool IsRate => Figure is Figure.Puts or Figure.PutsByTasks or Figure.PutsByTasksWarm;
+
     /// <summary>Null for figures that only explain others.</summary>
     public Goal? Goal { get; private init; }
 }

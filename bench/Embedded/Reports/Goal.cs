@@ -19,6 +19,7 @@ internal sealed record Goal(string Text, Func<IReadOnlyDictionary<string, double
     /// <summary>A multiple of the best result among the stores that sync their writes.</summary>
     public static Goal OfBest(double times) => new(
         times > 1 ? $"≥ {times:N0} × the best that syncs" : "≥ the best that syncs",
-        values => values[Own] >= times * StoreKind.All.Where(kind => kind.Syncs && kind.Name != Own)
+        values => values[Own] >= times * StoreKind.All
+            .Where(kind => kind.Syncs && kind.Name is not (Own or StoreKind.Portable))
             .Max(kind => values.GetValueOrDefault(kind.Name)));
 }

@@ -5,18 +5,18 @@ namespace Keelson.Bench.Micro.Durable;
 /// <summary>A directory on the file system that the repository is on, gone at the end.</summary>
 internal sealed class DurableFolder : IDisposable
 {
-    private readonly Lazy<RealDisk> _disk;
+    private readonly Lazy<IOwnedDisk> _disk;
 
     public DurableFolder(string name)
     {
         Path = System.IO.Path.Combine(".state", "bench-micro", $"{name}-{Guid.NewGuid():N}");
         Directory.CreateDirectory(Path);
-        _disk = new Lazy<RealDisk>(() => RealDisk.Open(Path));
+        _disk = new Lazy<IOwnedDisk>(() => RealDisk.Open(Path));
     }
 
     public string Path { get; }
 
-    public RealDisk Disk => _disk.Value;
+    public IOwnedDisk Disk => _disk.Value;
 
     public void Dispose()
     {

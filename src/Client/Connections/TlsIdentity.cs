@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base;
 
 namespace Keelson.Client.Connections;
 
@@ -28,7 +29,9 @@ internal sealed record TlsIdentity(string CABundle, string Certificate, string K
         // Includes the intermediate certificates, which the server needs to build the chain to its CA.
         ClientCertificateContext = Certificate.Length > 0
             ? SslStreamCertificateContext.Create(
-                ReadCertificate(Certificate, Key), ReadAll(Certificate, "client certificate"), offline: true)
+                TlsKeys.MakeUsable(ReadCertificate(Certificate, Key)),
+                ReadAll(Certificate, "client certificate"),
+                offline: true)
             : null,
     };
 

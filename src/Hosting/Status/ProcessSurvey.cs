@@ -14,7 +14,7 @@ internal static class ProcessSurvey
 
     public static ProcessFacts? Find(string directory)
     {
-        using SafeFileHandle opened = RealDisk.OpenHandle(directory, LinuxCalls.ReadOnly);
+        using SafeFileHandle opened = LinuxDisk.OpenHandle(directory, LinuxCalls.ReadOnly);
         string real = TargetOf($"/proc/self/fd/{opened.DangerousGetHandle()}") ?? directory;
         string[] locks =
             [Path.Combine(real, MachineDirectory.LockFile), Path.Combine(real, "store", RealDisk.LockName)];

@@ -101,7 +101,9 @@ public sealed class CertificateFile<T>
     {
         try
         {
-            using FileStream file = File.OpenRead(path);
+            // On Windows, a reader that shares less would make the renewal of the file fail.
+            using var file = new FileStream(
+                path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             if (file.Length > BytesMax)
             {
                 throw new IOException($"file \"{path}\" exceeds {BytesMax} bytes limit");

@@ -41,7 +41,7 @@ public static class CertificatePem
     {
         try
         {
-            return X509Certificate2.CreateFromPem(certificates, key);
+            return TlsKeys.MakeUsable(X509Certificate2.CreateFromPem(certificates, key));
         }
         catch (ArgumentException exception)
         {

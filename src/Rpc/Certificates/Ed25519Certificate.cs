@@ -26,6 +26,13 @@ internal static partial class Ed25519Certificate
     public static SslStreamCertificateContext Create(
         X509Certificate2 own, X509Certificate2Collection intermediate, string keyText)
     {
+        if (!OperatingSystem.IsLinux())
+        {
+            throw new CryptographicException(
+                $"Ed25519 keys need Linux, found {RuntimeInformation.OSDescription}: use a certificate with an ECDSA "
+                + "or RSA key");
+        }
+
         SslStreamCertificateContext context = CreatePlaceholder();
         FieldInfo? target = typeof(SslStreamCertificateContext).GetField("<TargetCertificate>k__BackingField", Private);
         FieldInfo? chain =

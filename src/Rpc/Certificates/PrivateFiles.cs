@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Files that only their owner can read, in a directory that only the owner can enter.</summary>
@@ -38,6 +40,6 @@ public static class PrivateFiles
             stream.Flush(flushToDisk: true);
         }
 
-        File.Move(temporary, path, overwrite: true);
+        BusyFiles.Retry(() => File.Move(temporary, path, overwrite: true));
     }
 }

@@ -97,7 +97,7 @@ internal sealed class MetricSeries
     {
         foreach ((string labels, long value) in _measured)
         {
-            Sample(text, Name, labels).AppendLine(Render(value));
+            Sample(text, Name, labels).Append(Render(value)).Append('\n');
         }
 
         if (_isMissing)
@@ -108,7 +108,7 @@ internal sealed class MetricSeries
         if (_counts is null)
         {
             double value = Volatile.Read(ref _integer) + Volatile.Read(ref _sum);
-            Sample(text, Name, Labels).AppendLine(Render(value));
+            Sample(text, Name, Labels).Append(Render(value)).Append('\n');
             return;
         }
 
@@ -118,11 +118,11 @@ internal sealed class MetricSeries
         {
             total += Volatile.Read(ref _counts[index]);
             string bound = index < _bounds!.Length ? Render(_bounds[index]) : "+Inf";
-            Sample(text, Name + "_bucket", $"{Labels}{separator}le=\"{bound}\"").AppendLine(Render(total));
+            Sample(text, Name + "_bucket", $"{Labels}{separator}le=\"{bound}\"").Append(Render(total)).Append('\n');
         }
 
-        Sample(text, Name + "_sum", Labels).AppendLine(Render(Volatile.Read(ref _sum)));
-        Sample(text, Name + "_count", Labels).AppendLine(Render(total));
+        Sample(text, Name + "_sum", Labels).Append(Render(Volatile.Read(ref _sum))).Append('\n');
+        Sample(text, Name + "_count", Labels).Append(Render(total)).Append('\n');
     }
 
     private void AddToSum(double value)

@@ -7,7 +7,7 @@ public static class ProcessFiles
     private const string Limits = "/proc/self/limits";
 
     /// <summary>False where the system does not report it.</summary>
-    public static bool AreKnown => Directory.Exists(OpenFiles);
+    public static bool AreKnown => OperatingSystem.IsLinux() && Directory.Exists(OpenFiles);
 
     public static long CountOpen() => Directory.EnumerateFileSystemEntries(OpenFiles).LongCount();
 

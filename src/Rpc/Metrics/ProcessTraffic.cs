@@ -8,7 +8,7 @@ internal static class ProcessTraffic
     private const string Counts = "/proc/self/net/netstat";
     private const string Group = "IpExt:";
 
-    public static bool IsKnown => File.Exists(Counts);
+    public static bool IsKnown => OperatingSystem.IsLinux() && File.Exists(Counts);
 
     /// <summary>The count of this name; 0 if there is none.</summary>
     /// <remarks>Each group has two lines, one with names and one with values in the same order.</remarks>

@@ -35,7 +35,8 @@ internal static class ThreadTimes
     private static Dictionary<string, (string Name, long Nanoseconds)> Read()
     {
         Dictionary<string, (string, long)> threads = [];
-        foreach (string thread in Directory.Exists(Threads) ? Directory.EnumerateDirectories(Threads) : [])
+        bool areKnown = OperatingSystem.IsLinux() && Directory.Exists(Threads);
+        foreach (string thread in areKnown ? Directory.EnumerateDirectories(Threads) : [])
         {
             try
             {

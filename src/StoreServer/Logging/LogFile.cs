@@ -57,25 +57,39 @@ public sealed class LogFile : IDisposable
     /// <summary>A log collector may read by the group of a file that was made for it beforehand.</summary>
     private static void CopyPermissions(FileStream source, FileStream target)
     {
-        File.SetUnixFileMode(target.SafeFileHandle, File.GetUnixFileMode(source.SafeFileHandle));
-        LinuxCalls.CopyOwner(source.SafeFileHandle, target.SafeFileHandle);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(target.SafeFileHandle, File.GetUnixFileMode(source.SafeFileHandle));
+        }
+
+        if (OperatingSystem.IsLinux())
+        {
+            LinuxCalls.CopyOwner(source.SafeFileHandle, target.SafeFileHandle);
+        }
     }
 
     private FileStream Open()
     {
-        var file = new FileStream(
-            _path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Append,
-                Access = FileAccess.Write,
-                Share = FileShare.ReadWrite | FileShare.Delete,
-                // A line lost in a crash would be the one that explains it.
-                BufferSize = 0,
-                UnixCreateMode = _mode,
-            });
-        // .NET keeps an offset of its own, which would leave a hole after logrotate's copytruncate.
-        _ = LinuxCalls.TryAppendAlways(file.SafeFileHandle);
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.Append,
+            Access = FileAccess.Write,
+            Share = FileShare.ReadWrite | FileShare.Delete,
+            // A line lost in a crash would be the one that explains it.
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = _mode;
+        }
+
+        var file = new FileStream(_path, options);
+        if (OperatingSystem.IsLinux())
+        {
+            // .NET keeps an offset of its own, which would leave a hole after logrotate's copytruncate.
+            _ = LinuxCalls.TryAppendAlways(file.SafeFileHandle);
+        }
+
         return file;
     }
 

@@ -43,7 +43,7 @@ internal sealed class LogPlacement
         MemberOrigin marked = origin with { HasSeparateLog = _isSeparate };
         if (origin.HasSeparateLog != _isSeparate)
         {
-            using var disk = RealDisk.Open(_directory);
+            using IOwnedDisk disk = RealDisk.Open(_directory);
             IdentityFile.Write(disk, marked);
         }
 

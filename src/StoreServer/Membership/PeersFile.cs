@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Logging;
@@ -30,7 +31,7 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
     /// <summary>The file is only a hint, so a damaged line is skipped.</summary>
     public static IReadOnlyList<Peer> ReadFile(string? path) =>
     [
-        .. from line in File.Exists(path) ? File.ReadAllLines(path) : []
+        .. from line in File.Exists(path) ? BusyFiles.Retry(() => File.ReadAllLines(path)) : []
            let words = line.Split(' ')
            let id = ulong.TryParse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong value)
                ? value

@@ -70,8 +70,8 @@ public sealed record StoreServerOptions
     /// <summary>For tests: the name server to ask instead of the machine's.</summary>
     internal System.Net.IPEndPoint? DiscoveryNameServer { get; init; }
 
-    /// <summary>For tests: the system calls of the member's files.</summary>
-    internal Store.Host.Disk.IFileCalls FileCalls { get; init; } = Store.Host.Disk.LinuxFileCalls.Instance;
+    /// <summary>For tests: opens the member's directories.</summary>
+    internal Func<string, Store.Host.Disk.IOwnedDisk>? OpenDisk { get; init; }
 
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 

@@ -34,7 +34,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
             return;
         }
 
-        using var disk = RealDisk.Open(directory);
+        using IOwnedDisk disk = RealDisk.Open(directory);
         // With etcd's files, the takeover decides who the member is.
         bool isOfEtcd = Directory.Exists(Path.Combine(directory, "member")) && !disk.List().Any(DamagedFiles.HasData);
         if (options.ForceNewCluster && !isOfEtcd && !disk.List().Any(MayHaveWrites))
@@ -77,7 +77,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
     /// <summary>Null if the directory no longer says who the member was.</summary>
     public NodeIdentity? FindIdentity()
     {
-        using var disk = RealDisk.Open(directory);
+        using IOwnedDisk disk = RealDisk.Open(directory);
         return IdentityFile.IsWhole(disk) ? IdentityFile.TryRead(disk)?.Identity : null;
     }
 
@@ -94,7 +94,7 @@ internal sealed class LostLog(string directory, StoreServerOptions options)
     /// <summary>Sets the old member's files aside, and gives the directory to its successor.</summary>
     public void HandTo(MemberOrigin successor, string cause)
     {
-        using var disk = RealDisk.Open(directory);
+        using IOwnedDisk disk = RealDisk.Open(directory);
         Note(directory, cause);
         LogDirectory.Abandon(disk, directory, options.LogDirectory);
         DamagedFiles.SetAllAside(disk);

@@ -146,7 +146,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
             ConsistentIndex = new LogIndex(First),
             Term = new Term(First),
         });
-        using var disk = RealDisk.Open(folder);
+        using IOwnedDisk disk = RealDisk.Open(folder);
         using IDiskFile file = disk.Open("db", DiskOpenMode.New);
         var piece = new byte[PieceBytes];
         long length = 0;

@@ -203,7 +203,7 @@ public sealed class EtcdVersionRestoreTests : IDisposable
 
     private void RequireNoFaults()
     {
-        using RealDisk disk = RealDisk.Open(Target);
+        using IOwnedDisk disk = RealDisk.Open(Target);
         Assert.That(StoreVerification.Run(disk, static _ => { }), Is.Empty);
     }
 }

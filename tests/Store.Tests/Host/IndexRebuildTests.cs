@@ -39,7 +39,7 @@ public sealed class IndexRebuildTests
             await store.PutAsync("after", "the rebuild");
         }
 
-        using var disk = RealDisk.Open(_folder);
+        using IOwnedDisk disk = RealDisk.Open(_folder);
         Assert.That(StoreVerification.Run(disk, static _ => { }), Is.Empty);
     }
 

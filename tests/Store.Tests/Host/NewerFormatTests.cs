@@ -225,7 +225,7 @@ public sealed class NewerFormatTests : IDisposable
 
     private static string NewestRoot(string directory)
     {
-        using RealDisk disk = RealDisk.Open(directory);
+        using IOwnedDisk disk = RealDisk.Open(directory);
         return RootSlots.FileName(RootSlots.Read(disk)[0].Sequence);
     }
 
@@ -267,7 +267,7 @@ public sealed class NewerFormatTests : IDisposable
 
     private static void Verify(string directory)
     {
-        using RealDisk disk = RealDisk.Open(directory);
+        using IOwnedDisk disk = RealDisk.Open(directory);
         StoreVerification.Run(disk, static _ => { });
     }
 

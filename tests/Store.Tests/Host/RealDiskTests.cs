@@ -5,8 +5,11 @@ using Keelson.Store.Tests.Log;
 
 namespace Keelson.Store.Tests.Host;
 
+/// <summary>Goal: both real disks keep the promises of <see cref="IDisk"/>.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
 [System.Runtime.Versioning.SupportedOSPlatform("linux")]
-public sealed class RealDiskTests
+public sealed class RealDiskTests(bool isPortable)
 {
     private string _directory = "";
 
@@ -19,7 +22,7 @@ public sealed class RealDiskTests
     [Test]
     public void File_WrittenInEachWay_ReadsBack()
     {
-        using var disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = Open(_directory);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         file.Write(0, LogPayload.Of(1, 10_000));
         file.WriteDurable(5000, LogPayload.Of(2, 10_000));
@@ -37,11 +40,11 @@ public sealed class RealDiskTests
     [Test]
     public void WriteDurable_AfterRename_WritesTheSameFile()
     {
-        using var disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = Open(_directory);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         disk.Rename("a", "b");
         file.WriteDurable(0, [1, 2, 3]);
-        Assert.That(((RealDiskFile)file).WritesDurablyInOneCall, Is.True);
+        Assert.That(file is LinuxDiskFile { WritesDurablyInOneCall: true }, Is.EqualTo(!isPortable));
         using IDiskFile renamed = disk.Open("b", DiskOpenMode.Existing);
         Assert.That(renamed.Length, Is.EqualTo(3));
     }
@@ -49,7 +52,7 @@ public sealed class RealDiskTests
     [Test]
     public void Directory_FilesCreatedRenamedDeleted_ListsTheRestInOrder()
     {
-        using var disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = Open(_directory);
         foreach (string name in new[] { "c", "B", "a", "d" })
         {
             disk.Open(name, DiskOpenMode.New).Dispose();
@@ -63,19 +66,21 @@ public sealed class RealDiskTests
     }
 
     [Test]
-    public void Delete_FileOpen_StaysReadable()
+    public void Delete_FileOpen_StaysReadable_AndFreesItsName()
     {
-        using var disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = Open(_directory);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         file.Write(0, [1, 2, 3]);
         disk.Delete("a");
+        Assert.That(disk.List(), Is.Empty);
+        disk.Open("a", DiskOpenMode.New).Dispose();
         Assert.That(file.Read(0, new byte[8]), Is.EqualTo(3));
     }
 
     [Test]
     public void Open_WrongMode_IsNotFoundOrExists()
     {
-        using var disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = Open(_directory);
         disk.Open("a", DiskOpenMode.New).Dispose();
         Assert.That(ErrorOf(() => disk.Open("a", DiskOpenMode.New)), Is.EqualTo(DiskError.Exists));
         Assert.That(ErrorOf(() => disk.Open("b", DiskOpenMode.Existing)), Is.EqualTo(DiskError.NotFound));
@@ -100,7 +105,7 @@ public sealed class RealDiskTests
         });
         while (!starting.IsCompleted)
         {
-            var disk = RealDisk.Open(_directory);
+            IOwnedDisk disk = Open(_directory);
             disk.Dispose();
             disk.Dispose();
         }
@@ -111,19 +116,19 @@ public sealed class RealDiskTests
     [Test]
     public void Open_DirectoryOpenAlready_IsInUseUntilClosed()
     {
-        using (var disk = RealDisk.Open(_directory))
+        using (IOwnedDisk disk = Open(_directory))
         {
-            Assert.That(ErrorOf(() => RealDisk.Open(_directory)), Is.EqualTo(DiskError.InUse));
+            Assert.That(ErrorOf(() => Open(_directory)), Is.EqualTo(DiskError.InUse));
         }
 
-        RealDisk.Open(_directory).Dispose();
+        Open(_directory).Dispose();
     }
 
     [Test]
     public void Open_DirectoryMissing_CreatesItForTheOwnerOnly()
     {
         string nested = Path.Combine(_directory, "data", "member");
-        using var disk = RealDisk.Open(nested);
+        using IOwnedDisk disk = Open(nested);
         disk.Open("a", DiskOpenMode.New).Dispose();
         const UnixFileMode owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         Assert.That(File.GetUnixFileMode(nested), Is.EqualTo(owner | UnixFileMode.UserExecute));
@@ -131,13 +136,43 @@ public sealed class RealDiskTests
     }
 
     [Test]
-    public void Write_DeviceFull_IsFull() =>
-        Assert.That(RealDisk.Failure(LinuxCalls.NoSpace, "pwrite", "a").Error, Is.EqualTo(DiskError.Full));
+    public void Write_DeviceFull_IsFull()
+    {
+        using IDiskFile file = isPortable
+            ? new PortableDiskFile("/dev/full", FileMode.Open, FileAccess.Write, PortableCalls.Synced)
+            : new LinuxDiskFile("/dev/full", LinuxCalls.ReadWrite, "full", 512, LinuxFileCalls.Instance);
+        Assert.That(ErrorOf(() => file.Write(0, [1])), Is.EqualTo(DiskError.Full));
+    }
+
+    [Test]
+    public void Open_DirectoryOpenOnTheOtherPath_IsInUse()
+    {
+        using IOwnedDisk disk = Open(_directory, !isPortable);
+        Assert.That(ErrorOf(() => Open(_directory)), Is.EqualTo(DiskError.InUse));
+    }
+
+    /// <summary>On Windows the call waits for the reader, which could be a virus scanner.</summary>
+    [Test]
+    public async Task RenameAndDelete_OfAFileThatIsBeingRead_Succeed([Values] bool deletes)
+    {
+        using IOwnedDisk disk = Open(_directory);
+        NoteFile.Write(disk, "a", "old");
+        Action change = deletes ? () => disk.Delete("a") : () => NoteFile.Write(disk, "a", "new");
+        Task changing;
+        using (File.OpenRead(Path.Combine(_directory, "a")))
+        {
+            changing = Task.Run(change);
+            await Task.WhenAny(changing, Task.Delay(300));
+        }
+
+        await changing;
+        Assert.That(NoteFile.Read(disk, "a")?[0], Is.EqualTo(deletes ? null : "new"));
+    }
 
     [Test]
     public void Log_OnRealDisk_IsReadBack()
     {
-        using (var disk = RealDisk.Open(_directory))
+        using (IOwnedDisk disk = Open(_directory))
         {
             using var driver = new LogDriver(disk);
             for (long index = 1; index <= 30; index++)
@@ -146,12 +181,18 @@ public sealed class RealDiskTests
             }
         }
 
-        using var reopened = RealDisk.Open(_directory);
+        using IOwnedDisk reopened = Open(_directory);
         using var again = new LogDriver(reopened, new SeededRandom(2).Next());
         Assert.That(again.Recovery.Damage, Is.Null);
         Assert.That(again.Replay().All(each => each.Payload.SequenceEqual(LogPayload.Of(each.Index, 1000))), Is.True);
         Assert.That(again.Recovery.LastIndex.Value, Is.EqualTo(30));
     }
+
+    private IOwnedDisk Open(string directory) => Open(directory, isPortable);
+
+    private static IOwnedDisk Open(string directory, bool portably) => portably
+        ? PortableDisk.Open(directory, PortableCalls.Synced)
+        : LinuxDisk.Open(directory, LinuxFileCalls.Instance);
 
     private static DiskError ErrorOf(Action action) => Assert.Throws<DiskException>(action)!.Error;
 }

@@ -132,7 +132,7 @@ public sealed class SnapshotRestoreTests : IDisposable
             Assert.That(target.Get("key/3")?.Value, Is.EqualTo(source.Get("key/3")?.Value));
         }
 
-        using RealDisk disk = RealDisk.Open(Target);
+        using IOwnedDisk disk = RealDisk.Open(Target);
         Assert.That(StoreVerification.Run(disk, static _ => { }), Is.Empty);
     }
 

@@ -102,13 +102,13 @@ public sealed class StoreVerificationTests : IDisposable
 
     private IReadOnlyList<string> Verify(Action<string> progress)
     {
-        using RealDisk disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = RealDisk.Open(_directory);
         return StoreVerification.Run(disk, progress);
     }
 
     private IReadOnlyList<string> Describe()
     {
-        using RealDisk disk = RealDisk.Open(_directory);
+        using IOwnedDisk disk = RealDisk.Open(_directory);
         return [.. StoreInspection.Describe(disk)];
     }
 }

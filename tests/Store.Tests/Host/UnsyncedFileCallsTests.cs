@@ -19,7 +19,7 @@ internal sealed class UnsyncedFileCallsTests
             Sync = static () => FaultyFileCalls.InputOutput,
         };
         DirectoryInfo folder = Directory.CreateTempSubdirectory("keelson-unsynced-");
-        using (RealDisk disk = RealDisk.Open(folder.FullName, new UnsyncedFileCalls(device)))
+        using (LinuxDisk disk = LinuxDisk.Open(folder.FullName, new UnsyncedFileCalls(device)))
         {
             using IDiskFile file = disk.Open("a", DiskOpenMode.New);
             file.WriteDurable(0, "kept"u8);

@@ -68,7 +68,7 @@ public sealed class AuthRecordsTests : IDisposable
 
         string restored = Path.Combine(_directory, "restored");
         await KeyValueStore.RestoreAsync(file, restored);
-        using var disk = RealDisk.Open(restored);
+        using IOwnedDisk disk = RealDisk.Open(restored);
         await using StoreEngine other = SimulatedEngine.Open(disk, new ManualClock());
         Assert.That(Read(other)["auth/role/a"], Is.EqualTo(role));
     }

@@ -85,7 +85,7 @@ internal sealed class LogDirectoryTests
     public async Task Move_ThatWasInterrupted_IsBegunAgain()
     {
         await PutAsync("data", null);
-        using (RealDisk data = RealDisk.Open(Data), wal = RealDisk.Open(PathOf("wal")))
+        using (IOwnedDisk data = RealDisk.Open(Data), wal = RealDisk.Open(PathOf("wal")))
         {
             new LogLink("", "", "begun").Write(data, LogLink.InData);
             new LogLink("begun", Data, "").Write(wal, LogLink.InLog);

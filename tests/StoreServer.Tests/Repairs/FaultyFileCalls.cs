@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.StoreServer.Tests.Repairs;
 
 /// <summary>The real system calls, on a disk that a test makes stall, slow or unreadable.</summary>
-internal sealed class FaultyFileCalls : IFileCalls
+internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
 {
     private const int InputOutputError = 5;
 
@@ -24,12 +24,14 @@ internal sealed class FaultyFileCalls : IFileCalls
     /// <summary>The path of a file of which no sector can be read.</summary>
     public string? Unreadable { get; set; }
 
+    public IOwnedDisk Open(string directory) =>
+        Base.Platform.UsesLinuxCalls ? LinuxDisk.Open(directory, this) : PortableDisk.Open(directory, this);
+
     public int Open(ref byte path, int flags, int mode) => Real.Open(ref path, flags, mode);
 
     public nint Read(SafeFileHandle file, ref byte destination, nint count, long offset)
     {
-        if (Unreadable is not null
-            && new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget == Unreadable)
+        if (IsUnreadable(file))
         {
             Marshal.SetLastPInvokeError(InputOutputError);
             return -1;
@@ -40,16 +42,35 @@ internal sealed class FaultyFileCalls : IFileCalls
 
     public nint Write(SafeFileHandle file, ref byte source, nint count, long offset)
     {
-        Thread.Sleep(WriteDelay);
-        while (_stalls)
-        {
-            Thread.Sleep(20);
-        }
-
+        DelayWrite();
         return Real.Write(file, ref source, count, offset);
     }
 
     public int WriteBack(SafeFileHandle file) => 0;
 
     public int SyncData(SafeFileHandle file) => 0;
+
+    public int Read(SafeFileHandle file, Span<byte> destination, long offset) => IsUnreadable(file)
+        ? throw new IOException(Marshal.GetPInvokeErrorMessage(InputOutputError), InputOutputError)
+        : PortableCalls.Unsynced.Read(file, destination, offset);
+
+    public void Write(SafeFileHandle file, ReadOnlySpan<byte> source, long offset)
+    {
+        DelayWrite();
+        PortableCalls.Unsynced.Write(file, source, offset);
+    }
+
+    public void Flush(SafeFileHandle handle, bool isDirectory) => PortableCalls.Unsynced.Flush(handle, isDirectory);
+
+    private bool IsUnreadable(SafeFileHandle file) => Unreadable is not null
+        && new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget == Unreadable;
+
+    private void DelayWrite()
+    {
+        Thread.Sleep(WriteDelay);
+        while (_stalls)
+        {
+            Thread.Sleep(20);
+        }
+    }
 }

@@ -34,7 +34,7 @@ internal sealed class EtcdHandbackTests
 
         Assert.That(Directory.GetFiles(Data, "notes", SearchOption.AllDirectories).Single(), Does.Contain(".before-"));
         string restored = Put(Path.Combine(Data, "member", "snap", "1.snap"));
-        using (RealDisk disk = RealDisk.Open(Data))
+        using (IOwnedDisk disk = RealDisk.Open(Data))
         {
             Assert.That(
                 () => new EtcdHandback(Data, wal).TakeBack(disk),

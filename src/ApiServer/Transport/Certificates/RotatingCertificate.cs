@@ -22,7 +22,7 @@ internal sealed class RotatingCertificate
     public void Reload(Func<X509Certificate2>? load = null) => _version = new Version(load ?? _version.Load);
 
     /// <summary>For the TLS settings of a client.</summary>
-    public LocalCertificateSelectionCallback ClientSelector() => (_, _, _, _, _) => Current;
+    public LocalCertificateSelectionCallback ClientSelector() => (_, _, _, _, _) => _version.ForTls;
 
     private sealed class Version(Func<X509Certificate2> load)
     {
@@ -31,11 +31,8 @@ internal sealed class RotatingCertificate
         public X509Certificate2 Certificate { get; } = load();
 
         public SslStreamCertificateContext Context =>
-            field ??= SslStreamCertificateContext.Create(ForTls(), additionalCertificates: null, offline: true);
+            field ??= SslStreamCertificateContext.Create(ForTls, additionalCertificates: null, offline: true);
 
-        /// <summary>The TLS of Windows cannot use a key that exists only in this process.</summary>
-        private X509Certificate2 ForTls() => OperatingSystem.IsWindows()
-            ? X509CertificateLoader.LoadPkcs12(Certificate.Export(X509ContentType.Pkcs12), password: null)
-            : Certificate;
+        public X509Certificate2 ForTls => field ??= TlsKeys.MakeUsable(Certificate);
     }
 }

@@ -9,11 +9,12 @@ namespace Keelson.Rpc.Server.Connections;
 /// </summary>
 /// <remarks>
 /// A read that does not fill its buffer has emptied the socket (epoll(7), "Questions and answers"), so the next one
-/// waits without asking the kernel first.
+/// waits without asking the kernel first. Systems without epoll have no poller: there the runtime waits, and the reader
+/// continues on the thread pool.
 /// </remarks>
 public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 {
-    private const string ClosedMessage = "the connection was closed";
+    internal const string ClosedMessage = "the connection was closed";
 
     /// <summary>
     /// After this many reads without a wait, the other sockets get their turn. A few clients that never stop sending
@@ -21,7 +22,9 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     /// </summary>
     private const int ReadsInRowMax = 16;
 
-    private readonly SocketPoller _poller;
+    // Exactly one of these two is set.
+    private readonly SocketPoller? _poller;
+    private readonly PortableReader? _portable;
     private readonly long _tag;
     private ManualResetValueTaskSourceCore<int> _arrival = new() { RunContinuationsAsynchronously = true };
     private CancellationTokenRegistration _cancellation;
@@ -38,13 +41,19 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     /// <param name="ownsSocket">Whether it is closed with the stream.</param>
     /// <param name="isOfMember">Whether the sender is another cluster member and not a client.</param>
     public PolledStream(Socket socket, bool ownsSocket = false, bool isOfMember = false)
-        : this(socket, ownsSocket, isOfMember ? SocketPoller.Members : SocketPoller.Clients)
+        : this(socket, ownsSocket, ChoosePoller(isOfMember))
     {
     }
 
-    internal PolledStream(Socket socket, bool ownsSocket, SocketPoller poller)
+    internal PolledStream(Socket socket, bool ownsSocket, SocketPoller? poller)
         : base(socket, ownsSocket)
     {
+        if (poller is null)
+        {
+            _portable = new PortableReader(socket);
+            return;
+        }
+
         _poller = poller;
         // For the synchronous receives below; asynchronous calls are not affected.
         socket.Blocking = false;
@@ -73,6 +82,11 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (_portable is not null)
+        {
+            return _portable.ReadAsync(buffer, cancellationToken);
+        }
+
         bool isOver = ContinuesAtOnce && ++_readsInRow > ReadsInRowMax;
         if (!isOver && TryReceive(buffer.Span, out int count))
         {
@@ -97,6 +111,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     public void Abort()
     {
         _isClosed = true;
+        _portable?.Abort();
         EndWait();
     }
 
@@ -158,9 +173,20 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     {
         // Set first: a read on a socket that is being closed looks as if the other side had closed it.
         _isClosed = true;
+        _portable?.Abort();
         base.Dispose(disposing);
-        _poller.Forget(_tag);
+        _poller?.Forget(_tag);
         Abort();
+    }
+
+    private static SocketPoller? ChoosePoller(bool isOfMember)
+    {
+        if (!Platform.UsesLinuxCalls)
+        {
+            return null;
+        }
+
+        return isOfMember ? SocketPoller.Members : SocketPoller.Clients;
     }
 
     private void Await()
@@ -173,7 +199,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
             if (isFirst || Volatile.Read(ref _mayBeReadable) == 1 || _hasPeerClosed)
             {
                 _isWatched = true;
-                _poller.Watch(Socket.SafeHandle, _tag, isFirst);
+                _poller!.Watch(Socket.SafeHandle, _tag, isFirst);
             }
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.Store.Host.Disk;
 
 /// <summary>
-/// The system calls behind <see cref="RealDisk"/>, as Linux's manual pages (section 2) give them. Paths are UTF-8 with
+/// The system calls behind <see cref="LinuxDisk"/>, as Linux's manual pages (section 2) give them. Paths are UTF-8 with
 /// a final zero; a <c>ref byte</c> is pinned for the length of the call. The constants are those of x86-64 and arm64;
 /// where the two differ there is a field instead.
 /// </summary>

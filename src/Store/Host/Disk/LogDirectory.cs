@@ -9,16 +9,16 @@ internal static class LogDirectory
 
     /// <summary>Opens a store's directory together with that of its log.</summary>
     /// <exception cref="IOException">The log is not where it was, or belongs to another directory.</exception>
-    public static IOwnedDisk Open(string directory, IFileCalls? calls = null)
+    public static IOwnedDisk Open(string directory, Func<string, IOwnedDisk>? open = null)
     {
-        calls ??= LinuxFileCalls.Instance;
-        RealDisk data = RealDisk.Open(directory, calls);
+        open ??= RealDisk.Open;
+        IOwnedDisk data = open(directory);
         try
         {
             LogLink link = LogLink.Read(directory, LogLink.InData);
             return link.Id.Length == 0
                 ? data
-                : new SplitDisk(data, RealDisk.Open(Follow(Full(directory), link), calls));
+                : new SplitDisk(data, open(Follow(Full(directory), link)));
         }
         catch
         {
@@ -31,10 +31,12 @@ internal static class LogDirectory
     /// The log directory that --wal-dir asks for. A path inside etcd's folder "member" is ignored, because that folder
     /// may be deleted.
     /// </summary>
-    public static string Wanted(string directory, string flag) =>
-        flag.Length > 0 && $"{Full(flag)}/".StartsWith($"{Full(directory)}/member/", StringComparison.Ordinal)
-            ? ""
-            : flag;
+    public static string Wanted(string directory, string flag)
+    {
+        char separator = Path.DirectorySeparatorChar;
+        string ofEtcd = Path.Combine(Full(directory), "member") + separator;
+        return flag.Length > 0 && (Full(flag) + separator).StartsWith(ofEtcd, StringComparison.Ordinal) ? "" : flag;
+    }
 
     /// <summary>
     /// Whether the log will have its own directory after it is moved to the requested location. Changes nothing.
@@ -68,7 +70,7 @@ internal static class LogDirectory
     public static bool Move(string directory, string wanted)
     {
         (directory, wanted) = (Full(directory), Full(wanted));
-        using RealDisk data = RealDisk.Open(directory);
+        using IOwnedDisk data = RealDisk.Open(directory);
         bool isSeparate = WillBeSeparate(directory, wanted);
         LogLink link = LogLink.Read(directory, LogLink.InData);
         if (!isSeparate)
@@ -76,7 +78,7 @@ internal static class LogDirectory
             return link.Id.Length > 0 && MoveBack(data, link);
         }
 
-        using RealDisk target = RealDisk.Open(wanted);
+        using IOwnedDisk target = RealDisk.Open(wanted);
         bool isThere = IsAt(link, wanted);
         string id = isThere ? link.Id : CopyOut(data, directory, link, target);
         // Either directory may have been mounted at another path since.
@@ -85,7 +87,7 @@ internal static class LogDirectory
         DeleteLog(data);
         if (!isThere && link.Id.Length > 0)
         {
-            using RealDisk former = RealDisk.Open(link.Other);
+            using IOwnedDisk former = RealDisk.Open(link.Other);
             Clear(former);
         }
 
@@ -109,7 +111,7 @@ internal static class LogDirectory
     /// Sets a separate log aside for a member that begins anew, and drops a link of which one end is gone. A log that
     /// was written for another data directory stays.
     /// </summary>
-    public static void Abandon(RealDisk data, string directory, string wanted)
+    public static void Abandon(IOwnedDisk data, string directory, string wanted)
     {
         LogLink link = LogLink.Read(directory, LogLink.InData);
         if (IsLost(directory, wanted))
@@ -118,31 +120,31 @@ internal static class LogDirectory
         }
         else if (IsOrphan(directory, wanted))
         {
-            using RealDisk log = RealDisk.Open(wanted);
+            using IOwnedDisk log = RealDisk.Open(wanted);
             DamagedFiles.SetAllAside(log);
             NoteFile.Delete(log, LogLink.InLog);
         }
         else if (link.Id.Length > 0)
         {
             bool isWanted = wanted.Length > 0 && IsAt(link, wanted);
-            using RealDisk log = RealDisk.Open(isWanted ? wanted : Follow(Full(directory), link));
+            using IOwnedDisk log = RealDisk.Open(isWanted ? wanted : Follow(Full(directory), link));
             DamagedFiles.SetAllAside(log);
         }
     }
 
-    private static string CopyOut(RealDisk data, string directory, LogLink link, RealDisk target)
+    private static string CopyOut(IOwnedDisk data, string directory, LogLink link, IOwnedDisk target)
     {
         string id = link.NextId.Length > 0 ? link.NextId : $"{Guid.NewGuid():N}";
         (link with { NextId = id }).Write(data, LogLink.InData);
         new LogLink(id, directory, "").Write(target, LogLink.InLog);
-        using RealDisk? former = link.Id.Length > 0 ? RealDisk.Open(link.Other) : null;
+        using IOwnedDisk? former = link.Id.Length > 0 ? RealDisk.Open(link.Other) : null;
         Copy(former ?? data, target);
         return id;
     }
 
-    private static bool MoveBack(RealDisk data, LogLink link)
+    private static bool MoveBack(IOwnedDisk data, LogLink link)
     {
-        using RealDisk former = RealDisk.Open(link.Other);
+        using IOwnedDisk former = RealDisk.Open(link.Other);
         Copy(former, data);
         data.Delete(LogLink.InData);
         data.Sync();
@@ -192,7 +194,7 @@ internal static class LogDirectory
         }
     }
 
-    private static void Copy(RealDisk source, RealDisk target)
+    private static void Copy(IOwnedDisk source, IOwnedDisk target)
     {
         DeleteLog(target);
         var piece = new byte[PieceBytes];
@@ -211,7 +213,7 @@ internal static class LogDirectory
         target.Sync();
     }
 
-    private static void WriteIfChanged(RealDisk disk, string directory, string name, LogLink link)
+    private static void WriteIfChanged(IOwnedDisk disk, string directory, string name, LogLink link)
     {
         if (LogLink.Read(directory, name) != link)
         {
@@ -219,13 +221,13 @@ internal static class LogDirectory
         }
     }
 
-    private static void Clear(RealDisk former)
+    private static void Clear(IOwnedDisk former)
     {
         DeleteLog(former);
         former.Delete(LogLink.InLog);
     }
 
-    private static void DeleteLog(RealDisk disk)
+    private static void DeleteLog(IOwnedDisk disk)
     {
         foreach (string name in disk.List().Where(SplitDisk.IsOfLog))
         {

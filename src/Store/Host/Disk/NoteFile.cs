@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Store.Host.Disk;
 
@@ -55,7 +56,7 @@ internal static class NoteFile
     public static string[]? Read(string directory, string name)
     {
         string path = Path.Combine(directory, name);
-        return File.Exists(path) ? File.ReadAllLines(path) : null;
+        return File.Exists(path) ? BusyFiles.Retry(() => File.ReadAllLines(path)) : null;
     }
 
     /// <summary>Writes the file atomically and durably.</summary>

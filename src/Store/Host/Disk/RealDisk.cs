@@ -1,15 +1,10 @@
-using System.Runtime.InteropServices;
 using Keelson.Base;
 using Keelson.Base.Seams;
-using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Disk;
 
-/// <summary>
-/// A directory on Linux. A lock file (flock) is held while it is open, so that no other process or instance can write
-/// to it.
-/// </summary>
-internal sealed class RealDisk : IOwnedDisk
+/// <summary>The machine's file system, through <see cref="LinuxDisk"/> or <see cref="PortableDisk"/>.</summary>
+internal static class RealDisk
 {
     /// <summary>Not a file of the store: never listed.</summary>
     public const string LockName = "lock";
@@ -17,239 +12,41 @@ internal sealed class RealDisk : IOwnedDisk
     /// <summary>No device has larger sectors, and no page of memory is smaller.</summary>
     public const int SectorBytesMax = 4096;
 
-    private const int SectorBytesMin = 512;
-    /// <summary>
-    /// The retries last one second longer than callers wait by default, so that running out of file descriptors for a
-    /// shorter time only causes timeouts.
-    /// </summary>
-    private const int OpenRetriesMax = 800;
-
-    private const int FileMode = 0b110_000_000;
-    private const int DirectoryMode = 0b111_000_000;
-
-    /// <summary>Short, because it blocks a thread of the engine while descriptors run out.</summary>
-    private static readonly TimeSpan OpenRetryDelay = TimeSpan.FromMilliseconds(10);
-
-    private readonly string _directory;
-    private readonly IFileCalls _calls;
-    private readonly SafeFileHandle _directoryHandle;
-    private readonly SafeFileHandle _lockHandle;
-
-    private RealDisk(
-        string directory, IFileCalls calls, SafeFileHandle directoryHandle, SafeFileHandle lockHandle)
-    {
-        _directory = directory;
-        _calls = calls;
-        _directoryHandle = directoryHandle;
-        _lockHandle = lockHandle;
-        SectorBytes = SectorOf(lockHandle);
-    }
-
-    public long FreeBytes
-    {
-        get
-        {
-            long bytes = LinuxCalls.FreeBytes(_directoryHandle);
-            Check(bytes < 0 ? -1 : 0, "fstatvfs", _directory);
-            return bytes;
-        }
-    }
-
-    public int SectorBytes { get; }
-
-    /// <summary>Opens a directory, creating it (mode 0700) if it does not exist.</summary>
+    /// <summary>Opens and locks a directory, creating it (mode 0700) if it does not exist.</summary>
     /// <exception cref="DiskException">InUse if somebody else has it open.</exception>
-    public static RealDisk Open(string directory) => Open(directory, LinuxFileCalls.Instance);
+    public static IOwnedDisk Open(string directory) => Platform.UsesLinuxCalls
+        ? LinuxDisk.Open(directory, LinuxFileCalls.Instance)
+        : PortableDisk.Open(directory, PortableCalls.Synced);
 
-    /// <summary>Opens a directory with the given system calls.</summary>
-    public static RealDisk Open(string directory, IFileCalls calls)
+    /// <summary>Like <see cref="Open"/>, but what is written outlasts only the process, not a power failure.</summary>
+    public static IOwnedDisk OpenUnsynced(string directory) => Platform.UsesLinuxCalls
+        ? LinuxDisk.Open(directory, new UnsyncedFileCalls(LinuxFileCalls.Instance))
+        : PortableDisk.Open(directory, PortableCalls.Unsynced);
+
+    /// <summary>Opens a file outside a store's directory.</summary>
+    public static IDiskFile OpenForReading(string path) => Platform.UsesLinuxCalls
+        ? new LinuxDiskFile(Path.GetFullPath(path), LinuxCalls.ReadOnly, path, SectorBytesMax, LinuxFileCalls.Instance)
+        : new PortableDiskFile(path, FileMode.Open, FileAccess.Read, PortableCalls.Synced);
+
+    /// <summary>Makes the names in a directory durable, without locking it.</summary>
+    public static void Sync(string directory)
     {
-        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
-        MakeDirectory(full, calls);
-        SafeFileHandle directoryHandle = OpenHandle(full, LinuxCalls.ReadOnly);
-        SafeFileHandle? lockHandle = null;
-        try
+        if (Platform.UsesLinuxCalls)
         {
-            lockHandle = OpenHandle(Path.Combine(full, LockName), LinuxCalls.ReadWrite | LinuxCalls.Create);
-            if (LinuxCalls.Lock(lockHandle, LinuxCalls.LockExclusiveNonBlocking) != 0)
-            {
-                int errno = Marshal.GetLastPInvokeError();
-                throw errno == LinuxCalls.WouldBlock
-                    ? new DiskException(DiskError.InUse, $"{full} is open in another process")
-                    : Failure(errno, "flock", full);
-            }
-
-            return new RealDisk(full, calls, directoryHandle, lockHandle);
+            LinuxDisk.SyncDirectory(directory, LinuxFileCalls.Instance);
         }
-        catch (DiskException)
+        else
         {
-            lockHandle?.Dispose();
-            directoryHandle.Dispose();
-            throw;
+            PortableDisk.SyncDirectory(directory, PortableCalls.Synced);
         }
     }
 
-    /// <summary>
-    /// Names the feature for cheap durable writes that the file system lacks; null if none is missing.
-    /// </summary>
-    public string? FindMissingFastPath()
-    {
-        using var durable = new SecondDescriptor(LinuxCalls.DataSync, _calls);
-        using var direct = new SecondDescriptor(LinuxCalls.DataSync | LinuxCalls.Direct, _calls);
-        return durable.Of(_lockHandle) is null ? "no write that is durable in one call (O_DSYNC)"
-            : direct.Of(_lockHandle) is null ? "no writes past the page cache (O_DIRECT)"
-            : null;
-    }
-
-    public IReadOnlyList<string> List()
-    {
-        // System.IO.Directory does the same, but costs each start of a program a millisecond or two.
-        nint directory = LinuxCalls.OpenDirectory(ref Terminated(_directory)[0]);
-        Check(directory == 0 ? -1 : 0, "opendir", _directory);
-        List<string> names = [];
-        while (LinuxCalls.NextFile(directory) is { } name)
-        {
-            if (name != LockName)
-            {
-                names.Add(name);
-            }
-        }
-
-        int errno = Marshal.GetLastPInvokeError();
-        _ = LinuxCalls.CloseDirectory(directory);
-        if (errno != 0)
-        {
-            throw Failure(errno, "readdir", _directory);
-        }
-
-        names.Sort(string.CompareOrdinal);
-        return names;
-    }
-
-    public IDiskFile Open(string name, DiskOpenMode mode)
-    {
-        int creation = mode == DiskOpenMode.New ? LinuxCalls.Create | LinuxCalls.Exclusive : 0;
-        return new RealDiskFile(PathOf(name), LinuxCalls.ReadWrite | creation, name, SectorBytes, _calls);
-    }
-
-    public void Rename(string source, string target)
-    {
-        byte[] from = Terminated(PathOf(source));
-        byte[] to = Terminated(PathOf(target));
-        Check(LinuxCalls.Rename(ref from[0], ref to[0]), "rename", source);
-    }
-
-    public void Delete(string name)
-    {
-        byte[] path = Terminated(PathOf(name));
-        Check(LinuxCalls.Unlink(ref path[0]), "unlink", name);
-    }
-
-    public void Sync() => Check(_calls.SyncDirectory(_directoryHandle), "fsync", _directory);
-
-    public void Dispose()
-    {
-        if (_lockHandle.IsClosed)
-        {
-            return;
-        }
-
-        // Closing is not enough: a forked child process has a copy of the descriptor until it calls exec.
-        _ = LinuxCalls.Lock(_lockHandle, LinuxCalls.Unlock);
-        _lockHandle.Dispose();
-        _directoryHandle.Dispose();
-    }
-
-    /// <summary>
-    /// Opens a file with close-on-exec. Retries after a signal and during a short shortage of file descriptors: closing
-    /// connections free some, while a log that cannot be written ends the process.
-    /// </summary>
-    internal static SafeFileHandle OpenHandle(string path, int flags) =>
-        OpenHandle(path, flags, LinuxFileCalls.Instance);
-
-    internal static SafeFileHandle OpenHandle(string path, int flags, IFileCalls calls)
-    {
-        byte[] bytes = Terminated(path);
-        int retries = 0;
-        while (true)
-        {
-            int descriptor = calls.Open(ref bytes[0], flags | LinuxCalls.CloseOnExec, FileMode);
-            if (descriptor >= 0)
-            {
-                return new SafeFileHandle(descriptor, ownsHandle: true);
-            }
-
-            int errno = Marshal.GetLastPInvokeError();
-            bool isOutOfFiles = errno is LinuxCalls.ProcessFilesFull or LinuxCalls.SystemFilesFull;
-            if (isOutOfFiles && retries++ < OpenRetriesMax)
-            {
-                Thread.Sleep(OpenRetryDelay);
-            }
-            else if (errno != LinuxCalls.Interrupted)
-            {
-                throw Failure(errno, "open", path);
-            }
-        }
-    }
-
-    internal static void Check(int result, string call, string file)
-    {
-        if (result < 0)
-        {
-            throw Failure(Marshal.GetLastPInvokeError(), call, file);
-        }
-    }
-
-    internal static DiskException Failure(int errno, string call, string file)
-    {
-        DiskError error = errno switch
-        {
-            LinuxCalls.NoSuchFile => DiskError.NotFound,
-            LinuxCalls.FileExists => DiskError.Exists,
-            LinuxCalls.NoSpace or LinuxCalls.QuotaExceeded => DiskError.Full,
-            _ => DiskError.Failed,
-        };
-        return new DiskException(error, $"{call} {file}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})");
-    }
-
-    /// <summary>
-    /// The alignment for direct writes; a whole page if the kernel does not report it (before Linux 6.1).
-    /// </summary>
-    private static int SectorOf(SafeFileHandle file)
-    {
-        int alignment = LinuxCalls.DirectOffsetAlignment(file);
-        return alignment == 0 ? SectorBytesMax : Math.Clamp(alignment, SectorBytesMin, SectorBytesMax);
-    }
-
-    private static byte[] Terminated(string path) => StrictUtf8.Encode(path + '\0');
-
-    private static void MakeDirectory(string full, IFileCalls calls)
-    {
-        string? parent = Path.GetDirectoryName(full);
-        if (parent is null || Directory.Exists(full))
-        {
-            return;
-        }
-
-        MakeDirectory(parent, calls);
-        byte[] path = Terminated(full);
-        if (LinuxCalls.MakeDirectory(ref path[0], DirectoryMode) != 0)
-        {
-            int errno = Marshal.GetLastPInvokeError();
-            if (errno != LinuxCalls.FileExists)
-            {
-                throw Failure(errno, "mkdir", full);
-            }
-        }
-
-        // The directory's own name must survive a power cut as well.
-        using SafeFileHandle handle = OpenHandle(parent, LinuxCalls.ReadOnly);
-        Check(calls.SyncDirectory(handle), "fsync", parent);
-    }
-
-    private string PathOf(string name)
+    public static string PathOf(string directory, string name)
     {
         Invariant.Require(name.Length > 0 && name != LockName && name[0] != '.' && !name.Contains('/'));
-        return Path.Combine(_directory, name);
+        return Path.Combine(directory, name);
     }
+
+    public static DiskException InUse(string directory) =>
+        new(DiskError.InUse, $"{directory} is open in another process");
 }

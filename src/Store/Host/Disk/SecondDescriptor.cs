@@ -24,7 +24,7 @@ internal sealed class SecondDescriptor(int flags, IFileCalls calls) : IDisposabl
                 try
                 {
                     string self = $"/proc/self/fd/{file.DangerousGetHandle()}";
-                    _handle = RealDisk.OpenHandle(self, LinuxCalls.ReadWrite | flags, calls);
+                    _handle = LinuxDisk.OpenHandle(self, LinuxCalls.ReadWrite | flags, calls);
                 }
                 catch (DiskException)
                 {

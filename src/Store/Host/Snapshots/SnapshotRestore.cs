@@ -1,4 +1,5 @@
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Store.Backup;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
@@ -39,18 +40,17 @@ internal static class SnapshotRestore
         RequireKnownVersion(snapshot);
         RequireOnlyLeftovers(partial);
         // The lock refuses a second restore to the same directory, and so protects the files of the first.
-        using RealDisk disk = RealDisk.Open(partial);
+        using IOwnedDisk disk = RealDisk.Open(partial);
         try
         {
-            foreach (string leftover in disk.List())
-            {
-                disk.Delete(leftover);
-            }
-
+            Clear(disk);
             RestoreResult result = BuildIn(disk, snapshot, options, cancellationToken);
-            if (Directory.Exists(target))
+            // Windows cannot rename a directory in which a file is open, and the lock must be held to the end.
+            if (Directory.Exists(target) || OperatingSystem.IsWindows())
             {
+                Directory.CreateDirectory(target);
                 MoveInto(partial, target);
+                Remove(partial, disk);
             }
             else
             {
@@ -62,7 +62,7 @@ internal static class SnapshotRestore
         }
         catch
         {
-            Remove(partial);
+            Remove(partial, disk);
             throw;
         }
     }
@@ -86,8 +86,7 @@ internal static class SnapshotRestore
 
     /// <summary>A backup, for reading.</summary>
     /// <exception cref="DiskException">The file cannot be opened.</exception>
-    public static IDiskFile OpenSnapshot(string path) => new RealDiskFile(
-        Path.GetFullPath(path), LinuxCalls.ReadOnly, path, RealDisk.SectorBytesMax, LinuxFileCalls.Instance);
+    public static IDiskFile OpenSnapshot(string path) => RealDisk.OpenForReading(path);
 
     /// <summary>
     /// An interrupted restore leaves only roots and segments. Anything else is somebody's, and so is a store that was
@@ -113,7 +112,8 @@ internal static class SnapshotRestore
     }
 
     private static bool IsLeftover(FileSystemInfo entry) => entry is FileInfo { Name: var name }
-        && (name == RealDisk.LockName || RootSlots.IsFileName(name) || RootRecord.MayName(name));
+        && (name == RealDisk.LockName || RootSlots.IsFileName(name) || RootRecord.MayName(name)
+            || PortableDisk.IsDeleted(name));
 
     private static void RequireKnownVersion(SnapshotReader snapshot)
     {
@@ -134,11 +134,23 @@ internal static class SnapshotRestore
         }
     }
 
-    private static void Remove(string directory)
+    /// <summary>The files go while they are locked. Windows removes their directory only when none is open.</summary>
+    private static void Remove(string partial, IOwnedDisk disk)
     {
-        if (Directory.Exists(directory))
+        if (Directory.Exists(partial))
         {
-            Directory.Delete(directory, recursive: true);
+            Clear(disk);
+            File.Delete(Path.Combine(partial, RealDisk.LockName));
+            disk.Dispose();
+            BusyFiles.Retry(() => Directory.Delete(partial));
+        }
+    }
+
+    private static void Clear(IDisk disk)
+    {
+        foreach (string name in disk.List())
+        {
+            disk.Delete(name);
         }
     }
 
@@ -156,20 +168,13 @@ internal static class SnapshotRestore
         {
             foreach (string name in names[areRoots])
             {
-                File.Move(Path.Combine(partial, name), Path.Combine(target, name));
+                BusyFiles.Retry(() => File.Move(Path.Combine(partial, name), Path.Combine(target, name)));
             }
 
             Sync(target);
         }
-
-        Remove(partial);
     }
 
     /// <summary>A rename is durable when its directory is.</summary>
-    public static void Sync(string directory)
-    {
-        using Microsoft.Win32.SafeHandles.SafeFileHandle handle =
-            RealDisk.OpenHandle(directory, LinuxCalls.ReadOnly);
-        RealDisk.Check(LinuxCalls.Sync(handle), "fsync", directory);
-    }
+    public static void Sync(string directory) => RealDisk.Sync(directory);
 }

@@ -11,7 +11,7 @@ namespace Keelson.Store.Tests.Host;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [System.Runtime.Versioning.SupportedOSPlatform("linux")]
 [Category("Long")]
-public sealed class RealDiskFaultTests
+public sealed class LinuxDiskFaultTests
 {
     private const int Block = 4096;
     private readonly FaultyFileCalls _calls = new();
@@ -38,7 +38,7 @@ public sealed class RealDiskFaultTests
     [Test]
     public void FileSystem_WithoutAFastPath_ReportsWhichOne()
     {
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         Assert.That(disk.FindMissingFastPath(), Is.Null);
         _calls.Open = flags => IsDirect(flags) ? LinuxCalls.InvalidArgument : 0;
         Assert.That(disk.FindMissingFastPath(), Does.Contain("O_DIRECT"));
@@ -55,7 +55,7 @@ public sealed class RealDiskFaultTests
             direct.Add(isDirect);
             return 0;
         };
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         int bytes = sectors * disk.SectorBytes;
         NativeBlock memory = NativeBlock.AllocateAligned(bytes, Block);
@@ -76,7 +76,7 @@ public sealed class RealDiskFaultTests
         int direct = 0;
         int cached = 0;
         _calls.Write = isDirect => isDirect ? Count(ref direct, errno) : Count(ref cached, 0);
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         byte[] content = LogPayload.Of(1, 2 * Block);
         NativeBlock memory = NativeBlock.AllocateAligned(content.Length, Block);
@@ -142,7 +142,7 @@ public sealed class RealDiskFaultTests
     {
         int sent = 0;
         _calls.WriteBack = () => Count(ref sent, errno);
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         byte[] piece = LogPayload.Of(1, 400_000);
         for (int number = 0; number < 9; number++)
@@ -158,7 +158,7 @@ public sealed class RealDiskFaultTests
     public void Write_DeviceRefusesAPiece_Fails()
     {
         _calls.WriteBack = () => FaultyFileCalls.InputOutput;
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         Assert.That(
             () => file.Write(0, new byte[1 << 20]),
@@ -183,7 +183,7 @@ public sealed class RealDiskFaultTests
     [TestCase(LinuxCalls.InvalidArgument, DiskError.Failed)]
     public void Calls_Refused_FailWithTheirReason(int errno, DiskError error)
     {
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         _calls.Write = _ => errno;
         _calls.Read = () => errno;
@@ -210,7 +210,7 @@ public sealed class RealDiskFaultTests
     public void Sync_Fails_IsNotTriedAgain(int errno)
     {
         int syncs = 0;
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         _calls.Sync = () => Count(ref syncs, errno);
         Assert.Throws<DiskException>(file.Sync);
@@ -220,7 +220,7 @@ public sealed class RealDiskFaultTests
     [Test]
     public void Write_ToADeviceThatIsFull_IsFull()
     {
-        using var file = new RealDiskFile("/dev/full", LinuxCalls.ReadWrite, "full", 512, LinuxFileCalls.Instance);
+        using var file = new LinuxDiskFile("/dev/full", LinuxCalls.ReadWrite, "full", 512, LinuxFileCalls.Instance);
         Assert.That(
             Assert.Throws<DiskException>(() => file.Write(0, new byte[10]))!.Error, Is.EqualTo(DiskError.Full));
     }
@@ -285,7 +285,7 @@ public sealed class RealDiskFaultTests
 
     private void WriteBlocks(int blocks)
     {
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("blocks", DiskOpenMode.New);
         WriteBlocks(file, 0, blocks);
         Assert.That(ReadAll(file), Is.EqualTo(LogPayload.Of(1, blocks * Block)));
@@ -293,7 +293,7 @@ public sealed class RealDiskFaultTests
 
     private void AssertRoundTrip()
     {
-        using var disk = RealDisk.Open(_directory, _calls);
+        using var disk = LinuxDisk.Open(_directory, _calls);
         using IDiskFile file = disk.Open("a", DiskOpenMode.New);
         WriteBlocks(file, 0, 3);
         WriteBlocks(file, 3, 2);
@@ -323,7 +323,7 @@ public sealed class RealDiskFaultTests
     }
 
     private KeyValueStore Open(Action<Exception> failed) => KeyValueStore.Open(
-        RealDisk.Open(_directory, _calls),
+        LinuxDisk.Open(_directory, _calls),
         new StoreOptions
         {
             LogSegmentBytes = 4 << 20,

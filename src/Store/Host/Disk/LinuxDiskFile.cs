@@ -9,7 +9,7 @@ namespace Keelson.Store.Host.Disk;
 /// <summary>
 /// An open file on Linux. A disposed file's calls in other threads finish first (SafeHandle counts them).
 /// </summary>
-internal sealed class RealDiskFile(string path, int flags, string name, int sectorBytes, IFileCalls calls) : IDiskFile
+internal sealed class LinuxDiskFile(string path, int flags, string name, int sectorBytes, IFileCalls calls) : IDiskFile
 {
     /// <summary>
     /// Write-back happens in steps of this size. One sync of a whole checkpoint, tens of megabytes, would delay every
@@ -17,7 +17,7 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
     /// </summary>
     private const int WriteBackBytes = 1 << 20;
 
-    private readonly SafeFileHandle _handle = RealDisk.OpenHandle(path, flags, calls);
+    private readonly SafeFileHandle _handle = LinuxDisk.OpenHandle(path, flags, calls);
     private readonly SecondDescriptor _durable = new(LinuxCalls.DataSync, calls);
     private readonly SecondDescriptor _direct = new(LinuxCalls.DataSync | LinuxCalls.Direct, calls);
     private readonly SecondDescriptor _uncached = new(LinuxCalls.Direct, calls);
@@ -29,7 +29,7 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
         {
             // Moves the descriptor's position, which nothing here uses.
             long length = LinuxCalls.Seek(_handle, 0, LinuxCalls.SeekEnd);
-            RealDisk.Check(length < 0 ? -1 : 0, "lseek", name);
+            LinuxDisk.Check(length < 0 ? -1 : 0, "lseek", name);
             return length;
         }
     }
@@ -125,9 +125,9 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
     /// A failed fdatasync is never repeated, not even after a signal: the second call could succeed although data was
     /// lost.
     /// </summary>
-    public void Sync() => RealDisk.Check(calls.SyncData(_handle), "fdatasync", name);
+    public void Sync() => LinuxDisk.Check(calls.SyncData(_handle), "fdatasync", name);
 
-    public void Truncate(long length) => RealDisk.Check(LinuxCalls.Truncate(_handle, length), "ftruncate", name);
+    public void Truncate(long length) => LinuxDisk.Check(LinuxCalls.Truncate(_handle, length), "ftruncate", name);
 
     public void Dispose()
     {
@@ -175,7 +175,7 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
         int result = calls.WriteBack(_handle);
         bool isRefused = result < 0
             && Marshal.GetLastPInvokeError() is LinuxCalls.InvalidArgument or LinuxCalls.NotImplemented;
-        RealDisk.Check(isRefused ? 0 : result, "sync_file_range", name);
+        LinuxDisk.Check(isRefused ? 0 : result, "sync_file_range", name);
     }
 
     private void WriteAll(SafeFileHandle target, long offset, ReadOnlySpan<byte> source)
@@ -202,6 +202,6 @@ internal sealed class RealDiskFile(string path, int flags, string name, int sect
         }
 
         int errno = Marshal.GetLastPInvokeError();
-        return errno == LinuxCalls.Interrupted ? 0 : throw RealDisk.Failure(errno, call, name);
+        return errno == LinuxCalls.Interrupted ? 0 : throw LinuxDisk.Failure(errno, call, name);
     }
 }

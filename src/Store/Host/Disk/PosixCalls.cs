@@ -1,0 +1,102 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Keelson.Store.Host.Disk;
+
+/// <summary>
+/// What a <see cref="PortableDisk"/> needs of macOS, and of Linux, where it is tested. A failure is an IOException with
+/// errno as its HResult, as in System.IO. The numbers are those of each system's fcntl.h and errno.h.
+/// </summary>
+/// <remarks>
+/// open and fcntl get only their fixed parameters: on Apple's arm64, variadic ones are passed in another way.
+/// </remarks>
+internal static partial class PosixCalls
+{
+    public const int NoSuchFile = 2;
+    public const int FileExists = 17;
+    public const int NoSpace = 28;
+
+    private const int Interrupted = 4;
+    private const int FullSync = 51;
+    private const int LockExclusiveNonBlocking = 2 | 4;
+    private const int LockRelease = 8;
+    private const string Library = "libc";
+
+    public static int WouldBlock => OperatingSystem.IsMacOS() ? 35 : 11;
+
+    public static int QuotaExceeded => OperatingSystem.IsMacOS() ? 69 : 122;
+
+    private static int ReadOnlyCloseOnExec => OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
+
+    /// <summary>.NET refuses to open a directory.</summary>
+    public static SafeFileHandle OpenDirectory(string path)
+    {
+        int descriptor;
+        do
+        {
+            descriptor = Open(path, ReadOnlyCloseOnExec);
+        }
+        while (descriptor < 0 && Marshal.GetLastPInvokeError() == Interrupted);
+
+        Check(descriptor);
+        return new SafeFileHandle(descriptor, ownsHandle: true);
+    }
+
+    /// <summary>
+    /// On macOS, fsync leaves the bytes in the drive's cache, and only F_FULLFSYNC empties it (Apple's fsync(2)). A
+    /// file system that lacks it cannot keep the store's promise, so its error is passed on.
+    /// </summary>
+    public static void Flush(SafeFileHandle handle, bool isDirectory)
+    {
+        if (OperatingSystem.IsMacOS())
+        {
+            Check(Control(handle, FullSync));
+        }
+        else if (isDirectory)
+        {
+            Check(Sync(handle));
+        }
+        else
+        {
+            Check(SyncData(handle));
+        }
+    }
+
+    /// <summary>
+    /// FileShare.None takes this lock too, but ignores most errors, and a setting of the runtime turns it off
+    /// (SafeFileHandle.Unix.cs).
+    /// </summary>
+    public static void Lock(SafeFileHandle file) => Check(ChangeLock(file, LockExclusiveNonBlocking));
+
+    /// <summary>Closing is not enough: a forked child has a copy of the descriptor until it calls exec.</summary>
+    public static void Unlock(SafeFileHandle file) => _ = ChangeLock(file, LockRelease);
+
+    private static void Check(int result)
+    {
+        if (result < 0)
+        {
+            int errno = Marshal.GetLastPInvokeError();
+            throw new IOException($"{Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})", errno);
+        }
+    }
+
+    [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Open(string path, int flags);
+
+    [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Control(SafeFileHandle file, int command);
+
+    [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Sync(SafeFileHandle file);
+
+    [LibraryImport(Library, EntryPoint = "fdatasync", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int SyncData(SafeFileHandle file);
+
+    [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int ChangeLock(SafeFileHandle file, int operation);
+}
