@@ -24,7 +24,7 @@ run_on_portable_path() {
 
 # Builds the stand-in for dotnet.exe, and gives Wine a Windows 10 of its own.
 prepare_wine() {
-    export WINEPREFIX=$PWD/.state/wine WINEDEBUG=-all KEELSON_WINDOWS_DOTNET=$PWD/out/wine/dotnet.exe
+    export WINEPREFIX=$PWD/.state/wine WINEDEBUG=fixme-all KEELSON_WINDOWS_DOTNET=$PWD/out/wine/dotnet.exe
     # Wine would offer to download Gecko and Mono, and add entries to the user's menus.
     export WINEDLLOVERRIDES='mshtml=;winemenubuilder.exe='
     dotnet_with_progress publish tests/Wine -c Release -r win-x64 --self-contained -o out/wine -p:RunAnalyzers=false \
@@ -50,6 +50,11 @@ run_under_wine() {
     fi
 }
 
+classes_with_real_files() {
+    grep -rlE --include='*Tests.cs' 'CreateTempSubdirectory|GetTempPath' tests/Store.Tests |
+        xargs basename -s .cs | paste -sd '|'
+}
+
 part_portable() {
     run_on_portable_path Keelson.{Store,StoreServer,Embedding,Rpc,Chaos}.Tests
 }
@@ -60,8 +65,12 @@ part_wine() {
         return
     fi
     prepare_wine
+    # Wine 8 keeps a stale handler once .NET has caught an exception from native code, and the thread may die at the
+    # next such exception. The optimizing compiler raises many for its own purposes.
+    local -x DOTNET_JITMinOpts=1
     run_under_wine Keelson.Embedding.Tests .
-    run_under_wine Keelson.Store.Tests '\.Host\.'
-    run_under_wine Keelson.StoreServer.Tests '\.Repairs\.'
+    # The other tests of the engine use simulated disks, which are the same on every system.
+    run_under_wine Keelson.Store.Tests "\.($(classes_with_real_files))\b"
+    run_under_wine Keelson.StoreServer.Tests '\.(Repairs|CatchUp|Upgrades)\.'
     run_suites 'cat == Wine' Keelson.Embedding.Tests
 }

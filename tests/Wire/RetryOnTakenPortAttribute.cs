@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 using NUnit.Framework.Internal.Commands;
@@ -13,6 +14,8 @@ public sealed class RetryOnTakenPortAttribute : NUnitAttribute, IRepeatTest
 {
     private const int RunsMax = 3;
 
+    private static readonly string TakenMessage = new SocketException((int)SocketError.AddressAlreadyInUse).Message;
+
     public TestCommand Wrap(TestCommand command) => new RetryCommand(command);
 
     private sealed class RetryCommand(TestCommand command) : DelegatingTestCommand(command)
@@ -23,7 +26,7 @@ public sealed class RetryOnTakenPortAttribute : NUnitAttribute, IRepeatTest
             {
                 TestResult result = Run(context);
                 if (run == RunsMax || result.ResultState.Status != TestStatus.Failed
-                    || !result.Message.Contains("address already in use", StringComparison.OrdinalIgnoreCase))
+                    || !result.Message.Contains(TakenMessage, StringComparison.OrdinalIgnoreCase))
                 {
                     return result;
                 }

@@ -8,7 +8,6 @@ namespace Keelson.Store.Tests.Host;
 /// <summary>Goal: both real disks keep the promises of <see cref="IDisk"/>.</summary>
 [TestFixture(false)]
 [TestFixture(true)]
-[System.Runtime.Versioning.SupportedOSPlatform("linux")]
 public sealed class RealDiskTests(bool isPortable)
 {
     private string _directory = "";
@@ -125,6 +124,7 @@ public sealed class RealDiskTests(bool isPortable)
     }
 
     [Test]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
     public void Open_DirectoryMissing_CreatesItForTheOwnerOnly()
     {
         string nested = Path.Combine(_directory, "data", "member");

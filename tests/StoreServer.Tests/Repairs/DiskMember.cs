@@ -10,6 +10,9 @@ namespace Keelson.StoreServer.Tests.Repairs;
 /// <summary>A whole server on loopback, whose directory a test damages.</summary>
 internal sealed class DiskMember(StoreServerOptions options)
 {
+    /// <summary>Windows opens the file of a running member only like this.</summary>
+    private const FileShare Sharing = FileShare.ReadWrite | FileShare.Delete;
+
     private CancellationTokenSource? _starting;
     private Task _started = Task.CompletedTask;
     private StoreNode? _node;
@@ -69,16 +72,22 @@ internal sealed class DiskMember(StoreServerOptions options)
         int flipped = 0;
         foreach (string path in Files(pattern))
         {
-            int offset = File.ReadAllBytes(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text));
+            int offset = ReadShared(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text));
             if (offset >= 0)
             {
-                using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+                using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, Sharing);
                 RandomAccess.Write(file, [(byte)(text[0] ^ 1)], offset);
                 flipped++;
             }
         }
 
         Assert.That(flipped, Is.Positive, $"{text} in {pattern}");
+    }
+
+    public static void Cut(string path, long length)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, Sharing);
+        RandomAccess.SetLength(file, length);
     }
 
     public void Delete(string pattern) => Array.ForEach(Files(pattern), File.Delete);
@@ -116,5 +125,12 @@ internal sealed class DiskMember(StoreServerOptions options)
         using var http = new HttpClient();
         using HttpResponseMessage response = await http.GetAsync(new Uri(Node.Addresses[0] + path));
         return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
+    }
+
+    private static byte[] ReadShared(string path)
+    {
+        using var file = File.OpenHandle(path, share: Sharing);
+        var bytes = new byte[RandomAccess.GetLength(file)];
+        return bytes[..RandomAccess.Read(file, bytes, 0)];
     }
 }

@@ -194,7 +194,7 @@ internal sealed class RepairTests
             "a bit of the tree" => () => member.Flip("tree-*", Key),
             "no history" => () => member.Delete("history-*"),
             "no tree" => () => member.Delete("tree-*"),
-            "a cut history" => () => File.WriteAllBytes(history, File.ReadAllBytes(history)[..100]),
+            "a cut history" => () => DiskMember.Cut(history, 100),
             _ => () => member.Disk.Unreadable = history,
         };
         spoil();
