@@ -107,8 +107,8 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 
-    private IFileCalls FileCalls =>
-        _options.UnsafeNoFsync ? new UnsyncedFileCalls(_options.FileCalls) : _options.FileCalls;
+    private Func<string, IOwnedDisk> OpenDisk =>
+        _options.OpenDisk ?? (_options.UnsafeNoFsync ? RealDisk.OpenUnsynced : RealDisk.Open);
 
     /// <summary>
     /// Null when the node could not start: the log says why. Also null when <paramref name="stopping"/> came first: a
