@@ -334,7 +334,7 @@ public sealed partial class DnsServerTests
             Assert.Ignore($"{program} is not installed");
         }
 
-        return Spaces().Replace((await Subprocess.RunAsync(path, arguments)).Output, " ");
+        return Spaces().Replace((await Subprocess.RunAsync(path, arguments.Split(' '))).Output, " ");
     }
 
     [GeneratedRegex(@"\s+")]
