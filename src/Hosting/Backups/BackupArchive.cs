@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Keelson.ApiServer.Certificates;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Backups;
@@ -62,7 +63,7 @@ internal static class BackupArchive
             Add(SumsName, StreamOf(sums.ToString()));
         }
 
-        output.Flush(flushToDisk: true);
+        output.FlushDurably();
     }
 
     /// <exception cref="IOException">The file is missing, or is not a backup archive.</exception>
@@ -130,7 +131,7 @@ internal static class BackupArchive
                     : null;
                 sums[entry.Name] =
                     Copy(entry.Name, content, entry.Name == ManifestName ? manifest : kept ?? Stream.Null, stop);
-                (kept as FileStream)?.Flush(flushToDisk: true);
+                (kept as FileStream)?.FlushDurably();
             }
 
             throw new EndOfStreamException();

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
@@ -35,7 +36,7 @@ internal static class SnapshotDownload
             await using (FileStream output = created)
             {
                 version = await ReceiveAsync(server, output, remaining, cancellationToken);
-                MakeDurable(output);
+                output.FlushDurably();
             }
 
             using (IDiskFile written = SnapshotRestore.OpenSnapshot(partial))
@@ -54,8 +55,6 @@ internal static class SnapshotDownload
     }
 
     // There is no asynchronous equivalent.
-    private static void MakeDurable(FileStream file) => file.Flush(flushToDisk: true);
-
     private static async Task<string> ReceiveAsync(
         ServerConnection server, FileStream output, IProgress<ulong> remaining, CancellationToken cancellationToken)
     {

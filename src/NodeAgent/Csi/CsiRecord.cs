@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Values;
 
@@ -102,7 +103,7 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
         using (FileStream file = File.Create($"{path}.new"))
         {
             file.Write(Encoding.UTF8.GetBytes(json.ToJsonString()));
-            file.Flush(flushToDisk: true);
+            file.FlushDurably();
         }
 
         NativeFiles.Rename($"{path}.new", path);

@@ -37,7 +37,7 @@ public static class PrivateFiles
         using (var stream = new FileStream(temporary, options))
         {
             stream.Write(System.Text.Encoding.UTF8.GetBytes(text));
-            stream.Flush(flushToDisk: true);
+            stream.FlushDurably();
         }
 
         BusyFiles.Retry(() => File.Move(temporary, path, overwrite: true));

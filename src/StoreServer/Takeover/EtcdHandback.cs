@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Backup;
@@ -179,7 +180,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         using (FileStream file = File.Open(Path.Combine(folder, LogName), FileMode.CreateNew))
         {
             file.Write(records);
-            file.Flush(flushToDisk: true);
+            file.FlushDurably();
         }
 
         SnapshotRestore.Sync(folder);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Microsoft.Win32.SafeHandles;
@@ -176,7 +177,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
                 using (SafeFileHandle copy = File.OpenHandle(path))
                 {
                     // After a power cut, a file with the right size and time would never be written again.
-                    RandomAccess.FlushToDisk(copy);
+                    DurableFiles.Flush(copy, Plugin);
                 }
 
                 File.SetUnixFileMode(path, Executable);
