@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base;
 
 namespace Keelson.Remote.Calls;
 
@@ -71,14 +72,7 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
 
     private SslStreamCertificateContext ReadOwn(string path)
     {
-        var pair = X509Certificate2.CreateFromPemFile(path, options.Key);
-        if (OperatingSystem.IsWindows())
-        {
-            // Schannel cannot use a key that exists only in this process (dotnet/runtime, issue 23749).
-            using X509Certificate2 ephemeral = pair;
-            pair = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), password: null);
-        }
-
+        X509Certificate2 pair = TlsKeys.MakeUsable(X509Certificate2.CreateFromPemFile(path, options.Key));
         return SslStreamCertificateContext.Create(pair, ReadCertificates(path), offline: true);
     }
 
