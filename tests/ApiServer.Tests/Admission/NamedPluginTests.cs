@@ -5,6 +5,7 @@ using Keelson.ApiServer.Tests.Authorization;
 using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Etcd;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Admission;
 
@@ -137,7 +138,8 @@ internal sealed class NamedPluginTests
     [Test]
     public async Task EventRateLimit_CountsEachNamespaceApart()
     {
-        var time = TestObjects.Clock();
+        // The certificates are valid only around the real date.
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
         await using TestApiServer server = await StartAsync("EventRateLimit", "", """
             - {name: EventRateLimit, configuration: {apiVersion: eventratelimit.admission.k8s.io/v1alpha1,
                kind: Configuration, limits: [{type: Namespace, qps: 1, burst: 2}]}}

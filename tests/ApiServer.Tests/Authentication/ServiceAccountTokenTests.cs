@@ -132,7 +132,7 @@ public sealed class ServiceAccountTokenTests
         using var signer = new TokenSigner(RSA.Create(TestIssuer.Rsa.ExportParameters(true)), time);
         TokenClaims claims = await ClaimsAsync($"clock{seconds}");
         string token = signer.Sign(claims, [ServiceAccountOptions.DefaultIssuer], TimeSpan.FromMinutes(10));
-        time.Advance(TimeSpan.FromSeconds(seconds));
+        time.AdjustTime(time.GetUtcNow().AddSeconds(seconds));
         TokenResult? result = await new ServiceAccountAuthenticator(new(_server.Store, time), signer, time)
             .FindAsync(token, [ServiceAccountOptions.DefaultIssuer], CancellationToken.None);
         Assert.That((result!.User is null, result.Error), Is.EqualTo((error.Length > 0, error)));

@@ -40,7 +40,9 @@ public sealed class NewerFormatTests : IDisposable
             await store.PutAsync("a", "2");
             await store.PutAsync("a", "3");
             Directory.CreateDirectory(Killed);
-            foreach (string name in Files(Stopped).Where(static name => !LogSegmentName.IsPrewrite(name)))
+            // The running store renames these two kinds of files, and a store opens without them.
+            foreach (string name in Files(Stopped)
+                .Where(static name => !LogSegmentName.IsPrewrite(name) && !name.StartsWith("reached-log-")))
             {
                 File.Copy(Path.Combine(Stopped, name), Path.Combine(Killed, name));
             }
