@@ -8,4 +8,4 @@ var result = await store.TransactAsync(new Transaction
     When = [Condition.Value("fleet/hms-beagle", Comparison.Equal, "at anchor")],
     Then = [Operation.Put("fleet/hms-beagle", "under way")],
 });
-Console.WriteLine($"{store.Get("fleet/hms-beagle")?.Value}, revision {result.Revision}");
+Console.WriteLine($"{(await store.GetAsync("fleet/hms-beagle"))?.Value}, revision {result.Revision}");
