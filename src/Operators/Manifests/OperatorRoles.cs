@@ -62,11 +62,11 @@ internal sealed class OperatorRoles(OperatorModel model, OperatorOptions options
     {
         var metadata = new ObjectMeta { Namespace = space, Name = _name };
         List<Subject> account = [new() { Kind = nameof(ServiceAccount), Namespace = home, Name = model.Name }];
-        KubernetesObject role = space == Everywhere
+        KubernetesObject role = space is Everywhere
             ? new ClusterRole { Metadata = metadata, Rules = rules }
             : new Role { Metadata = metadata, Rules = rules };
         var reference = new RoleRef { ApiGroup = role.Kind.Group, Kind = role.Kind.Name, Name = _name };
-        KubernetesObject binding = space == Everywhere
+        KubernetesObject binding = space is Everywhere
             ? new ClusterRoleBinding { Metadata = metadata, RoleRef = reference, Subjects = account }
             : new RoleBinding { Metadata = metadata, RoleRef = reference, Subjects = account };
         return [role, binding];

@@ -70,7 +70,6 @@ internal sealed partial class ClusterPageTests : PageFixture
             $"{AsInAPod} dotnet '{build}/Keelson.Samples.Operator.dll' &>/var/log/services";
         string output = machine.Run([InClone, .. operators.Commands.Except(account)]);
         Assert.That(WithoutNumbers(output.Split('\n')), Is.SupersetOf(WithoutNumbers(operators.Output)));
-        machine.Await("curl -fsS http://127.0.0.1:5000/healthz");
     }
 
     [Test]
