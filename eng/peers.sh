@@ -6,6 +6,7 @@
 #
 #   eng/peers.sh           everything; returns at once when it is there already
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
+#   eng/peers.sh --wine    only Wine of Debian 13
 #
 # Packages come through apt from the sources that this system already uses; only the suite is another one, read into
 # a private apt root, so that the system's own package lists stay as they are.
@@ -182,6 +183,51 @@ fetch_forge_programs() {
         traefik=3.7.1 seaweedfs=4.18 > /dev/null || die "micromamba cannot fetch traefik and seaweedfs"
 }
 
+# Debian 12's Wine 8 keeps a stale handler when .NET 10 has caught a rethrown exception, and the thread dies at a later
+# one. This Wine needs the C library of its own release, so its two programs are pointed at that.
+fetch_wine() {
+    fetch_packages "$suite" "$peers/wine" wine64 libwine libc6 libunwind8 libz-mingw-w64 patchelf
+    install_wine "$peers/wine/usr"
+}
+
+# $1: the folder usr of the unpacked packages.
+install_wine() {
+    libraries="$1/lib/x86_64-linux-gnu"
+    loader="$libraries/ld-linux-x86-64.so.2"
+    for program in wine64 wineserver64; do
+        "$loader" --library-path "$libraries" "$1/bin/patchelf" --set-interpreter "$loader" \
+            --force-rpath --set-rpath "$libraries" "$1/lib/wine/$program"
+    done
+    # Wine looks for its parts under these names.
+    ln -sf wine64 "$1/lib/wine/wine"
+    ln -sf wineserver64 "$1/lib/wine/wineserver"
+    ln -sfn . "$1/share/wine/wine"
+    # The package's script would add this library, with the mark by which Wine knows its own.
+    zlib="$libraries/wine/x86_64-windows/zlib1.dll"
+    cp "$1/x86_64-w64-mingw32/lib/zlib1.dll" "$zlib"
+    printf 'Wine builtin DLL' | dd of="$zlib" bs=32 seek=2 conv=notrunc,sync status=none
+    ln -sf usr/lib/wine/wine64 "$peers/wine/wine"
+}
+
+begin_work() {
+    for tool in apt-get dpkg-deb sed; do
+        command -v "$tool" > /dev/null || die "$tool is missing: the programs come from Debian packages"
+    done
+    codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
+    [ -n "$codename" ] || die "this system does not name its Debian suite"
+    mkdir -p "$peers"
+    work="$peers/work"
+    rm -rf "$work"
+}
+
+if [ "${1:-}" = --wine ]; then
+    if [ ! -x "$peers/wine/wine" ]; then
+        begin_work
+        fetch_wine
+        rm -rf "$work"
+    fi
+    exit 0
+fi
 if [ "${1:-}" = --paths ]; then
     print_paths
     exit 0
@@ -190,14 +236,7 @@ fetch_forge_programs
 if [ -f "$stamp" ] && [ -d "$peers/containerd-$new_suite" ]; then
     exit 0
 fi
-for tool in apt-get dpkg-deb sed; do
-    command -v "$tool" > /dev/null || die "$tool is missing: the programs come from Debian packages"
-done
-codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
-[ -n "$codename" ] || die "this system does not name its Debian suite"
-mkdir -p "$peers"
-work="$peers/work"
-rm -rf "$work"
+begin_work
 if [ ! -f "$stamp" ]; then
     fetch_programs
     fetch_old_etcdctl

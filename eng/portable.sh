@@ -25,6 +25,7 @@ run_on_portable_path() {
 # Builds the stand-in for dotnet.exe, and gives Wine a Windows 10 of its own.
 prepare_wine() {
     export WINEPREFIX=$PWD/.state/wine WINEDEBUG=fixme-all KEELSON_WINDOWS_DOTNET=$PWD/out/wine/dotnet.exe
+    export PATH=$PWD/.peers/wine:$PATH WINESERVER=$PWD/.peers/wine/usr/lib/wine/wineserver
     # Wine would offer to download Gecko and Mono, and add entries to the user's menus.
     export WINEDLLOVERRIDES='mshtml=;winemenubuilder.exe='
     dotnet_with_progress publish tests/Wine -c Release -r win-x64 --self-contained -o out/wine -p:RunAnalyzers=false \
@@ -60,14 +61,11 @@ part_portable() {
 }
 
 part_wine() {
-    if [ "$(uname -m)" != x86_64 ]; then
-        warn "the tests under Wine are skipped, because they need x86-64"
+    if ! can_run_wine; then
+        warn "the tests under Wine are skipped, because they need Debian on x86-64"
         return
     fi
     prepare_wine
-    # Wine 8 keeps a stale handler once .NET has caught an exception from native code, and the thread may die at the
-    # next such exception. The optimizing compiler raises many for its own purposes.
-    local -x DOTNET_JITMinOpts=1
     run_under_wine Keelson.Embedding.Tests .
     # The other tests of the engine use simulated disks, which are the same on every system.
     run_under_wine Keelson.Store.Tests "\.($(classes_with_real_files))\b"

@@ -7,6 +7,8 @@ essential=()
 # eng/peers.sh takes its programs from other releases in the same apt sources, which only Debian itself has.
 is_debian() { grep -qx 'ID=debian' /etc/os-release 2>/dev/null; }
 
+can_run_wine() { is_debian && [ "$(uname -m)" = x86_64 ]; }
+
 is_root() { [ "$(id -u)" -eq 0 ]; }
 
 # $1: a program or an absolute path.
@@ -33,9 +35,6 @@ find_missing() {
         is_installed clang || need gcc gcc libc6-dev
         need readelf binutils
         need git git
-    fi
-    if has_part wine && [ "$(uname -m)" = x86_64 ]; then
-        need wine wine wine64
     fi
     starts_peers || return 0
     need curl curl
@@ -82,6 +81,10 @@ provide_prerequisites() {
     require_sdk
     find_missing
     [ "${#missing[@]}" -eq 0 ] || install_missing
+    if has_part wine && can_run_wine; then
+        say "fetching Wine into .peers"
+        with_progress eng/peers.sh --wine
+    fi
     starts_peers || return 0
     is_root || warn "without root, the tests with containers, networks and mounts are skipped"
     if is_debian; then

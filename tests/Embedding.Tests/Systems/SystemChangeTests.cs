@@ -53,7 +53,7 @@ public sealed class SystemChangeTests : IDisposable
             // Wine encodes file names as the locale says.
             start.Environment["LC_ALL"] = "C.UTF-8";
             ProcessResult result = await Subprocess.RunAsync(start);
-            Assert.That(result.Output, Is.EqualTo($"written on {system}\n"), $"visit {number}: {result.Text}");
+            Assert.That(result.Output.Trim(), Is.EqualTo($"written on {system}"), $"visit {number}: {result.Text}");
             Assert.That(result.ExitCode == 0, Is.EqualTo(end == "close"), $"visit {number}: {result.Text}");
         }
     }

@@ -40,7 +40,9 @@ public sealed class NewerFormatTests : IDisposable
             await store.PutAsync("a", "2");
             await store.PutAsync("a", "3");
             Directory.CreateDirectory(Killed);
-            foreach (string name in Files(Stopped).Where(static name => !LogSegmentName.IsPrewrite(name)))
+            // The running store may rename the files that are left out.
+            foreach (string name in Files(Stopped).Where(
+                static name => !LogSegmentName.IsPrewrite(name) && LogReach.NumberOf(name) == 0))
             {
                 File.Copy(Path.Combine(Stopped, name), Path.Combine(Killed, name));
             }

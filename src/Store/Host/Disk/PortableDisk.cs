@@ -42,6 +42,8 @@ internal sealed class PortableDisk : IOwnedDisk
                 $"expected Linux, Windows or macOS, found {Environment.OSVersion}: open the store in memory");
         }
 
+        // A path with half a character is refused as on Linux. On macOS, .NET would open another directory for it.
+        _ = StrictUtf8.Encode(directory);
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
         MakeDirectory(full, calls);
         FileStream held = PortableErrors.Attempt("lock", full, () => TakeLock(full));
