@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.NetworkInformation;
+using Keelson.Base.Codec;
 
 namespace Keelson.Cluster;
 
@@ -64,7 +65,7 @@ public sealed record ClusterReplicas(string Address, int Count)
     private bool IsThisMachine(int ordinal)
     {
         string host = AddressOf(ordinal).IdnHost;
-        if (!IPAddress.TryParse(host, out IPAddress? address))
+        if (!IPText.TryParse(host, out IPAddress? address))
         {
             return host.Split('.')[0].Equals(Dns.GetHostName().Split('.')[0], StringComparison.OrdinalIgnoreCase);
         }

@@ -33,7 +33,7 @@ public static class ClusterServiceExtensions
     /// Adds an embedded, a replicated or a remote store as <see cref="IKeelsonStore"/>, whichever the text describes.
     /// </summary>
     /// <param name="services">The services to which the store is added.</param>
-    /// <param name="connectionString">As for <see cref="StoreConnection.OpenAsync"/>.</param>
+    /// <param name="connectionString">As for <see cref="KeelsonConnection.OpenAsync"/>.</param>
     /// <exception cref="ArgumentException">The text describes no store.</exception>
     public static IServiceCollection AddKeelson(this IServiceCollection services, string? connectionString)
     {
@@ -53,7 +53,7 @@ public static class ClusterServiceExtensions
     }
 
     /// <summary>Adds a store that the program has opened, and closes after its host has stopped.</summary>
-    public static IServiceCollection AddKeelson(this IServiceCollection services, StoreConnection connection)
+    public static IServiceCollection AddKeelson(this IServiceCollection services, KeelsonConnection connection)
     {
         if (connection.Cluster is { } member)
         {

@@ -55,7 +55,7 @@ internal sealed class SourceFile
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"
             or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "CallerContext"
             or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
-            or "CollectionFollower" or "LiveView";
+            or "CollectionFollower" or "LiveView" or "IServerStore";
 
     public IEnumerable<MemberDeclarationSyntax> TopLevelTypes =>
         Root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)

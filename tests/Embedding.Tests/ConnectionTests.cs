@@ -17,15 +17,15 @@ public sealed class ConnectionTests : IDisposable
     public async Task Data_OfAnEmbeddedStore_IsReplicatedAndServed_ByOtherLines()
     {
         string clients = $"http://127.0.0.1:{LoopbackPort.FindFree()}";
-        await using (StoreConnection embedded = await StoreConnection.OpenAsync($"directory = '{_directory}';"))
+        await using (KeelsonConnection embedded = await KeelsonConnection.OpenAsync($"directory = '{_directory}';"))
         {
             await embedded.Store.PutAsync("greeting", "hello");
         }
 
-        await using StoreConnection replicated = await StoreConnection.OpenAsync(
+        await using KeelsonConnection replicated = await KeelsonConnection.OpenAsync(
             $"Directory={_directory};Replicas=1;Ordinal=0;Clients={clients};"
             + $"Address=http://127.0.0.1{{n}}:{LoopbackPort.FindFree()}");
-        await using StoreConnection remote = await StoreConnection.OpenAsync($"Endpoints={clients}");
+        await using KeelsonConnection remote = await KeelsonConnection.OpenAsync($"Endpoints={clients}");
 
         Assert.That(replicated.Cluster!.Members, Has.Count.EqualTo(1));
         Assert.That($"{(await remote.Store.GetAsync("greeting"))?.Value}", Is.EqualTo("hello"));
@@ -51,7 +51,8 @@ public sealed class ConnectionTests : IDisposable
     [TestCase("Directory=d;Replicas=1;Ordinal=0;Address=http://a{n}.invalid;Key=k;Certificate=c;Authority=a", "https")]
     public async Task Mistake_IsNamed(string? line, string advice)
     {
-        ArgumentException? refusal = await Assert.CatchAsync<ArgumentException>(() => StoreConnection.OpenAsync(line));
+        ArgumentException? refusal =
+            await Assert.CatchAsync<ArgumentException>(() => KeelsonConnection.OpenAsync(line));
         Assert.That(refusal!.Message, Does.Contain(advice).And.Not.Contain("secret"));
     }
 }

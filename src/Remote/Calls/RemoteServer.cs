@@ -128,7 +128,7 @@ internal sealed class RemoteServer : IDisposable
             byte[] response = await call.ResponseAsync;
             return [.. headers, new("token", Encoding.UTF8.GetString(RemoteMessages.FieldOf(response, TokenField)))];
         }
-        catch (RpcException exception) when (exception.Status.Detail == CallErrors.NoUsers)
+        catch (RpcException exception) when (exception.Status.Detail == RemoteErrors.NoUsers)
         {
             // Clients get their users before authentication is turned on. They sign in when a call is refused.
             return headers;

@@ -134,15 +134,15 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
     private TimeSpan PrepareRetry(
         RemoteCall call, RemoteServer server, Metadata? headers, Status status, Attempts attempts)
     {
-        if (options.User is not null && CallErrors.NeedsSignIn(status.Detail) && attempts.SignIns++ < SignInsMax)
+        if (options.User is not null && RemoteErrors.NeedsSignIn(status.Detail) && attempts.SignIns++ < SignInsMax)
         {
             server.Forget(headers);
             return TimeSpan.Zero;
         }
 
-        if (!CallErrors.IsOutage(status))
+        if (!RemoteErrors.IsOutage(status))
         {
-            throw CallErrors.ToException(status, server);
+            throw RemoteErrors.ToException(status, server);
         }
 
         Leave(server, server.Describe(status));
@@ -153,10 +153,10 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
 
         (int rounds, int rest) = Math.DivRem(++attempts.Failures, _servers.Length);
         TimeSpan pause = rest == 0 ? Pauses.AfterFailures(rounds) : TimeSpan.Zero;
-        bool isSafe = headers is null || call.IsRepeatable || CallErrors.WasNotExecuted(status);
+        bool isSafe = headers is null || call.IsRepeatable || RemoteErrors.WasNotExecuted(status);
         // An attempt without time would only hide the reason behind a timeout.
         bool hasTime = attempts.Elapsed + pause + RetryDelays.UntilReady < options.Timeout;
-        return isSafe && hasTime ? pause : throw CallErrors.ToException(status, server);
+        return isSafe && hasTime ? pause : throw RemoteErrors.ToException(status, server);
     }
 
     private sealed class Attempts(TimeSpan timeout, TimeSpan patience)

@@ -77,13 +77,13 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
 
     private void NoteEnd(Status status)
     {
-        if (CallErrors.IsOutage(status))
+        if (RemoteErrors.IsOutage(status))
         {
             servers.Leave(_server!, _server!.Describe(status));
         }
-        else if (!CallErrors.NeedsSignIn(status.Detail))
+        else if (!RemoteErrors.NeedsSignIn(status.Detail))
         {
-            throw CallErrors.ToException(status, _server!);
+            throw RemoteErrors.ToException(status, _server!);
         }
     }
 

@@ -44,7 +44,7 @@ public sealed class ReplicaTests
         foreach (string rest in (string[])["", "Replicas=2;Ordinal=1;Address=http://127.0.0.2{n}:1"])
         {
             await Assert.ThatAsync(
-                () => StoreConnection.OpenAsync($"Directory={directory};{rest}"),
+                () => KeelsonConnection.OpenAsync($"Directory={directory};{rest}"),
                 Throws.InstanceOf<IOException>().With.Message.StartsWith("expected"));
         }
 

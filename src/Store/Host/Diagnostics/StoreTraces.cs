@@ -4,7 +4,7 @@ namespace Keelson.Store.Host.Diagnostics;
 
 /// <summary>
 /// A span for each call of a store, with the attributes of OpenTelemetry's conventions for database clients (semantic
-/// conventions 1.33, docs/database/database-spans.md). Keys and values are left out, because they may be secret.
+/// conventions 1.33, "Database client spans"). Keys and values are left out, because they may be secret.
 /// </summary>
 internal static class StoreTraces
 {

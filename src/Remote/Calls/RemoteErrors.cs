@@ -8,7 +8,7 @@ namespace Keelson.Remote.Calls;
 /// What the status of a failed call means. The texts are a part of etcd's protocol (etcd 3.5,
 /// api/v3rpc/rpctypes/error.go).
 /// </summary>
-internal static class CallErrors
+internal static class RemoteErrors
 {
     public const string NoUsers = "etcdserver: authentication is not enabled";
 

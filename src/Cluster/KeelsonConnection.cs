@@ -5,11 +5,11 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.Cluster;
 
 /// <summary>A store that one line of configuration has chosen: embedded, replicated or remote.</summary>
-public sealed class StoreConnection : IAsyncDisposable
+public sealed class KeelsonConnection : IAsyncDisposable
 {
     private readonly IAsyncDisposable _owner;
 
-    private StoreConnection(IKeelsonStore store, IAsyncDisposable owner)
+    private KeelsonConnection(IKeelsonStore store, IAsyncDisposable owner)
     {
         Store = store;
         _owner = owner;
@@ -29,26 +29,26 @@ public sealed class StoreConnection : IAsyncDisposable
     /// <param name="loggerFactory">Null for no logs.</param>
     /// <param name="cancellationToken">Ends the wait for other replicas.</param>
     /// <exception cref="ArgumentException">The text describes no store.</exception>
-    public static async Task<StoreConnection> OpenAsync(
+    public static async Task<KeelsonConnection> OpenAsync(
         string? connectionString, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {
         var parsed = new ConnectionText(connectionString);
         if (parsed.Remote is { } servers)
         {
             var remote = new RemoteStore(servers with { LoggerFactory = loggerFactory });
-            return new StoreConnection(remote, remote);
+            return new KeelsonConnection(remote, remote);
         }
 
         if (parsed.Cluster is { } replicas)
         {
             ClusterStore member =
                 await ClusterStore.StartAsync(replicas with { LoggerFactory = loggerFactory }, cancellationToken);
-            return new StoreConnection(member.Store, member);
+            return new KeelsonConnection(member.Store, member);
         }
 
         var options = new StoreOptions { HistoryRetention = parsed.HistoryRetention, LoggerFactory = loggerFactory };
         var embedded = KeyValueStore.Open(parsed.Directory, options);
-        return new StoreConnection(embedded, embedded);
+        return new KeelsonConnection(embedded, embedded);
     }
 
     /// <summary>Closes the store.</summary>
