@@ -15,7 +15,7 @@ internal sealed class StatefulSetSampleTests : PageFixture
 
     /// <summary>$1: the root of .NET; $2: the sample; $3: the archive. .NET loads OpenSSL by itself.</summary>
     private const string PackLayer = """
-        tar --create --dereference --file "$3" --mode a+rX "$1/dotnet" "$1/host" "$1/shared" "$2" $(
+        tar --create --dereference --hard-dereference --file "$3" --mode a+rX "$1"/{dotnet,host,shared} "$2" $(
             { ls /usr/lib/*/libssl.so.3; ldd /usr/lib/*/libssl.so.3 "$1/dotnet" "$1"/shared/*/*/*.so |
                 grep -oP '\s\K/\S+'; } | sort -u)
         """;
