@@ -19,7 +19,9 @@ copy_with_portable_switch() {
 run_on_portable_path() {
     local configuration=Portable
     copy_with_portable_switch
-    run_suites 'cat != Slow && cat != Native && cat != System && cat != Wine' "$@"
+    # Only Linux's path has threads of its own for sockets.
+    local omitted='method == Stream_ThatIsBrief_ContinuesOnTheSocketsThread'
+    run_suites "!(cat == Slow || cat == Native || cat == System || cat == Wine || $omitted)" "$@"
 }
 
 # Builds the stand-in for dotnet.exe, and gives Wine a Windows 10 of its own.
