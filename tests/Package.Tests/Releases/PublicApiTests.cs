@@ -81,7 +81,7 @@ public sealed class PublicApiTests
         {
             "KeyValue.Key", "KeyValue.Value", "RangeQuery.Keys",
             "LeaderElectionOptions.Identity", "LeaderElectionOptions.Name", "LeaderElectionOptions.Namespace",
-            "ClusterStoreOptions.Directory", "RemoteStoreOptions.Endpoints",
+            "ClusterStoreOptions.Directory", "RemoteStoreOptions.Endpoints", "OperatorDeployment.Image",
         }), "only a new type may require something");
     }
 
