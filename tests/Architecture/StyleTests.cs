@@ -1,4 +1,5 @@
 using Keelson.Architecture.Rules;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Keelson.Architecture;
 
@@ -13,6 +14,21 @@ public sealed class StyleTests
             Repository.Sources.Where(file => !IsGenerated(file)).SelectMany(AllRules);
         Complain(ExceptionList.Parse(Repository.ReadText(ExceptionList.Path)).Check(violations));
     }
+
+    /// <summary>The trimmer of .NET 10.0.12 drops the inner "finally" there (dotnet/runtime issue 131088).</summary>
+    [Test]
+    public void Methods_ThatYield_HaveNoFinallyInsideAHandler() => Complain(
+    [
+        .. from file in Repository.Sources
+           where file.Path.StartsWith("src/", StringComparison.Ordinal)
+           from handler in file.Root.DescendantNodes()
+           where handler is CatchClauseSyntax or FinallyClauseSyntax
+           where handler.DescendantNodes().Any(static node => node
+               is LockStatementSyntax or UsingStatementSyntax or FinallyClauseSyntax)
+           let method = handler.FirstAncestorOrSelf<MethodDeclarationSyntax>()
+           where $"{method}".Contains("Task.Yield()", StringComparison.Ordinal)
+           select $"{file.Path}: move the handler's work in {method.Identifier} into a method, for trimmed programs",
+    ]);
 
     [Test]
     public void Sources_ThatRentBytes_UseThePoolThatTestsCheck() => Complain(

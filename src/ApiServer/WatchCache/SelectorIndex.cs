@@ -166,6 +166,12 @@ internal sealed class SelectorIndex(ServedKind kind, ObjectStorage storage)
         }
         finally
         {
+            EndBuild();
+        }
+
+        // Inside the handler, a trimmed program would never release the lock (dotnet/runtime issue 131088).
+        void EndBuild()
+        {
             lock (_lock)
             {
                 _pending = null;

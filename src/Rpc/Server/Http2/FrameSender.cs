@@ -372,10 +372,16 @@ internal sealed class FrameSender(Stream transport, Encoding encoding) : IThread
             }
             catch (Exception exception) when (exception is IOException or ObjectDisposedException)
             {
-                lock (_lock)
-                {
-                    _isBroken = true;
-                }
+                MarkBroken();
+            }
+        }
+
+        // Inside the handler, a trimmed program would never release the lock (dotnet/runtime issue 131088).
+        void MarkBroken()
+        {
+            lock (_lock)
+            {
+                _isBroken = true;
             }
         }
     }
