@@ -22,7 +22,7 @@ internal static partial class DurableFiles
     /// <inheritdoc cref="FlushDurably"/>
     public static void Flush(SafeFileHandle file, string path)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!Platform.UsesLinuxCalls)
         {
             RandomAccess.FlushToDisk(file);
         }

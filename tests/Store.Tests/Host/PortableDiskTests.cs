@@ -104,7 +104,7 @@ public sealed class PortableDiskTests : IDisposable
     [Test]
     public void Open_AfterAnInterruptedDeletion_FinishesIt()
     {
-        File.WriteAllText(Path.Combine(_directory, ".keelson-deleted-1"), "");
+        File.WriteAllText(Path.Combine(_directory, $".keelson-deleted-{Guid.NewGuid():N}"), "");
         File.WriteAllText(Path.Combine(_directory, ".DS_Store"), "");
         PortableDisk.Open(_directory, _calls).Dispose();
         Assert.That(

@@ -60,7 +60,8 @@ internal sealed class PortableDisk : IOwnedDisk
     }
 
     /// <summary>Whether this is the name of a file that <see cref="Delete"/> has begun to remove.</summary>
-    public static bool IsDeleted(string name) => name.StartsWith(DeletedPrefix, StringComparison.Ordinal);
+    public static bool IsDeleted(string name) => name.StartsWith(DeletedPrefix, StringComparison.Ordinal)
+        && Guid.TryParseExact(name[DeletedPrefix.Length..], "N", out _);
 
     public static void SyncDirectory(string directory, IPortableCalls calls)
     {
