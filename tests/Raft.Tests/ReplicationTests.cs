@@ -135,6 +135,21 @@ public sealed class ReplicationTests
     }
 
     [Test]
+    public void Heartbeat_ProvesALoss_OnlyToAMemberWithoutWhatItAcknowledged()
+    {
+        var cluster = new TestCluster(7, 3, 3);
+        TestMember leader = cluster.Elect();
+        cluster.Settle();
+        cluster.Read(leader);
+        Message heartbeat = cluster.Take(MessageKind.Heartbeat).Single();
+        TestMember whole = cluster.Members.Single(member => member.Id == heartbeat.To);
+        TestMember emptied = new TestCluster(7, 3, 3).Members.Single(member => member.Id == heartbeat.To);
+
+        Assert.That(whole.Core.ProvesLoss(heartbeat), Is.False);
+        Assert.That(emptied.Core.ProvesLoss(heartbeat), Is.True);
+    }
+
+    [Test]
     public void Point04_Heartbeat_CommitsNoMoreThanTheMemberIsKnownToHold()
     {
         var cluster = new TestCluster(7, 3, 3);
