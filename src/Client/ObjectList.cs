@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Objects.MetaV1;
 
@@ -10,8 +11,21 @@ public sealed record ObjectList<T>(ListMeta Metadata, IReadOnlyList<T> Items)
     where T : KubernetesObject
 {
     /// <summary>Always "List", as in kubectl's output, where each item names its own kind.</summary>
+    /// <exception cref="JsonException">The document that is read is no list of these items.</exception>
     [JsonPropertyName("kind")]
-    public string Kind => "List";
+    public string Kind
+    {
+        get => "List";
+        init
+        {
+            // An error's Status would otherwise be an empty list.
+            if (value is not (null or "" or "List") && !(value.EndsWith("List", StringComparison.Ordinal)
+                && Items.All(item => value == $"{item?.Kind.Name}List")))
+            {
+                throw new JsonException($"expected a list of {typeof(T).Name}, found {value}");
+            }
+        }
+    }
 
     /// <summary>The version of <see cref="Kind"/>, not that of the items.</summary>
     [JsonPropertyName("apiVersion")]

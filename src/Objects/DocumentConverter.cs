@@ -27,6 +27,13 @@ internal sealed class DocumentConverter(Type declared, TypeTable? table) : JsonC
     {
         var named = TypeMeta.Read(json);
         KindDescription kind = _kind ?? Find(named);
+        if (named.Kind == kind.Name && named.ApiVersion.Length > 0 && named.ApiVersion != kind.ApiVersion
+            && declared.IsAssignableTo(typeof(KubernetesObject)))
+        {
+            // Another version has other fields, which would be dropped. Options and statuses are alike in all groups.
+            throw new ObjectFormatException($"expected the apiVersion {kind.ApiVersion}, found {named.ApiVersion}");
+        }
+
         // The items of a server's list name no kind.
         bool mayFit = named.Kind.Length == 0 || named.Kind == kind.Name;
         return mayFit && ObjectJson.Read(kind, json) is var value && declared.IsInstanceOfType(value)

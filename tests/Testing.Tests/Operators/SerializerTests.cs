@@ -44,6 +44,9 @@ public sealed partial class SerializerTests(bool isGenerated, JsonSerializerDefa
     [TestCase(typeof(ConfigMap), "{'metadata':{'name':1}}", "metadata.name")]
     [TestCase(typeof(ConfigMap), "[]", "object")]
     [TestCase(typeof(Voyage), "{'spec':{'homePort':1}}", "spec.homePort")]
+    [TestCase(typeof(ConfigMap), "{'kind':'ConfigMap','apiVersion':'example.com/v1'}", "apiVersion v1, found")]
+    [TestCase(typeof(ObjectList<ConfigMap>), "{'kind':'Status','code':403}", "found Status")]
+    [TestCase(typeof(ObjectList<ConfigMap>), "{'kind':'SecretList','items':[{}]}", "found SecretList")]
     public void Value_ThatDoesNotFit_IsRefused(Type type, string json, string message) =>
         Assert.That(() => Read(type, json), Throws.InstanceOf<JsonException>().With.Message.Contain(message));
 
