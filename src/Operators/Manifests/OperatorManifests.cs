@@ -92,7 +92,10 @@ internal sealed class OperatorManifests(OperatorModel model, OperatorOptions opt
             Replicas = deployment.Replicas,
             Selector = new() { MatchLabels = CreateLabels() },
             // Without an election, the old and the new pod of a rolling update would both reconcile.
-            Strategy = new() { Type = options.LeaderElection ? "RollingUpdate" : "Recreate" },
+            // The limits are written out, because a later apply would not remove the server's defaults for them.
+            Strategy = options.LeaderElection
+                ? new() { Type = "RollingUpdate", RollingUpdate = new() { MaxSurge = 1, MaxUnavailable = 0 } }
+                : new() { Type = "Recreate" },
             Template =
             {
                 Metadata = { Labels = CreateLabels() },

@@ -86,6 +86,19 @@ public sealed class ShippingTests : ClusterFixture
     }
 
     [Test]
+    public async Task Manifests_WithoutTheElection_ApplyOverThoseWithIt()
+    {
+        using IHost elected = await InstallAsync("sea");
+        using IHost alone = new HostBuilder().ConfigureServices(static each => each.AddOperator("captain")).Build();
+        using var yaml = new StringWriter();
+        alone.WriteOperatorManifests(yaml, new() { Image = "captain:2", Namespace = "home" });
+
+        await Cluster.ApplyAsync(yaml.ToString());
+
+        Assert.That((await Client.GetAsync<Deployment>("home", "captain")).Spec.Strategy.Type, Is.EqualTo("Recreate"));
+    }
+
+    [Test]
     public void Manifests_ThatCannotRun_NameAllMistakes()
     {
         using IHost host = new HostBuilder().ConfigureServices(static services => services.AddOperator("a")).Build();
