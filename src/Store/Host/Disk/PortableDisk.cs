@@ -44,6 +44,8 @@ internal sealed class PortableDisk : IOwnedDisk
 
         // A path with half a character is refused as on Linux. On macOS, .NET would open another directory for it.
         _ = StrictUtf8.Encode(directory);
+        // .NET would replace half a character, so that two names could lead to one directory.
+        _ = StrictUtf8.Encode(directory);
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
         MakeDirectory(full, calls);
         FileStream held = PortableErrors.Attempt("lock", full, () => TakeLock(full));
