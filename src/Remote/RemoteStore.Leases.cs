@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Remote.Calls;
@@ -12,7 +13,12 @@ public sealed partial class RemoteStore
 {
     private const int IdField = 2;
     private const int TtlField = 3;
+    private const int GrantedTtlField = 4;
     private const int LeasesField = 2;
+    private const int KnownLeasesMax = 10_000;
+
+    /// <summary>The granted times of recently renewed leases, which save a second call for each renewal.</summary>
+    private readonly ConcurrentDictionary<LeaseId, TimeSpan> _granted = [];
 
     /// <inheritdoc/>
     public async ValueTask<LeaseGrant> GrantLeaseAsync(
@@ -20,6 +26,7 @@ public sealed partial class RemoteStore
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(timeToLive, TimeSpan.Zero);
         await CallerThread.LeaveAsync();
+        _granted.TryRemove(id, out _);
         var request = new ProtoBuffer();
         RequestEncoder.LeaseGrant(request, id.Value, (long)Math.Ceiling(timeToLive.TotalSeconds));
         // A second lease whose ID nobody learns gets no keys, and expires.
@@ -41,7 +48,19 @@ public sealed partial class RemoteStore
     public async ValueTask<bool> KeepLeaseAliveAsync(LeaseId id, CancellationToken cancellationToken = default)
     {
         await CallerThread.LeaveAsync();
-        return await ((IServerStore)this).RenewAsync(id, cancellationToken) > TimeSpan.Zero;
+        TimeSpan promised = await ((IServerStore)this).RenewAsync(id, cancellationToken);
+        if (promised <= TimeSpan.Zero)
+        {
+            return false;
+        }
+
+        if (promised != _granted.GetValueOrDefault(id) && promised < await ReadGrantedAsync(id, cancellationToken))
+        {
+            // The leader's disk stalls, so it has promised only the time that was left.
+            throw new StoreException(StoreError.TimedOut);
+        }
+
+        return true;
     }
 
     /// <summary>The remaining whole seconds of a lease; null if it has expired.</summary>
@@ -82,6 +101,17 @@ public sealed partial class RemoteStore
         await CallerThread.LeaveAsync();
         byte[] response = await RepeatAsync(RemoteMethods.LeaseKeepAlive, RequestFor(id), cancellation);
         return TimeSpan.FromSeconds(ResponseDecoder.Number(response, TtlField));
+    }
+
+    private async ValueTask<TimeSpan> ReadGrantedAsync(LeaseId id, CancellationToken cancellation)
+    {
+        byte[] response = await RepeatAsync(RemoteMethods.LeaseTimeToLive, RequestFor(id), cancellation);
+        if (_granted.Count >= KnownLeasesMax)
+        {
+            _granted.Clear();
+        }
+
+        return _granted[id] = TimeSpan.FromSeconds(ResponseDecoder.Number(response, GrantedTtlField));
     }
 
     private static ProtoBuffer RequestFor(LeaseId id)

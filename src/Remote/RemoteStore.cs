@@ -102,6 +102,12 @@ public sealed partial class RemoteStore : IServerStore, IDisposable, IAsyncDispo
     public async ValueTask CompactAsync(
         Revision revision, bool physical = false, CancellationToken cancellationToken = default)
     {
+        if (RetentionLoop.IsCaller)
+        {
+            // A host's retention is for a store of its own. The servers have theirs.
+            return;
+        }
+
         await CallerThread.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.Compaction(request, revision.Value, physical);

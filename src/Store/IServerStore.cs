@@ -4,7 +4,7 @@ namespace Keelson.Store;
 
 /// <summary>
 /// A store that servers hold. Each read is a linearizable call over the network, and other programs share the revision
-/// history.
+/// history. A program's wrapper hides this interface, so helpers may use it only to do better, not to be correct.
 /// </summary>
 internal interface IServerStore : IKeelsonStore
 {

@@ -12,6 +12,14 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
     /// <summary>Retention is accurate to an eighth of its length, or to a day if that is less.</summary>
     private const int ChecksPerPeriod = 8;
 
+    private static readonly AsyncLocal<bool> IsInside = new();
+
+    /// <summary>
+    /// Whether the current call comes from a retention loop. A store of servers needs to know that also behind a
+    /// program's wrapper, because other programs share its revisions.
+    /// </summary>
+    public static bool IsCaller => IsInside.Value;
+
     /// <summary>Starts on a pool thread, so that nothing of the caller's context is captured.</summary>
     /// <returns>Cancelled when the store is closed.</returns>
     public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, StoreLogger? logger)
@@ -25,21 +33,35 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
 
     public async Task RunAsync(CancellationToken stopping)
     {
+        IsInside.Value = true;
         // Compact at the start too: every run of the program may be shorter than the retention.
         await CompactAsync(() => (store as KeyValueStore)?.FindRevision(retention) ?? default, stopping);
         var interval = TimeSpan.FromTicks(
             Math.Clamp(retention.Ticks / ChecksPerPeriod, TimeSpan.TicksPerMillisecond, TimeSpan.TicksPerDay));
         long checks = ((retention.Ticks - 1) / interval.Ticks) + 1;
         // The newest revision at each check. The first one is old enough when the queue is full.
-        var seen = new Queue<Revision>([store.Revision]);
+        var seen = new Queue<Revision>([FindNewest()]);
         while (true)
         {
             await Task.Delay(interval, time, stopping);
-            seen.Enqueue(store.Revision);
+            seen.Enqueue(FindNewest());
             if (seen.Count > checks)
             {
                 await CompactAsync(seen.Dequeue, stopping);
             }
+        }
+    }
+
+    private Revision FindNewest()
+    {
+        try
+        {
+            return store.Revision;
+        }
+        catch (StoreException exception)
+        {
+            logger?.NotCompacted(exception, 0);
+            return default;
         }
     }
 

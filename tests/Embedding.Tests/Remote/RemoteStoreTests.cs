@@ -1,7 +1,11 @@
 using Keelson.Cluster;
 using Keelson.Embedding.Tests.Cluster;
+using Keelson.Embedding.Tests.Plugins;
+using Keelson.Extensions;
 using Keelson.Remote;
 using Keelson.Store;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Keelson.Embedding.Tests.Remote;
 
@@ -55,7 +59,8 @@ public sealed class RemoteStoreTests(string program)
         // Each client begins at a random server, so one of twenty almost surely begins at the frozen one.
         var two = servers.Options with { Endpoints = [.. servers.Options.Endpoints.Take(2)] };
         RemoteStore[] stores = [.. Enumerable.Range(0, 20).Select(_ => new RemoteStore(two))];
-        Task<List<WatchChange>>[] watches = [.. stores.Select(static store => store.WatchAsync("k").CollectAsync())];
+        Task<List<WatchChange>>[] watches =
+            [.. stores.Select(static store => store.WatchAsync("k", new Base.Identity.Revision(1)).CollectAsync())];
         await Task.WhenAll(stores.Select(static store => store.PutAsync("k", "v").AsTask()));
 
         servers[0].Signal("STOP");
@@ -147,6 +152,25 @@ public sealed class RemoteStoreTests(string program)
         await Patience.UntilAsync(() => view.Current.Items.Values.SequenceEqual([-1]));
         using var sample = KeelsonProcess.StartSample("RemoteStore", $"{servers.Options.Endpoints[0]}");
         Assert.That((await sample.WaitForEndAsync()).Output, Is.EqualTo("voyage 1\n"));
+    }
+
+    [Test]
+    public async Task Host_WithAWrappedRemoteStore_CompactsNothing()
+    {
+        using var servers = new TestServers(program, 1);
+        await servers.StartAsync();
+        await using var store = new RemoteStore(servers.Options);
+        await store.PutAsync("k", "v");
+        int attempts = 0;
+        IKeelsonStore wrapper = HookedStore.Create(store, call => attempts += call == "CompactAsync" ? 1 : 0);
+        await using ServiceProvider services = new ServiceCollection().AddLogging().AddSingleton(wrapper)
+            .AddKeelsonStore(static options => options.HistoryRetention = TimeSpan.FromMilliseconds(50))
+            .BuildServiceProvider();
+
+        await services.GetRequiredService<IHostedService>().StartAsync(CancellationToken.None);
+        await Patience.UntilAsync(() => attempts > 1 || store.CompactRevision.Value > 0);
+
+        Assert.That(store.CompactRevision.Value, Is.Not.Positive);
     }
 
     private static async Task KillEachAsync(TestServers servers)

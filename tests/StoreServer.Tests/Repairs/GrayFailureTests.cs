@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.Remote;
 using Keelson.Rpc;
 using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
@@ -70,6 +71,23 @@ internal sealed class GrayFailureTests
         await cluster.ExpectWholeAsync();
         Assert.That(await RenewAsync(), Is.Positive);
         await TestWait.UntilAsync(() => sick.Node.Engine.ListLeases().Count == 0, "the end of the lease");
+    }
+
+    [Test]
+    public async Task RemoteStore_AtAStalledLeader_TakesNoShortRenewalForAFullOne()
+    {
+        await using DiskCluster cluster = await StartAsync(1);
+        DiskMember sick = await cluster.FindAsync(isLeader: true);
+        await using var store = new RemoteStore(new RemoteStoreOptions { Endpoints = [new(sick.Node.Addresses[0])] });
+        Store.LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromMinutes(1));
+        Assert.That(await store.KeepLeaseAliveAsync(lease.Id), Is.True);
+
+        sick.Disk.Stalls = true;
+        Task<bool> renewing = store.KeepLeaseAliveAsync(lease.Id).AsTask();
+        await Task.WhenAny(renewing);
+        sick.Disk.Stalls = false;
+
+        Assert.That((renewing.Exception?.InnerException as Store.StoreException)?.IsTransient, Is.True);
     }
 
     [Test]
