@@ -14,10 +14,7 @@ internal sealed class PortableCalls(bool syncs) : IPortableCalls
     public void Write(SafeFileHandle file, ReadOnlySpan<byte> source, long offset) =>
         RandomAccess.Write(file, source, offset);
 
-    /// <summary>
-    /// RandomAccess.FlushToDisk would hide failures. In .NET 10.0.12, SystemNative_FSync (pal_io.c) returns 1 for an
-    /// error, while its caller looks for a negative result.
-    /// </summary>
+    /// <summary>RandomAccess.FlushToDisk would hide failures; see <see cref="Base.Tasks.DurableFiles"/>.</summary>
     public void Flush(SafeFileHandle handle, bool isDirectory)
     {
         if (!syncs)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Keelson.Base.Tasks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Disk;
@@ -8,7 +9,7 @@ namespace Keelson.Store.Host.Disk;
 /// errno as its HResult, as in System.IO. The numbers are those of each system's fcntl.h and errno.h.
 /// </summary>
 /// <remarks>
-/// open and fcntl get only their fixed parameters: on Apple's arm64, variadic ones are passed in another way.
+/// open gets only its fixed parameters: on Apple's arm64, variadic ones are passed in another way.
 /// </remarks>
 internal static partial class PosixCalls
 {
@@ -17,7 +18,6 @@ internal static partial class PosixCalls
     public const int NoSpace = 28;
 
     private const int Interrupted = 4;
-    private const int FullSync = 51;
     private const int LockExclusiveNonBlocking = 2 | 4;
     private const int LockRelease = 8;
     private const string Library = "libc";
@@ -42,25 +42,8 @@ internal static partial class PosixCalls
         return new SafeFileHandle(descriptor, ownsHandle: true);
     }
 
-    /// <summary>
-    /// On macOS, fsync leaves the bytes in the drive's cache, and only F_FULLFSYNC empties it (Apple's fsync(2)). A
-    /// file system that lacks it cannot keep the store's promise, so its error is passed on.
-    /// </summary>
-    public static void Flush(SafeFileHandle handle, bool isDirectory)
-    {
-        if (OperatingSystem.IsMacOS())
-        {
-            Check(Control(handle, FullSync));
-        }
-        else if (isDirectory)
-        {
-            Check(Sync(handle));
-        }
-        else
-        {
-            Check(SyncData(handle));
-        }
-    }
+    public static void Flush(SafeFileHandle handle, bool isDirectory) =>
+        Check(DurableFiles.Synchronize(handle, withMetadata: isDirectory));
 
     /// <summary>
     /// FileShare.None takes this lock too, but ignores most errors, and a setting of the runtime turns it off
@@ -83,18 +66,6 @@ internal static partial class PosixCalls
     [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Open(string path, int flags);
-
-    [LibraryImport(Library, EntryPoint = "fcntl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Control(SafeFileHandle file, int command);
-
-    [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Sync(SafeFileHandle file);
-
-    [LibraryImport(Library, EntryPoint = "fdatasync", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int SyncData(SafeFileHandle file);
 
     [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
