@@ -36,7 +36,7 @@ internal static class PageToken
 
         Bytes lastKey = token[KeyOffset..];
         long revision = BinaryPrimitives.ReadInt64BigEndian(token.AsSpan(1));
-        rest = query with { Keys = RangePaging.After(query.Keys, lastKey), Revision = revision };
+        rest = query with { Keys = RangePages.After(query.Keys, lastKey), Revision = revision };
         return revision > 0 && Holds(query.Keys, lastKey);
     }
 

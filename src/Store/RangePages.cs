@@ -5,6 +5,16 @@ namespace Keelson.Store;
 /// <summary>Reads a long range page by page, all at the revision of the first.</summary>
 internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
 {
+    private const int FirstSize = 16;
+
+    /// <summary>
+    /// Limits a page's memory, since large values may follow small ones. Larger pages would save at most a tenth per
+    /// key.
+    /// </summary>
+    private const int SizeMax = 64;
+
+    private const int PageBytes = 256 * 1024;
+
     /// <summary>
     /// A server's page costs a round trip, and etcd counts all remaining keys for it (etcd 3.5, mvcc/index.go:
     /// Revisions).
@@ -12,10 +22,10 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
     private const int ServerScale = 64;
 
     private RangeQuery? _rest = (query ?? throw new ArgumentNullException(nameof(query))) with { CountOnly = false };
-    private int _size = RangePaging.FirstSize;
+    private int _size = FirstSize;
     private int _sizeMax = int.MaxValue;
 
-    private RangeQuery Next => _rest! with { Limit = RangePaging.Limit(_rest.Limit, _size) };
+    private RangeQuery Next => _rest! with { Limit = _rest.Limit == 0 ? _size : Math.Min(_rest.Limit, _size) };
 
     /// <summary>A local read; null after the last page.</summary>
     public RangeResult? Read()
@@ -50,6 +60,40 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
         }
     }
 
+    /// <summary>As many keys as fit into a page, if the next ones are as large as these.</summary>
+    /// <param name="scale">How many times larger than usual the page may be.</param>
+    public static int NextSize(IReadOnlyList<KeyValue> page, int scale = 1)
+    {
+        long bytes = 1;
+        foreach (KeyValue found in page)
+        {
+            bytes += found.Key.Length + found.Value.Length;
+        }
+
+        return (int)Math.Clamp(scale * PageBytes * (long)page.Count / bytes, 1, scale * SizeMax);
+    }
+
+    /// <summary>The part of a range after one of its keys.</summary>
+    public static KeyRange After(KeyRange keys, Bytes key)
+    {
+        // The next key in order is the same one with a zero byte at its end.
+        byte[] next = new byte[key.Length + 1];
+        key.Span.CopyTo(next);
+        return KeyRange.Between(next, keys.End);
+    }
+
+    /// <summary>What is left to read after a page; null if nothing is.</summary>
+    private static RangeQuery? Rest(RangeQuery query, RangeResult page)
+    {
+        bool isEnough = query.Limit != 0 && query.Limit == page.KeyValues.Count;
+        return !page.More || isEnough ? null : query with
+        {
+            Keys = After(query.Keys, page.KeyValues[^1].Key),
+            Revision = query.Revision ?? page.Revision,
+            Limit = query.Limit == 0 ? 0 : query.Limit - page.KeyValues.Count,
+        };
+    }
+
     private bool IsTooLarge(StoreException exception) => exception.Error == StoreError.AnswerTooLarge && _size > 1;
 
     /// <summary>Large values have followed small ones, so all further pages have fewer keys.</summary>
@@ -57,8 +101,8 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
 
     private RangeResult Advance(RangeResult page)
     {
-        _size = Math.Min(_sizeMax, RangePaging.NextSize(page.KeyValues, store is IServerStore ? ServerScale : 1));
-        _rest = RangePaging.Rest(_rest!, page);
+        _size = Math.Min(_sizeMax, NextSize(page.KeyValues, store is IServerStore ? ServerScale : 1));
+        _rest = Rest(_rest!, page);
         return page;
     }
 }

@@ -1,7 +1,7 @@
 namespace Keelson.Store.Tests;
 
 /// <summary>How many keys a streamed range reads at once.</summary>
-public sealed class RangePagingTests
+public sealed class RangePagesTests
 {
     [TestCase(16, 8_000, 32, Description = "256 KiB of values")]
     [TestCase(16, 1 << 20, 1, Description = "large values come one at a time")]
@@ -9,6 +9,6 @@ public sealed class RangePagingTests
     public void NextSize_AfterAPage_FillsABufferNotMore(int count, int valueBytes, int expected)
     {
         KeyValue found = new() { Key = "1234", Value = new byte[valueBytes] };
-        Assert.That(RangePaging.NextSize([.. Enumerable.Repeat(found, count)]), Is.EqualTo(expected));
+        Assert.That(RangePages.NextSize([.. Enumerable.Repeat(found, count)]), Is.EqualTo(expected));
     }
 }
