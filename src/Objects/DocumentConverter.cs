@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Objects.Custom;
 using Keelson.Objects.Json;
+using Keelson.Objects.MetaV1;
 using Keelson.Objects.Tables;
 
 namespace Keelson.Objects;
@@ -43,10 +44,27 @@ internal sealed class DocumentConverter(Type declared, TypeTable? table) : JsonC
 
     private KindDescription Find(TypeMeta named)
     {
-        KindDescription kind = AllKinds.FirstOrDefault(each => new TypeMeta(each.ApiVersion, each.Name) == named)
-            ?? throw new ObjectFormatException(
-                $"expected a built-in kind, found apiVersion \"{named.ApiVersion}\" and kind \"{named.Kind}\"; "
-                + $"read it as its own class instead of {declared.Name}");
-        return declared == typeof(PartialObjectMetadata) ? PartialObjectMetadata.Describe(kind) : kind;
+        bool isPartial = declared == typeof(PartialObjectMetadata);
+        if (AllKinds.FirstOrDefault(each => new TypeMeta(each.ApiVersion, each.Name) == named) is { } kind)
+        {
+            return isPartial ? PartialObjectMetadata.Describe(kind) : kind;
+        }
+
+        if (named.Kind == nameof(PartialObjectMetadata) || (isPartial && named.Kind.Length > 0))
+        {
+            // A server's answer has this name in place of the object's kind. A custom kind's plural is unknown too.
+            int slash = named.ApiVersion.LastIndexOf('/');
+            var names = new GroupVersionKind
+            {
+                Group = named.ApiVersion[..Math.Max(slash, 0)],
+                Version = named.ApiVersion[(slash + 1)..],
+                Kind = named.Kind,
+            };
+            return PartialObjectMetadata.Describe(names, plural: "", isNamespaced: true, verbs: []);
+        }
+
+        throw new ObjectFormatException(
+            $"expected a built-in kind, found apiVersion \"{named.ApiVersion}\" and kind \"{named.Kind}\"; "
+            + $"read it as its own class instead of {declared.Name}");
     }
 }

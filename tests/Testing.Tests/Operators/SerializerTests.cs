@@ -27,6 +27,10 @@ public sealed partial class SerializerTests(bool isGenerated, JsonSerializerDefa
     [TestCase(typeof(ConfigMap), Map)]
     [TestCase(typeof(KubernetesObject), Map)]
     [TestCase(typeof(PartialObjectMetadata), "{'kind':'Pod','apiVersion':'v1','metadata':{'name':'a'}}")]
+    [TestCase(typeof(PartialObjectMetadata), "{'kind':'Voyage','apiVersion':'example.com/v1','metadata':{'name':'a'}}")]
+    [TestCase(
+        typeof(PartialObjectMetadata),
+        "{'kind':'PartialObjectMetadata','apiVersion':'meta.k8s.io/v1','metadata':{'name':'a'}}")]
     [TestCase(typeof(Voyage), Trip)]
     [TestCase(typeof(List<ServicePort>), "[{'port':80,'targetPort':'web'},null]")]
     [TestCase(typeof(Quantity?[]), "['1Gi',null]")]
