@@ -10,6 +10,9 @@ internal enum FlagKind
     Real,
     Duration,
 
+    /// <summary>Text that names a file or directory.</summary>
+    Path,
+
     /// <summary>Comma-separated words.</summary>
     List,
 

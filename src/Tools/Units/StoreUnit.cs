@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer.Options;
@@ -7,7 +6,7 @@ using Keelson.Tools.Settings;
 namespace Keelson.Tools.Units;
 
 /// <summary>Plans the unit of a store, whose flags are etcd's and have their own parser.</summary>
-internal static partial class StoreUnit
+internal static class StoreUnit
 {
     /// <exception cref="FormatException">The line is invalid.</exception>
     public static UnitPlan Plan(IEnumerable<string> typed)
@@ -37,11 +36,10 @@ internal static partial class StoreUnit
     private static GivenFlag MakeAbsolute(GivenFlag flag) => flag.Name.TrimStart('-') switch
     {
         "log-outputs" => PathKind.LogOutputs.MakeAbsolute(flag, Environment.CurrentDirectory),
-        var name when PathName().IsMatch(name) => PathKind.Unchecked.MakeAbsolute(flag, Environment.CurrentDirectory),
+        var name when IsPath(name) => PathKind.Unchecked.MakeAbsolute(flag, Environment.CurrentDirectory),
         _ => flag,
     };
 
-    /// <summary>etcd names its flags for paths in these ways.</summary>
-    [GeneratedRegex("-(dir|file)$|^discovery-(cacert|cert|key)$")]
-    private static partial Regex PathName();
+    private static bool IsPath(string name) =>
+        name == CommandLineFlags.ConfigFile || FlagTable.Find(name) is { Kind: FlagKind.Path };
 }
