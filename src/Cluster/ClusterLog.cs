@@ -25,4 +25,7 @@ internal static partial class ClusterLog
 
     [LoggerMessage(84, LogLevel.Critical, "this replica cannot go on, and stops the program: start it again")]
     public static partial void StopsProgram(this ILogger logger);
+
+    [LoggerMessage(89, LogLevel.Error, "the program's handler of the store's failure has thrown an exception")]
+    public static partial void FailureHandlerFailed(this ILogger logger, Exception exception);
 }

@@ -220,7 +220,14 @@ public sealed class ClusterStore : IAsyncDisposable
         await Stopped;
         if (_node.Failed.IsCompleted)
         {
-            options.Store.SurvivingFailure().Failed(((IStoreMember)_node).Failure!);
+            try
+            {
+                options.Store.SurvivingFailure().Failed(((IStoreMember)_node).Failure!);
+            }
+            catch (Exception exception)
+            {
+                LoggerOf(options).FailureHandlerFailed(exception);
+            }
         }
         else if (Volatile.Read(ref _isDisposed) == 0)
         {

@@ -27,7 +27,7 @@ public sealed record ClusterStoreOptions
 
     /// <summary>
     /// Where this member listens, if that is not its own address in <see cref="Members"/>. An address that names a host
-    /// needs it: <c>http://0.0.0.0:2380</c> listens on all networks, as replicas with host names do by default.
+    /// needs it: <c>http://[::]:2380</c> listens on all networks, as replicas with host names do by default.
     /// </summary>
     public Uri? Listen { get; init; }
 

@@ -80,4 +80,10 @@ internal sealed class MemberStore(ClusterService service) : IKeelsonStore
     public TimeSpan? GetLeaseTimeToLive(LeaseId id) => Store.GetLeaseTimeToLive(id);
 
     public IReadOnlyList<LeaseId> ListLeases() => Store.ListLeases();
+
+    public ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        Store.GetLeaseTimeToLiveAsync(id, cancellationToken);
+
+    public ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
+        Store.ListLeasesAsync(cancellationToken);
 }

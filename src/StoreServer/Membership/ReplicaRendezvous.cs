@@ -1,18 +1,15 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using Google.Protobuf;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store.Checkpoint;
-using Keelson.Store.Host;
 using Keelson.Store.Host.Checks;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -48,16 +45,12 @@ internal sealed class ReplicaRendezvous(StoreServerOptions options, PeerTls tls,
         }
 
         var identity = NodeIdentity.Of(options);
-        var own = new PeerOptions
-        {
-            Cluster = identity.Cluster,
-            Self = identity.Member,
-            Random = new SystemRandom(),
-            SecureIncoming = tls.AcceptAsync,
-        };
-        using var meter = new Meter("Keelson.Rendezvous");
-        await using var listener = PeerListener.Start(
-            options.ListenPeerUrls, own, new EmptyReplica(), new PeerMetrics(meter, own.Self), NullLogger.Instance);
+        return await new EmptyReplica().ListenDuringAsync(
+            options.ListenPeerUrls, tls, identity.Cluster, identity.Member, () => DecideAsync(hasData, stopping));
+    }
+
+    private async Task<StoreServerOptions> DecideAsync(bool hasData, CancellationToken stopping)
+    {
         while (true)
         {
             if (await TryDecideAsync(hasData, stopping) is { } decided)

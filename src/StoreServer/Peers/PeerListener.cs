@@ -43,7 +43,8 @@ internal sealed class PeerListener : IAsyncDisposable
         var listener = new PeerListener(options, events, metrics, logger);
         try
         {
-            listener._sockets.AddRange(urls.Select(PeerSocket.Listen));
+            listener._sockets.AddRange(
+                urls.Select(url => PeerSocket.Listen(url, urls.Count(other => other.Port == url.Port) == 1)));
         }
         catch
         {
@@ -107,6 +108,10 @@ internal sealed class PeerListener : IAsyncDisposable
             catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
             {
                 return;
+            }
+            catch (ArgumentException) when (OperatingSystem.IsMacOS())
+            {
+                // macOS accepts a connection that was reset in its queue without an address, which .NET refuses.
             }
             catch (SocketException exception)
             {

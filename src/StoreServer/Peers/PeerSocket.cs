@@ -36,8 +36,9 @@ internal static class PeerSocket
         }
     }
 
+    /// <param name="hasPortAlone">Then [::] takes IPv4 too, as in etcd (Go's net.Listen).</param>
     /// <exception cref="IOException">The address cannot be listened on.</exception>
-    public static Socket Listen(EndpointUrl url)
+    public static Socket Listen(EndpointUrl url, bool hasPortAlone = true)
     {
         EndPoint address = url.IsUnix
             ? new UnixDomainSocketEndPoint(url.Host)
@@ -46,6 +47,11 @@ internal static class PeerSocket
             address.AddressFamily, SocketType.Stream, url.IsUnix ? ProtocolType.Unspecified : ProtocolType.Tcp);
         try
         {
+            if (hasPortAlone && address is IPEndPoint ip && ip.Address.Equals(IPAddress.IPv6Any))
+            {
+                socket.DualMode = true;
+            }
+
             socket.Bind(address);
             socket.Listen(Backlog);
             return socket;

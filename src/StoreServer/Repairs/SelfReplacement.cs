@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Diagnostics.Metrics;
 using Google.Protobuf;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
@@ -11,7 +10,6 @@ using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Repairs;
 
@@ -128,22 +126,12 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
     /// <summary>Listens as the successor while the leader decides. Returns the obstacle, or nothing.</summary>
     private async Task<string> AskAsync(MemberListResponse existing, Member here, CancellationToken stopping)
     {
-        var random = new SystemRandom();
-        var successor = new PeerOptions
-        {
-            Cluster = new ClusterId(existing.Header.ClusterId),
-            Self = new MemberId(random.Next() | 1),
-            Random = random,
-            SecureIncoming = tls.AcceptAsync,
-        };
-        using var meter = new Meter("Keelson.Replacement");
-        // The other members keep calling the old member, which is not worth a warning.
-        await using var listener = PeerListener.Start(
-            options.ListenPeerUrls, successor, new WaitingPeer(), new PeerMetrics(meter, successor.Self),
-            NullLogger.Instance);
+        var successor = new MemberId(new SystemRandom().Next() | 1);
         var request =
             new PeerRequest(PeerRequestKind.MemberReplace, new MemberRemoveRequest { ID = here.ID }.ToByteArray());
-        return Explain(await _cluster.AskLeaderAsync(existing, successor.Self, request, stopping));
+        return Explain(await new WaitingPeer().ListenDuringAsync(
+            options.ListenPeerUrls, tls, new ClusterId(existing.Header.ClusterId), successor,
+            () => _cluster.AskLeaderAsync(existing, successor, request, stopping)));
     }
 
     private string Explain(RpcStatus status)

@@ -111,6 +111,10 @@ internal sealed class BoundedListener : IConnectionListener
 
                 await Task.Delay(delay, _time, _unbound.Token);
             }
+            catch (ArgumentException) when (OperatingSystem.IsMacOS())
+            {
+                // macOS accepts a connection that was reset in its queue without an address, which .NET refuses.
+            }
             catch (SocketException)
             {
                 throw new OperationCanceledException();
