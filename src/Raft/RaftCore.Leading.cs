@@ -109,6 +109,9 @@ public sealed partial class RaftCore
         _elapsed = 0;
         _heartbeatElapsed = 0;
         _oldestWriteTicks = 0;
+
+        // The member that has just handed over to an arbiter may be about to stop, and must not get the lead back.
+        _arbiterYieldTick = _leaderTicks + _options.ElectionTicks;
         _forwards.StartTerm(_term);
         ApplyConfiguration();
         // A leader commits older entries only together with one of its own term (Raft, section 5.4.2).
@@ -131,6 +134,7 @@ public sealed partial class RaftCore
         _leaderTicks++;
         TransferIfDiskStalls();
         TickTransfer();
+        TransferIfArbiter();
         TickExpectedCommits();
         if (_elapsed >= _options.ElectionTicks)
         {

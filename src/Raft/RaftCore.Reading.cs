@@ -96,6 +96,7 @@ public sealed partial class RaftCore
         foreach (Progress progress in _progress.Values
             .Where(each => Configuration.IsVoter(each.Member))
             .OrderByDescending(each => each.State == ProgressState.Replicate)
+            .ThenByDescending(IsPreferredToArbiters)
             .ThenByDescending(each => each.Round)
             .ThenBy(each => each.RoundAnswered))
         {

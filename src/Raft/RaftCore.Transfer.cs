@@ -19,12 +19,13 @@ public sealed partial class RaftCore
     /// <summary>
     /// The active voter with the longest log; 0 when there is none. From a quorum check until the next response, those
     /// count as active that were before it. One that responds to heartbeats comes before all that do not.
+    /// An arbiter comes after the others that respond and take entries.
     /// </summary>
     /// <param name="mayBeBehind">Whether one that is still catching up will do.</param>
     public MemberId FindSuccessor(bool mayBeBehind) => _progress.Values
         .Where(each => (each.RecentlyActive || each.WasActive) && Configuration.Voters.Contains(each.Member)
             && (mayBeBehind || each.State == ProgressState.Replicate))
-        .MaxBy(each => (Responds(each), each.Match))?.Member ?? default;
+        .MaxBy(each => (Responds(each), IsPreferredToArbiters(each), each.Match))?.Member ?? default;
 
     /// <summary>
     /// Transfers leadership to <see cref="FindSuccessor"/>, and to another voter if that one falls silent meanwhile.

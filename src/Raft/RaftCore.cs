@@ -132,7 +132,7 @@ public sealed partial class RaftCore
         {
             TickLeader();
         }
-        else if (_elapsed >= _electionTimeout)
+        else if (_elapsed >= _electionTimeout || HaveOthersHadTheirTurn)
         {
             Campaign(forced: false);
         }

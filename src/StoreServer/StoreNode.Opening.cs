@@ -27,6 +27,9 @@ namespace Keelson.StoreServer;
 /// <summary>A node's start: who its member is, and whether it may still be that.</summary>
 public sealed partial class StoreNode
 {
+    /// <summary>An arbiter serves hardly any reads, so it sizes its caches as if it had only this much.</summary>
+    private const long ArbiterMemoryBytes = 96 << 20;
+
     /// <summary>The same for a program that shows the reason itself.</summary>
     /// <exception cref="OperationCanceledException">The cluster had no majority yet.</exception>
     internal static async Task<StoreNode> OpenAsync(
@@ -53,6 +56,9 @@ public sealed partial class StoreNode
             }
         }
     }
+
+    private long MemoryBytes => Math.Min(
+        GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, _options.IsArbiter ? ArbiterMemoryBytes : long.MaxValue);
 
     private PeerTls PeerSecurity => new(_tls!.Peers, !_options.PeerSecurity.SkipsAddressCheck);
 
@@ -262,7 +268,7 @@ public sealed partial class StoreNode
         Rebuilt = _disk.NoteRepair,
         Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
             : (_options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default).ForRealTime(),
-    }).Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    }).Within(MemoryBytes);
 
     /// <summary>The engine has checked its own files; the others are the server's.</summary>
     private void EndScrub(DateTimeOffset time)

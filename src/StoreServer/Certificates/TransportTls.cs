@@ -88,9 +88,14 @@ internal sealed class TransportTls
             CipherSuitesPolicy = _limits.Suites,
             CertificateChainPolicy = trust.CreatePolicy(),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                TrustsAnyServer || Require(trust.FindFault(certificate, chain, errors), chain),
+                TrustsAnyServer || Require(trust.FindFault(certificate, chain, errors & ~Excused(certificate)), chain),
         };
     }
+
+    private SslPolicyErrors Excused(X509Certificate? certificate) =>
+        certificate is not null && certificate.Subject == _settings.SubjectForAnyAddress
+            ? SslPolicyErrors.RemoteCertificateNameMismatch
+            : SslPolicyErrors.None;
 
     /// <summary>Throws instead of returning false, so that the reason reaches the log.</summary>
     private bool Require(string? error, X509Chain? chain)

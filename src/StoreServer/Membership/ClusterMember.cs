@@ -95,6 +95,8 @@ internal sealed class ClusterMember : IAsyncDisposable
         Bootstrap = Configuration.Of(_start.Origin.FirstMembers),
         Send = _network.Send,
         ConnectedTo = _network.ConnectedTo,
+        IsArbiter = _options.IsArbiter,
+        Arbiters = () => Roster.Arbiters,
         Published = Follow,
         StatusChanged = NoteStatus,
         HeartbeatMilliseconds = _options.HeartbeatMilliseconds,

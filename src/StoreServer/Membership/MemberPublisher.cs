@@ -25,8 +25,8 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     public async Task PublishAsync(ILogger logger, CancellationToken stopping)
     {
         var request = new ProtoBuffer();
-        MemberRecord.WriteClient(
-            request, identity.Member, options.Name, options.AdvertiseClientUrls.Select(url => url.ToString()));
+        IEnumerable<string> urls = options.AdvertiseClientUrls.Select(url => url.ToString());
+        MemberRecord.WriteClient(request, identity.Member, options.Name, urls, options.IsArbiter);
         MemberRecord.WriteVersion(request, identity.Member, EtcdVersion.Server);
         while (!stopping.IsCancellationRequested)
         {

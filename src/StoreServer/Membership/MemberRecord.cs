@@ -36,10 +36,16 @@ internal static class MemberRecord
     }
 
     /// <summary>Adds a member's name and client URLs to a Settings request.</summary>
-    public static void WriteClient(ProtoBuffer request, MemberId id, string name, IEnumerable<string> clientUrls)
+    public static void WriteClient(
+        ProtoBuffer request, MemberId id, string name, IEnumerable<string> clientUrls, bool isArbiter = false)
     {
         var member = new Member { ID = id.Value, Name = name };
         member.ClientURLs.AddRange(clientUrls);
+        if (isArbiter)
+        {
+            ArbiterMark.AddTo(member);
+        }
+
         var attributes = new ProtoBuffer();
         attributes.UInt64(RequestsField, (ulong)RequestFeatures.All);
         SettingsApplier.Write(
@@ -94,6 +100,10 @@ internal static class MemberRecord
             {
                 member.Name = known.Name;
                 member.ClientURLs.AddRange(known.ClientURLs);
+                if (known.IsArbiter())
+                {
+                    ArbiterMark.AddTo(member);
+                }
             }
         }
 
@@ -103,6 +113,7 @@ internal static class MemberRecord
         {
             SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
                 RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
+            Arbiters = [.. from member in members where member.IsArbiter() select new MemberId(member.ID)],
             LowDisks = [.. from member in members where low.Contains(member.ID) select new MemberId(member.ID)],
             ClusterVersion = ClusterVersions.Decide(members.Select(member => FindVersion(settings, member))),
             DowngradeTarget = Find(settings, DowngradeName)

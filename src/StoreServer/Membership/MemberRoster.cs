@@ -38,6 +38,9 @@ internal sealed record MemberRoster(
     /// <summary>The members that have reported that their disk has only its reserve left.</summary>
     public IReadOnlyList<MemberId> LowDisks { get; init; } = [];
 
+    /// <summary>The members that lead only when they must.</summary>
+    public IReadOnlyList<MemberId> Arbiters { get; init; } = [];
+
     /// <summary>Whether the cluster could go on without the members whose disks are low.</summary>
     public bool HasMajorityRoom => LowDisks.Count == 0
         || 2 * Voters.Count(voter => !LowDisks.Contains(new MemberId(voter.ID))) > Voters.Count();

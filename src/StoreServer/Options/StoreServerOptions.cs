@@ -130,6 +130,11 @@ public sealed record StoreServerOptions
 
     public long LearnersMax { get; init; } = 1;
 
+    /// <summary>
+    /// The member votes and stores like any other, but leads only when it must, then hands over. Its caches are small.
+    /// </summary>
+    public bool IsArbiter { get; init; }
+
     public long HeartbeatMilliseconds { get; init; } = 100;
 
     public long ElectionMilliseconds { get; init; } = 1000;

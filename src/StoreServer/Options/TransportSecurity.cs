@@ -35,6 +35,11 @@ public sealed record TransportSecurity
     /// <summary>Whether a member may connect from an address that its certificate does not name.</summary>
     public bool SkipsAddressCheck { get; init; }
 
+    /// <summary>
+    /// A trusted certificate with this subject is valid for a member at any address; null for no such subject.
+    /// </summary>
+    public string? SubjectForAnyAddress { get; init; }
+
     /// <summary>Without a certificate, the server creates a self-signed one.</summary>
     public bool IsAutomatic { get; init; }
 

@@ -117,7 +117,8 @@ internal sealed class SelfReplacement(StoreServerOptions options, string directo
         }
 
         string advice = options.IsUnattended
-            ? "move this master's data directory away, and join it again with `keelson token create --master`"
+            ? "move this machine's data directory away, and join it again with "
+                + $"`keelson token create {(options.IsArbiter ? "--arbiter" : "--master")}`"
             : $"{options.Names.Addition} comes first";
         Member? here = ExistingMembers.FindAt(existing, options);
         return here is not null || options.Replicas is not null

@@ -20,6 +20,12 @@ internal sealed record ReplicaOptions
     /// </summary>
     public bool ForcesNewCluster { get; init; }
 
+    /// <summary>This member campaigns only after all others have had their turn.</summary>
+    public bool IsArbiter { get; init; }
+
+    /// <summary>Returns the members that have published that they are arbiters; on the commit loop.</summary>
+    public Func<IReadOnlyCollection<MemberId>> Arbiters { get; init; } = static () => [];
+
     /// <summary>Sends a message to another member; returns at once, and may lose it.</summary>
     public required Action<Message> Send { get; init; }
 

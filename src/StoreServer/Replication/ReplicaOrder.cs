@@ -16,7 +16,7 @@ namespace Keelson.StoreServer.Replication;
 /// </summary>
 internal sealed class ReplicaOrder : IBatchOrder
 {
-    /// <summary>The memory for log entries in a single-member cluster, where no other member reads them.</summary>
+    /// <summary>The memory for log entries that no other member reads: a single member's, or an arbiter's.</summary>
     private const long AloneWindowBytes = 1 << 20;
 
     /// <summary>After this long without a write, a watermark proves the log's last records durable.</summary>
@@ -63,6 +63,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         {
             Self = options.Self,
             ElectionTicks = options.ElectionTicks,
+            ReluctanceTicks = options.IsArbiter ? options.ElectionTicks : 0,
             WindowBytesMax = options.WindowBytesMax,
             BacklogBytesMax = 2 * options.WindowBytesMax,
         };
@@ -140,6 +141,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             return;
         }
 
+        _core.Arbiters = _options.Arbiters();
         _loader.Respond(_core);
         TakeMessages();
         TakeTransfers();
@@ -367,7 +369,8 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// <summary>A single voter campaigns immediately.</summary>
     private void CampaignAlone()
     {
-        for (int tick = 0; tick <= 2 * _options.ElectionTicks && _core.Role == RaftRole.Follower; tick++)
+        int ticksMax = (2 * _options.ElectionTicks) + _raft.ReluctanceTicks;
+        for (int tick = 0; tick <= ticksMax && _core.Role == RaftRole.Follower; tick++)
         {
             _core.Tick();
         }
@@ -509,7 +512,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _isAlone = _core.Configuration.IsAlone(_options.Self);
         _hasOthers = _core.Configuration.HasOthers(_options.Self);
         // The garbage collector copies retained entries repeatedly, so none are retained that no follower needs.
-        _core.WindowBytesMax = _hasOthers ? _raft.WindowBytesMax : AloneWindowBytes;
+        _core.WindowBytesMax = _hasOthers && !_options.IsArbiter ? _raft.WindowBytesMax : AloneWindowBytes;
         return new ReplicaStatus(_core.Role, _core.Term, _core.Leader, _core.Configuration)
         {
             // A learner commits nothing, but it acknowledges its clients' writes, perhaps before they are applied here.

@@ -62,14 +62,15 @@ internal sealed class MemberAutoMaintenance(ServedStore store, TimeProvider time
             return;
         }
 
-        // A transfer to a member that is down or behind would block proposals for an election timeout.
+        // A transfer to a member that is down or behind would block proposals for an election timeout. An arbiter
+        // would hand the lead back.
         LogIndex committed = store.Replica.Committed;
         await Task.Delay(RetryDelays.UntilReady, time);
         Replication.LeaderView? leader = await store.Replica.Changes.GetLeaderViewAsync();
         MemberId[] successors =
         [
             .. Roster.Voters.Select(static voter => new MemberId(voter.ID))
-                .Where(id => id != Self && leader?.MatchOf(id) >= committed)
+                .Where(id => id != Self && !Roster.Arbiters.Contains(id) && leader?.MatchOf(id) >= committed)
                 .Where(id => store.Engine.IsOutOfSpace || !Roster.LowDisks.Contains(id)),
         ];
         if (successors.Length > 0)

@@ -117,6 +117,8 @@ internal sealed partial class ClusterNode : StoreNode
         CaughtUp = () => _receiver?.Cancel(),
         LogNeededAfter = () => _sender?.ReleaseIfIdle(),
         LogSegmentsKept = _cluster.LogSegmentsKept,
+        IsArbiter = _cluster.Arbiters.Contains(Id),
+        Arbiters = () => _cluster.Arbiters,
         HeartbeatMilliseconds = _cluster.HeartbeatMilliseconds,
         ElectionTicks = _cluster.ElectionTicks,
         WindowBytesMax = _cluster.WindowBytes,

@@ -11,6 +11,8 @@ internal sealed record ClusterSettings(
 {
     public required NetworkFaultSettings NetworkFaults { get; init; }
 
+    public IReadOnlyList<MemberId> Arbiters { get; init; } = [];
+
     /// <summary>Members that may join later.</summary>
     public IReadOnlyList<MemberId> SpareMembers { get; init; } = [];
 
@@ -72,7 +74,8 @@ internal sealed record ClusterSettings(
     };
 
     public override string ToString() =>
-        $"{Members.Count} members, heartbeat {HeartbeatMilliseconds} ms, election {ElectionTicks} ticks, "
+        $"{Members.Count} members, {Arbiters.Count} arbiters, "
+        + $"heartbeat {HeartbeatMilliseconds} ms, election {ElectionTicks} ticks, "
         + $"window {WindowBytes}, {LogSegmentsKept} segments kept, "
         + $"{SpareMembers.Count} newcomers every {MembershipChangeInterval?.Mean} us, {Network}, {NetworkFaults}";
 }

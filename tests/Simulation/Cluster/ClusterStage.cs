@@ -21,7 +21,10 @@ internal sealed class ClusterStage
         _canary = canary;
         World = new SimulatedWorld(seed);
         SeededRandom random = World.RandomOf("settings");
-        Settings = ClusterSettings.Draw(random);
+        Settings = ClusterSettings.Draw(random) with
+        {
+            Arbiters = seed % 4 == 0 ? [new MemberId(1)] : [],
+        };
         if (!hasLoad)
         {
             Settings = Settings with { SpareMembers = [], MembershipChangeInterval = null };

@@ -18,7 +18,8 @@ internal sealed class ScriptedCluster : IDisposable
     private readonly SimulatedNetwork<MemberMessage> _network;
     private ValueTask<RequestOutcome> _outcome;
 
-    public ScriptedCluster(ulong seed, ClusterCanary canary, int size = 3)
+    /// <param name="arbiters">So many of the first members are arbiters.</param>
+    public ScriptedCluster(ulong seed, ClusterCanary canary, int size = 3, int arbiters = 0)
     {
         _world = new SimulatedWorld(seed);
         SeededRandom random = _world.RandomOf("settings");
@@ -27,6 +28,7 @@ internal sealed class ScriptedCluster : IDisposable
         {
             NetworkFaults = NetworkFaultSettings.Draw(random),
             WindowBytes = 1 << 20,
+            Arbiters = members[..arbiters],
         };
         NodeSettings machine = ClusterSettings.Member(random) with
         {
@@ -49,6 +51,8 @@ internal sealed class ScriptedCluster : IDisposable
     }
 
     public List<ClusterNode> Nodes { get; }
+
+    public long Now => _world.Now;
 
     public ClusterNode? Leader => Nodes.Find(static node => node.Replica?.Status.Role == RaftRole.Leader);
 
