@@ -1,5 +1,6 @@
 using Keelson.Hosting.Machines;
 using Keelson.Tools.Machines;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;
 
@@ -11,7 +12,7 @@ internal static class JoinCommand
 {
     public static Command Create()
     {
-        var command = new Command("join", "Join this machine to a cluster as a node or master, and run it");
+        var command = new Command("join", "Join this machine as a node, master or arbiter, and run it");
         JoinFlags.AddTo(command);
         command.SetAction((flags, _) => RunAsync(flags));
         return command.WithExamples("""
@@ -45,7 +46,12 @@ internal static class JoinCommand
             return await UpCommand.RunAsync(flags, settings);
         }
 
-        // Only a master locks its directory itself.
+        if (settings.IsArbiter)
+        {
+            return await ArbiterRunner.RunAsync(ArbiterFlags.Read(flags, settings));
+        }
+
+        // A node does not lock its directory itself.
         await using FileStream? held = MachineDirectory.TryHold(settings.DataDirectory);
         return await NodeCommand.RunAsync(flags, settings.JoinedTracking);
     }

@@ -9,7 +9,7 @@ internal static class LeaveCommand
     {
         var name = new Argument<string?>("name")
         {
-            Description = "Node or master to remove. Defaults to this machine.",
+            Description = "Node, master or arbiter to remove. Defaults to this machine.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string> directory = Define.DataDirectory();

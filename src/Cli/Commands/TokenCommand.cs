@@ -1,3 +1,4 @@
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Objects.CoreV1;
 using Keelson.Tools.Machines;
@@ -14,16 +15,30 @@ internal static class TokenCommand
     {
         Option<string> directory = Define.DataDirectory();
         var forMaster = Define.Flag<bool>("--master", "Create a token for masters instead of nodes.");
+        var forArbiter = Define.Flag<bool>(FlagNames.Arbiter, "Create a token for an arbiter instead of nodes.");
         var ttl = Define.Flag<string>(
-            "--ttl", "Token lifetime; 0 never expires. Defaults to 24h, or 2h with --master.")
+            "--ttl", "Token lifetime; 0 never expires. Defaults to 24h, or 2h with --master or --arbiter.")
             .AcceptingDuration(static time => time >= TimeSpan.Zero, "0 or a duration such as 30m or 48h");
-        var command = new Command("create", "Create a token and print the join command") { directory, forMaster, ttl };
+        var command = new Command("create", "Create a token and print the join command")
+        {
+            directory, forMaster, forArbiter, ttl,
+        };
+        command.AddCheck(flags => flags.FindGiven(forMaster) is not null && flags.FindGiven(forArbiter) is not null
+            ? "a token is for --master or for --arbiter, not for both"
+            : null);
+        MachineRole RoleOf(ParseResult flags) => (flags.GetValue(forMaster), flags.GetValue(forArbiter)) switch
+        {
+            (true, _) => MachineRole.Master,
+            (_, true) => MachineRole.Arbiter,
+            _ => MachineRole.Node,
+        };
+
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() => ClusterAccess.PrintJoinAsync(
             Open(flags, directory),
             UpFlags.Shared,
-            flags.GetValue(forMaster),
+            RoleOf(flags),
             flags.GetValue(ttl) is not null ? flags.ReadDuration(ttl)
-                : flags.GetValue(forMaster) ? ClusterAccess.MasterTtl
+                : RoleOf(flags) != MachineRole.Node ? ClusterAccess.MasterTtl
                 : ClusterAccess.NodeTtl)));
         return command.WithExamples("""
             # Print a join command for nodes

@@ -110,12 +110,13 @@ internal sealed class UnitPlanner(Command root)
         MachineSettings settings = _machine.ReadJoin(line);
         FlagSet own = settings.Own.Where(static flag => !flag.IsArgument);
         // At boot the socket may come later than this service, and a master would then run without being a node.
-        if (settings.Runtime is null && ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists) is { } socket)
+        if (settings is { Runtime: null, IsArbiter: false }
+            && ContainerRuntimes.DefaultSockets.FirstOrDefault(Path.Exists) is { } socket)
         {
             own = [new(FlagNames.Runtime, socket), .. own];
         }
 
-        ParseResult running = _machine.Parse(MachineFlags.CommandOf(settings.IsMaster), own);
+        ParseResult running = _machine.Parse(MachineFlags.CommandOf(settings.Role), own);
         RequireValidAtEveryStart(running);
         FlagSet config = typed.Find(ConfigFile.Flag) is { } file ? [new(Words: [ConfigFile.Flag, file])] : [];
         FlagSet lasting = [.. config, .. line.ReadGiven().Named(InheritedFlags.Without), .. own];

@@ -28,9 +28,13 @@ internal static class JoinFlags
         "--master", "Join as a master. It is also a node if the machine has a container runtime.", "--control-plane")
         .FirstStartOnly();
 
+    private static readonly Option<bool> AsArbiter = Define.Switch(
+        FlagNames.Arbiter, "Join as an arbiter: a third vote for two masters, with no API server and no pods.")
+        .FirstStartOnly();
+
     private static readonly Option<string> Key = new Option<string>("--key", "--certificate-key")
     {
-        Description = "Key that decrypts the cluster's CA keys. Requires --master.",
+        Description = "Key that decrypts the credentials of a master or arbiter.",
     }.Accepting(IsKey, "64 hex digits").Secret().FirstStartOnly();
 
     private static readonly Option<string> DataDirectory = Define.DataDirectory();
@@ -47,15 +51,21 @@ internal static class JoinFlags
     {
         command.Add(Args);
         command.AddFlags(
-            HelpGroup.Common, Token, Hash, AsMaster, Key, DataDirectory, Define.Config(), OnlyPrepares, Without);
+            HelpGroup.Common, Token, Hash, AsMaster, AsArbiter, Key, DataDirectory, Define.Config(), OnlyPrepares,
+            Without);
+        command.AddCheck(static flags => flags.FindGiven(AsMaster) is not null && flags.FindGiven(AsArbiter) is not null
+            ? "a machine joins with --master or with --arbiter, not with both"
+            : null);
     }
 
     /// <exception cref="IOException">The machine's file is damaged.</exception>
     public static MachineSettings Read(ParseResult flags)
     {
         string directory = Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
-        return new(directory, flags.GetValue(AsMaster) || HasMaster(directory), ReadRunning(flags))
+        MachineRole role = ChooseRole(flags.GetValue(AsMaster), flags.GetValue(AsArbiter), directory);
+        return new(directory, role == MachineRole.Master, ReadRunning(flags))
         {
+            IsArbiter = role == MachineRole.Arbiter,
             Join = new(FindMasters(flags), flags.GetValue(Token), flags.GetValue(Hash), flags.GetValue(Key))
             {
                 Dropped = flags.ReadList(Without),
@@ -70,13 +80,21 @@ internal static class JoinFlags
     public static bool ReadOnlyPrepares(ParseResult flags) => flags.GetValue(OnlyPrepares);
 
     /// <summary>The role decides which keys the file may have, so it is needed before anything is parsed.</summary>
-    public static bool IsForMaster(FlagSet typed)
+    public static MachineRole FindRole(FlagSet typed)
     {
         string directory = ConfigFile.Find(typed, DataDirectory.Name, PathKind.Folder) ?? Define.DefaultDataDirectory;
-        return typed.Any(static flag => AsMaster.IsNamed(flag.Name)) || (directory.Length > 0 && HasMaster(directory));
+        return ChooseRole(typed.Any(static flag => AsMaster.IsNamed(flag.Name)), typed.Has(AsArbiter.Name), directory);
     }
 
-    private static bool HasMaster(string directory) => MachineFile.Find(directory) is { IsMaster: true };
+    private static MachineRole ChooseRole(bool asMaster, bool asArbiter, string directory)
+    {
+        if (asMaster || asArbiter)
+        {
+            return asMaster ? MachineRole.Master : MachineRole.Arbiter;
+        }
+
+        return directory.Length > 0 && MachineFile.Find(directory) is { } machine ? machine.Role : MachineRole.Node;
+    }
 
     private static string? FindMasters(ParseResult flags) =>
         flags.GetValue(Args) is [var first, ..] && !first.StartsWith('-') ? first : null;

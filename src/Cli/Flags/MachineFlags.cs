@@ -1,3 +1,5 @@
+using Keelson.Hosting.Machines;
+
 namespace Keelson.Cli.Flags;
 
 /// <summary>
@@ -29,7 +31,7 @@ internal sealed class MachineFlags(Command root)
         ParseResult line = Parse(command, [.. typed, .. FlagsOf(entries)]);
         // To join, the flags of its master or node are mere arguments, so their own command has to check them.
         ParseResult running = command == "join" && entries.Length > 0
-            ? Parse(CommandOf(JoinFlags.IsForMaster(typed)), JoinFlags.ReadRunning(line))
+            ? Parse(CommandOf(JoinFlags.FindRole(typed)), JoinFlags.ReadRunning(line))
             : line;
         foreach (ParseError error in running.Errors)
         {
@@ -38,6 +40,12 @@ internal sealed class MachineFlags(Command root)
             {
                 throw entry.Error(error.Message);
             }
+        }
+
+        if (command == "join" && line.Errors.Count == 0 && JoinFlags.FindRole(typed) == MachineRole.Arbiter
+            && ArbiterFlags.FindError(Parse("up", JoinFlags.ReadRunning(line))) is { } refusal)
+        {
+            throw new FormatException(refusal);
         }
 
         return line;
@@ -54,7 +62,7 @@ internal sealed class MachineFlags(Command root)
     /// <summary>Gives the options of a master or node that has joined their values.</summary>
     public ParseResult Bind(MachineSettings joined) => joined.IsMaster
         ? Parse("up", [new(SimulatedNodes, "0"), .. joined.Merged])
-        : Parse("node", joined.Merged);
+        : Parse(CommandOf(joined.Role), joined.Merged);
 
     /// <summary>The arguments for a restart within this process.</summary>
     public string[] ForRestart(string[] arguments)
@@ -70,7 +78,7 @@ internal sealed class MachineFlags(Command root)
     public static bool ReadsFile(string[] arguments) =>
         arguments is ["up" or "join", ..] && !arguments.Any(static word => word is "--help" or "-h" or "-?");
 
-    public static string CommandOf(bool isMaster) => isMaster ? "up" : "node";
+    public static string CommandOf(MachineRole role) => role == MachineRole.Node ? "node" : "up";
 
     private static bool IsForFile(Option option) => !option.IsFirstStartOnly() && option.Name != ConfigFile.Flag;
 
@@ -96,12 +104,14 @@ internal sealed class MachineFlags(Command root)
             return [];
         }
 
-        bool isMaster = command == "up" || JoinFlags.IsForMaster(typed);
-        Option[] known = Array.FindAll(OptionsOf(CommandOf(isMaster), command), IsForFile);
+        MachineRole role = command == "up" ? MachineRole.Master : JoinFlags.FindRole(typed);
+        IEnumerable<Option> running = OptionsOf(CommandOf(role))
+            .Where(option => role != MachineRole.Arbiter || ArbiterFlags.Names.Contains(option.Name));
+        Option[] known = [.. running.Concat(OptionsOf(command)).Where(IsForFile)];
         return
         [
             .. from entry in entries
-               let option = known.FindNamed(entry.Flag) ?? throw entry.Error(DescribeUnknown(entry, known, isMaster))
+               let option = known.FindNamed(entry.Flag) ?? throw entry.Error(DescribeUnknown(entry, known, role))
                where !typed.Any(flag => option.IsNamed(flag.Name))
                // This lets all masters have the same file.
                where command == "up" || option.Name != SimulatedNodes
@@ -109,20 +119,20 @@ internal sealed class MachineFlags(Command root)
         ];
     }
 
-    private string DescribeUnknown(ConfigSetting entry, Option[] known, bool isMaster)
+    private string DescribeUnknown(ConfigSetting entry, Option[] known, MachineRole role)
     {
         if (All.FindNamed(entry.Flag) is { } option && !IsForFile(option))
         {
             return $"{entry.Key} is for the command line only";
         }
 
-        if (OptionsOf(CommandOf(!isMaster)).FindNamed(entry.Flag) is not null)
+        if (OptionsOf("up", "node").FindNamed(entry.Flag) is not null)
         {
-            return $"{entry.Key} is not for a {(isMaster ? "master" : "node")}, which this machine is";
+            return $"{entry.Key} is not for {role.WithArticle()}, which this machine is";
         }
 
         return KeyHints.Find(entry.Key, [.. known.Select(static each => each.Name[2..])]) is { } hint
             ? $"unknown key {entry.Key}; the nearest is {hint}"
-            : $"unknown key {entry.Key}; `keelson {CommandOf(isMaster)} --help` lists the flags";
+            : $"unknown key {entry.Key}; `keelson {CommandOf(role)} --help` lists the flags";
     }
 }

@@ -21,7 +21,7 @@ internal static class MasterStoreFlags
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> AutoReplace = Define.Flag<bool>(
-        "--auto-replace", "Replace a store member that has lost its log or its disk by a new one.")
+        FlagNames.AutoReplace, "Replace a store member that has lost its log or its disk by a new one.")
         .WithDefault(true)
         .Shared(FlagSharing.Masters);
 

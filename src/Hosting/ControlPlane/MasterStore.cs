@@ -7,7 +7,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.Hosting.ControlPlane;
 
-/// <summary>The settings of the store member that runs inside a master.</summary>
+/// <summary>The settings of the store member that runs inside a master or an arbiter.</summary>
 internal static class MasterStore
 {
     /// <summary>The revision history may take this part of the quota before it is compacted early.</summary>
@@ -24,14 +24,19 @@ internal static class MasterStore
             return options.Store with { ListenClientUrls = [] };
         }
 
-        var socket = EndpointUrl.Unix(StoreMembers.SocketIn(options.DataDirectory));
-        return options.Store with
+        return OnSocket(options.Store, options.DataDirectory);
+    }
+
+    public static StoreServerOptions OnSocket(StoreServerOptions store, string directory)
+    {
+        var socket = EndpointUrl.Unix(StoreMembers.SocketIn(directory));
+        return store with
         {
-            DataDirectory = Path.Combine(options.DataDirectory, "store"),
+            DataDirectory = Path.Combine(directory, "store"),
             ListenClientUrls = [socket],
             AdvertiseClientUrls = [socket],
             IsUnattended = true,
-            PeersCopy = Path.Combine(options.DataDirectory, OwnFiles.StorePeers),
+            PeersCopy = Path.Combine(directory, OwnFiles.StorePeers),
         };
     }
 
@@ -54,27 +59,26 @@ internal static class MasterStore
             return store;
         }
 
-        (string certificate, string key, string ca) = certificates.PreparePeer(address);
-        (string directory, int port) = (options.DataDirectory, options.PeerPort);
+        _ = certificates.PreparePeer(address);
+        var listen = new IPEndPoint(options.Listen.Address, options.PeerPort);
+        return WithPeers(store with { Name = options.Name }, options.DataDirectory, listen, address);
+    }
+
+    /// <summary>The same for any machine with a member, once it has its certificate.</summary>
+    public static StoreServerOptions WithPeers(
+        StoreServerOptions store, string directory, IPEndPoint listen, IPAddress address)
+    {
+        int port = listen.Port;
         IEnumerable<IPEndPoint> others = (MachineFile.Find(directory)?.Introducers ?? []).Select(IPText.ParseEndPoint)
             .Concat(HintFile.Contacts.ReadEndPoints(directory).Select(master => new IPEndPoint(master.Address, port)));
         return store with
         {
-            Name = options.Name,
-            ListenPeerUrls = [EndpointUrl.Https(new IPEndPoint(options.Listen.Address, port))],
+            ListenPeerUrls = [EndpointUrl.Https(listen)],
             InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
             // A cluster that is restored at the same address must not pass for the old one.
             InitialClusterToken = $"{Guid.NewGuid()}",
             Introducers = [.. others.Select(EndpointUrl.Https)],
-            PeerSecurity = new TransportSecurity
-            {
-                CertificateFile = certificate,
-                KeyFile = key,
-                TrustedAuthorityFile = ca,
-                RequiresClientCertificate = true,
-                // Machines have several addresses, and only masters have a certificate of this CA.
-                SkipsAddressCheck = true,
-            },
+            PeerSecurity = ArbiterFiles.PeerSecurityOf(directory, store.IsArbiter),
         };
     }
 }

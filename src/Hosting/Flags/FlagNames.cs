@@ -5,6 +5,8 @@ internal static class FlagNames
 {
     public const string AdvertiseAddress = "--advertise-address";
     public const string ApiPort = "--api-port";
+    public const string Arbiter = "--arbiter";
+    public const string AutoReplace = "--auto-replace";
     public const string BindAddress = "--bind-address";
     public const string DataDirectory = "--data-dir";
     public const string DisableControllers = "--disable-controllers";

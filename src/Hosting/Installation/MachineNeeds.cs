@@ -7,6 +7,9 @@ namespace Keelson.Hosting.Installation;
 /// <param name="Ranges">The addresses of pods and Services.</param>
 internal sealed record MachineNeeds(IReadOnlyList<int> Ports, IReadOnlyList<IPNetwork> Ranges)
 {
+    /// <summary>False for an arbiter.</summary>
+    public bool RunsPods { get; init; } = true;
+
     public bool RunsContainerd { get; init; }
 
     /// <summary>Then the ports, and the routes into the ranges, are its own.</summary>

@@ -17,6 +17,15 @@ internal sealed class Preflight(TimeProvider time)
 
     public async Task<IReadOnlyList<Finding>> RunAsync(MachineNeeds needs)
     {
+        if (!needs.RunsPods)
+        {
+            return
+            [
+                .. PreflightRules.OfClock(time.GetUtcNow()),
+                PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
+            ];
+        }
+
         string[] programs = needs.RunsContainerd ? ["containerd", "ctr", "runc", "nft"] : ["nft"];
         return
         [

@@ -60,6 +60,12 @@ internal sealed class ServiceStart(string directory, HostContext context)
             throw await FailureOfAsync("the service does not start");
         }
 
+        if (state == "active" && MachineFile.Find(directory) is { IsArbiter: true })
+        {
+            // An arbiter has no node, and tells systemd when its member works.
+            return null;
+        }
+
         string? awaited = "the service to start";
         if (state == "active")
         {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Keelson.Client;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Objects.CoreV1;
 
@@ -22,6 +23,10 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
 
     /// <summary>The names of all masters, running or not; empty if only the one that reports can exist.</summary>
     public required Func<Task<IReadOnlyList<string>>> ListMasters { get; init; }
+
+    /// <summary>The names of all arbiters, which take part in a rotation of the CAs.</summary>
+    public Func<Task<IReadOnlyList<string>>> ListArbiters { get; init; } =
+        static () => Task.FromResult<IReadOnlyList<string>>([]);
 
     public RotationChoices Choices { get; init; }
 
@@ -75,7 +80,7 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
         RotationWait brief = wait with
         {
             Timeout = wait.Timeout < BeginTimeout ? wait.Timeout : BeginTimeout,
-            Outcome = "The rotation has not begun, and nothing was changed. It needs all masters",
+            Outcome = "The rotation has not begun, and nothing was changed. It needs all masters and arbiters",
         };
         try
         {
@@ -97,11 +102,13 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
             RotationState now = await store.ReadAsync(wait.Stop);
             masters = await ListMasters() is [_, ..] named ? named
                 : [now.Reports.Keys.FirstOrDefault("of this machine")];
-            return (from master in now.Plan?.Id == plan.Id ? masters : []
+            IReadOnlyList<string> arbiters = plan.Kind == RotationKind.CAs ? await ListArbiters() : [];
+            return (from master in now.Plan?.Id == plan.Id ? masters.Concat(arbiters) : []
                     let report = now.Reports.GetValueOrDefault(master)
                     where report?.Id != plan.Id || report.Stage < plan.Stage || report.Error.Length > 0
-                    select $"the master {master}" + (report is { Error: [_, ..] error } ? $": {error}"
-                        : " (if it is down or older: start it, upgrade it, or remove it)")).FirstOrDefault();
+                    select $"the {(arbiters.Contains(master) ? "arbiter" : "master")} {master}"
+                        + (report is { Error: [_, ..] error } ? $": {error}"
+                            : " (if it is down or older: start it, upgrade it, or remove it)")).FirstOrDefault();
         });
         return masters;
     }
@@ -112,9 +119,20 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
         // The line of a master's token has the old keys, and a removed machine may still have its own token.
         await DeleteTokensAsync(token => plan.Kind == RotationKind.CAs || JoinTokens.IsForMasters(token));
         Dictionary<string, string> entries = RotatedFiles.Create(plan, Context.Time.GetUtcNow());
-        Dictionary<string, byte[]> envelopes = (await ReadAsync()).Reports
+        Dictionary<string, RotationReport> reports = (await ReadAsync()).Reports;
+        Dictionary<string, byte[]> envelopes = reports
             .Where(report => report.Value.Id == plan.Id && report.Value.PublicKey.Length > 0)
             .ToDictionary(static report => report.Key, report => KeyEnvelope.Seal(entries, report.Value.PublicKey));
+        foreach ((string name, RotationReport report) in reports)
+        {
+            if (plan.Kind == RotationKind.CAs && report.Id == plan.Id && report.ArbiterKey is { } key)
+            {
+                envelopes[name] = KeyEnvelope.Seal(
+                    ArbiterFiles.Create(file => entries[file], Context.Time.GetUtcNow()),
+                    Convert.FromBase64String(key));
+            }
+        }
+
         return plan with { Stage = RotationStage.Accepting, Envelopes = envelopes };
     }
 

@@ -3,6 +3,7 @@ using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Keys;
 
@@ -10,7 +11,7 @@ namespace Keelson.Hosting.Keys;
 internal static class MasterNames
 {
     /// <summary>
-    /// The store's members; none for a single machine. An external store knows only the masters that run.
+    /// The store's members but arbiters; none for a single machine. An external store knows only the masters that run.
     /// </summary>
     /// <exception cref="IOException">The store does not respond.</exception>
     public static async Task<IReadOnlyList<string>> ListAsync(string directory, IKeyValueStore store, TimeProvider time)
@@ -19,7 +20,8 @@ internal static class MasterNames
         {
             using var members = new StoreMembers(directory, time);
             return MachineFile.Find(directory) is not { } machine ? []
-                : await members.ListAsync() is [_, _, ..] all ? [.. all.Select(static member => member.Name)]
+                : await members.ListAsync() is [_, _, ..] all
+                    ? [.. from member in all where !member.IsArbiter() select member.Name]
                 : [machine.Name];
         }
 
@@ -32,5 +34,17 @@ internal static class MasterNames
             .. RuleComparison.Read(running.Values.Select(static entry => (entry.Key, entry.Value))).Keys
                 .Select(static key => key.Split('@')[0]).Distinct(),
         ];
+    }
+
+    /// <exception cref="IOException">The store does not respond.</exception>
+    public static async Task<IReadOnlyList<string>> ListArbitersAsync(string directory, TimeProvider time)
+    {
+        if (MachineDirectory.ReadSettings(directory).StoreUrls is not null)
+        {
+            return [];
+        }
+
+        using var members = new StoreMembers(directory, time);
+        return [.. from member in await members.ListAsync() where member.IsArbiter() select member.Name];
     }
 }

@@ -48,6 +48,10 @@ internal static class RotatedFiles
             {
                 SecretsKeyFile.Write(directory, ProvidersAt(stage, SecretsKeyFile.Read(directory), entry));
             }
+            else if (name == ArbiterFiles.Own && stage >= RotationStage.Signing)
+            {
+                PrivateFiles.Write(Path.Combine(directory, "pki", name), entry);
+            }
             else if (CertificateFiles.SharedFiles.Contains(name))
             {
                 string path = Path.Combine(directory, "pki", name);

@@ -10,6 +10,9 @@ namespace Keelson.Hosting.Keys;
 internal sealed class RotationFollower(
     RotationStore store, string directory, string name, Func<Task> reload, TimeProvider time)
 {
+    /// <summary>An arbiter follows only rotations of the CAs, and gets only <see cref="ArbiterFiles"/>.</summary>
+    public bool IsArbiter { get; init; }
+
     private string KeyPath => HintFile.RotationKey.PathIn(directory);
 
     public async Task RunAsync(CancellationToken stop)
@@ -43,7 +46,7 @@ internal sealed class RotationFollower(
     /// <returns>False if it has to be tried again.</returns>
     private async Task<bool> FollowAsync(RotationState state, CancellationToken stop)
     {
-        if (state.Plan is not { } plan)
+        if (state.Plan is not { } plan || (IsArbiter && plan.Kind != RotationKind.CAs))
         {
             File.Delete(KeyPath);
             return true;
@@ -72,7 +75,10 @@ internal sealed class RotationFollower(
                 await reload();
             }
 
-            return new RotationReport(plan.Id, plan.Stage, key.ExportSubjectPublicKeyInfo(), "");
+            byte[] own = key.ExportSubjectPublicKeyInfo();
+            return IsArbiter
+                ? new RotationReport(plan.Id, plan.Stage, [], "") { ArbiterKey = Convert.ToBase64String(own) }
+                : new RotationReport(plan.Id, plan.Stage, own, "");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
             or CryptographicException or FormatException or ArgumentException)

@@ -16,7 +16,14 @@ internal sealed record RotationPlan(string Id, RotationKind Kind, RotationStage 
 /// <summary>How far a master has followed a <see cref="RotationPlan"/>.</summary>
 /// <param name="PublicKey">The key for the master's envelope.</param>
 /// <param name="Error">Why the master has not reached the stage; empty if it has.</param>
-internal sealed record RotationReport(string Id, RotationStage Stage, byte[] PublicKey, string Error);
+internal sealed record RotationReport(string Id, RotationStage Stage, byte[] PublicKey, string Error)
+{
+    /// <summary>
+    /// An arbiter reports its key here, in Base64. Every release seals the CAs' keys for each <see cref="PublicKey"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ArbiterKey { get; init; }
+}
 
 internal enum RotationKind
 {

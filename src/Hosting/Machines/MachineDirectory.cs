@@ -28,8 +28,7 @@ internal static class MachineDirectory
     {
         if (Read(directory) is { IsMaster: false } node)
         {
-            throw new IOException(
-                $"{directory} belongs to the node {node.Name}: run this on a master, such as {node.Servers[0]}");
+            throw node.RefuseAsNoMaster(directory);
         }
     }
 

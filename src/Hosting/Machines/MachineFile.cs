@@ -9,8 +9,11 @@ namespace Keelson.Hosting.Machines;
 /// <summary>What a data directory knows of its cluster of several machines: <c>machine.json</c>.</summary>
 internal sealed record MachineFile
 {
-    /// <summary>False for a machine that is only a node.</summary>
+    /// <summary>False for a machine that is only a node, or an arbiter.</summary>
     public required bool IsMaster { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsArbiter { get; init; }
 
     /// <summary>Set up by <c>keelson join</c>; otherwise it founded its cluster with <c>keelson up</c>.</summary>
     public required bool HasJoined { get; init; }
@@ -44,6 +47,13 @@ internal sealed record MachineFile
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Dictionary<string, string>? Digests { get; init; }
 
+    internal MachineRole Role => this switch
+    {
+        { IsMaster: true } => MachineRole.Master,
+        { IsArbiter: true } => MachineRole.Arbiter,
+        _ => MachineRole.Node,
+    };
+
     internal ClusterSettings Cluster => ClusterSettings.Parse(Flags);
 
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
@@ -65,6 +75,10 @@ internal sealed record MachineFile
             throw new IOException($"{path} is damaged: {exception.Message}", exception);
         }
     }
+
+    /// <summary>The error of a command that is for masters, on a machine that is none.</summary>
+    public IOException RefuseAsNoMaster(string directory) =>
+        new($"{directory} belongs to the {Role.Noun()} {Name}: run this on a master, such as {Servers[0]}");
 
     public void Write(string directory) =>
         PrivateFiles.Write(PathIn(directory), JsonSerializer.Serialize(this, MachineJson.Default.MachineFile) + "\n");

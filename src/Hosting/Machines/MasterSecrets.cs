@@ -8,7 +8,8 @@ namespace Keelson.Hosting.Machines;
 
 /// <summary>
 /// What makes a machine a master: the CAs and the token signing key. They travel through the cluster encrypted with a
-/// key that only the join line has, so the token alone makes nothing but a node.
+/// key that only the join line has, so the token alone makes nothing but a node. An arbiter gets its
+/// <see cref="ArbiterFiles"/> in the same form.
 /// </summary>
 /// <param name="Files">The texts of the files in <c>pki</c>, by name.</param>
 /// <param name="Flags">See <see cref="MachineFile.Flags"/>.</param>
@@ -61,7 +62,7 @@ internal sealed record MasterSecrets(
         catch (Exception exception) when (exception is CryptographicException or ArgumentOutOfRangeException)
         {
             throw new IOException(
-                "--key does not belong to this token: copy the whole line that `keelson token create --master` prints",
+                "--key does not belong to this token: copy the whole line that `keelson token create` prints",
                 exception);
         }
     }

@@ -84,7 +84,8 @@ internal static partial class OwnFiles
         || LogReach.IsFileName(name) || MemberFile().IsMatch(name);
 
     private static bool IsKeyFile(string name) => CertificateFiles.SharedFiles.Contains(name)
-        || name == SecretsKeyFile.Name || KeyFile().IsMatch(name);
+        || name is SecretsKeyFile.Name or ArbiterFiles.Own
+        || KeyFile().IsMatch(name);
 
     private static string[] FilesIn(string folder, Func<string, bool> isOwn)
     {

@@ -25,6 +25,9 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
     private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>The key is for an arbiter's files instead of a master's.</summary>
+    public bool IsArbiter { get; init; }
+
     /// <param name="directory">Has not joined yet.</param>
     /// <param name="address">The machine's; null for the one from which it reaches the master.</param>
     /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
@@ -34,7 +37,8 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
         var machine = new MachineFile
         {
-            IsMaster = Key is not null,
+            IsMaster = Key is not null && !IsArbiter,
+            IsArbiter = IsArbiter,
             HasJoined = true,
             Name = name,
             Address = address ?? $"{master.Own}",
@@ -48,6 +52,11 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         if (secrets is null)
         {
             WriteNodeFiles(directory, master);
+        }
+        else if (IsArbiter)
+        {
+            ArbiterFiles.Install(directory, secrets.Files);
+            machine = machine with { Flags = secrets.Flags, Introducers = secrets.Members };
         }
         else
         {
@@ -136,18 +145,20 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
 
     private async Task<byte[]> ReadSecretsAsync(JoinConnection master, TimeProvider time)
     {
+        MachineRole role = IsArbiter ? MachineRole.Arbiter : MachineRole.Master;
+        string name = JoinTokens.SecretsNameOf(Token, role);
         try
         {
             Secret secret =
-                await RetryAsync(
-                    time,
-                    () => master.Client.GetAsync<Secret>(JoinTokens.SystemNamespace, JoinTokens.SecretsNameOf(Token)));
+                await RetryAsync(time, () => master.Client.GetAsync<Secret>(JoinTokens.SystemNamespace, name));
             return secret.Data?.GetValueOrDefault(JoinTokens.SecretsKey) ?? [];
         }
         catch (ApiException exception) when (exception.IsNotFound || exception.Code == (int)HttpStatusCode.Forbidden)
         {
             throw new IOException(
-                "this token is for nodes: `keelson token create --master` prints the command for a master", exception);
+                $"this token is for nodes or {(IsArbiter ? "masters" : "arbiters")}: "
+                + $"`keelson token create --{role.Noun()}` prints the command for {role.WithArticle()}",
+                exception);
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class JoinTokens(ApiClient client)
         && (id + secret).All(Letters.Contains);
 
     /// <summary>The Secret in which the holder of a token finds the <see cref="MasterSecrets"/>.</summary>
-    public static string SecretsNameOf(string token) => $"keelson-master-{token[..IdLength]}";
+    public static string SecretsNameOf(string token, MachineRole role) => $"keelson-{role.Noun()}-{token[..IdLength]}";
 
     public static string TextOf(Secret token, string key) =>
         Encoding.UTF8.GetString(token.Data?.GetValueOrDefault(key) ?? []);
@@ -61,7 +61,7 @@ internal sealed class JoinTokens(ApiClient client)
     /// <param name="end">Null for never.</param>
     /// <param name="encrypted">The <see cref="MasterSecrets"/>, which end with the token; null for a node's.</param>
     /// <returns>ID.SECRET.</returns>
-    public async Task<string> CreateAsync(DateTimeOffset? end, byte[]? encrypted)
+    public async Task<string> CreateAsync(MachineRole role, DateTimeOffset? end, byte[]? encrypted)
     {
         string id = RandomNumberGenerator.GetString(Letters, IdLength);
         string secret = RandomNumberGenerator.GetString(Letters, SecretLength);
@@ -72,7 +72,7 @@ internal sealed class JoinTokens(ApiClient client)
             ["usage-bootstrap-authentication"] = "true",
             ["usage-bootstrap-signing"] = "true",
             ["auth-extra-groups"] = Group,
-            ["description"] = encrypted is null ? "for nodes" : ForMasters,
+            ["description"] = $"for {role.Noun()}s",
         };
         if (end is { } time)
         {
@@ -83,7 +83,7 @@ internal sealed class JoinTokens(ApiClient client)
         Secret token = await client.CreateAsync(new Secret { Metadata = metadata, Type = Type, StringData = texts });
         if (encrypted is not null)
         {
-            await ShareAsync(token, id, encrypted);
+            await ShareAsync(token, id, encrypted, role);
         }
 
         return $"{id}.{secret}";
@@ -104,12 +104,12 @@ internal sealed class JoinTokens(ApiClient client)
     public static PolicyRule ReadRule(string resource, params string[] names) =>
         new() { Verbs = ["get"], ApiGroups = [""], Resources = [resource], ResourceNames = [.. names] };
 
-    private async Task ShareAsync(Secret token, string id, byte[] encrypted)
+    private async Task ShareAsync(Secret token, string id, byte[] encrypted, MachineRole role)
     {
         var metadata = new ObjectMeta
         {
             Namespace = SystemNamespace,
-            Name = SecretsNameOf(id),
+            Name = SecretsNameOf(id, role),
             OwnerReferences =
                 [new() { ApiVersion = "v1", Kind = "Secret", Name = token.Metadata.Name, Uid = token.Metadata.Uid }],
         };

@@ -21,8 +21,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         return MachineFile.Find(directory) switch
         {
             { IsMaster: true } machine => new(directory, machine, ApiClient.FromKubeconfig(kubeconfig), time),
-            { } node => throw new IOException(
-                $"{directory} belongs to the node {node.Name}: run this on a master, such as {node.Servers[0]}"),
+            { } node => throw node.RefuseAsNoMaster(directory),
             _ => throw new IOException(File.Exists(kubeconfig)
                 ? $"the cluster in {directory} listens on this machine only: start it with "
                     + "`keelson up --bind-address 0.0.0.0`, so that others can reach it"
@@ -39,13 +38,14 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
 
     /// <summary>Creates a token, and returns the command with which another machine joins.</summary>
     /// <param name="ttl">Zero for a token that never expires.</param>
-    public async Task<string> CreateJoinCommandAsync(SharedFlags shared, bool isForMaster, TimeSpan ttl)
+    public async Task<string> CreateJoinCommandAsync(SharedFlags shared, MachineRole role, TimeSpan ttl)
     {
         if (HintFile.RotationKey.IsIn(Directory))
         {
             throw new IOException("a rotation of the cluster's keys is under way: finish it with `keelson rotate`");
         }
 
+        MasterSecrets? secrets = role == MachineRole.Node ? null : await ReadSecretsAsync(shared, role);
         var tokens = new JoinTokens(Admin);
         ClusterInfo info = ClusterInfo.Read(Directory) with
         {
@@ -56,16 +56,31 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         await tokens.OpenClusterAsync(info.ToConfigMap(server));
         byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
         string token = await tokens.CreateAsync(
-            ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl,
-            isForMaster ? (await ReadSecretsAsync(shared)).Encrypt(key) : null);
+            role, ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl, secrets?.Encrypt(key));
         string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
         return $"{command} {server} --token {token} --ca-hash {info.Hash}"
-            + (isForMaster ? $" --master --key {Convert.ToHexStringLower(key)}" : "");
+            + (secrets is not null ? $" --{role.Noun()} --key {Convert.ToHexStringLower(key)}" : "");
     }
 
-    private async Task<MasterSecrets> ReadSecretsAsync(SharedFlags shared)
+    private async Task<MasterSecrets> ReadSecretsAsync(SharedFlags shared, MachineRole role)
     {
         IEnumerable<Uri> urls = from member in await ListMembersAsync() from url in member.PeerURLs select new Uri(url);
-        return MasterSecrets.Read(shared, Directory, Machine, [.. urls.Select(url => $"{url.Host}:{url.Port}")]);
+        string[] members = [.. urls.Select(url => $"{url.Host}:{url.Port}")];
+        if (role == MachineRole.Master)
+        {
+            return MasterSecrets.Read(shared, Directory, Machine, members);
+        }
+
+        if (!HasMember)
+        {
+            throw new IOException(
+                "this cluster's store is external, so its masters need no arbiter; `keelson store --arbiter` is one "
+                + "for a Keelson store");
+        }
+
+        return new MasterSecrets(
+            ArbiterFiles.Create(name => File.ReadAllText(Path.Combine(Directory, "pki", name)), Time.GetUtcNow()),
+            Machine.Cluster.Flags.Named(FlagNames.PeerPort, FlagNames.AutoReplace).ToWords(),
+            members);
     }
 }

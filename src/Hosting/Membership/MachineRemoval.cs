@@ -5,6 +5,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Membership;
 
@@ -21,13 +22,14 @@ internal sealed class MachineRemoval(HostContext context)
         // A master that was added and never ran has only its address.
         Member? member = members.FirstOrDefault(
             member => member.Name == name || (member.Name.Length == 0 && new Uri(member.PeerURLs[0]).IdnHost == name));
-        if (member is not null && members.Count > 1 && await RemoveIfCorruptAsync(master, member))
+        bool isOnlyMaster = member is not null && members.All(other => other.ID == member.ID || other.IsArbiter());
+        if (member is not null && !isOnlyMaster && await RemoveIfCorruptAsync(master, member))
         {
             return;
         }
 
         Node? node = await master.Admin.FindAsync<Node>("", name);
-        if (member is not null && members.Count == 1)
+        if (isOnlyMaster)
         {
             throw new IOException(
                 $"{name} is the only master, and the cluster would end with it: let another one join first");
@@ -55,6 +57,11 @@ internal sealed class MachineRemoval(HostContext context)
         {
             await WaitForEndAsync(master.Directory);
             await ClearAsync(master.Directory, name: null);
+        }
+        else if (member?.IsArbiter() == true)
+        {
+            await context.Output.WriteLineAsync(
+                "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.");
         }
         else if (isOwn || member is not null)
         {

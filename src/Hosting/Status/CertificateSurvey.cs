@@ -21,6 +21,9 @@ internal static class CertificateSurvey
     private const string Rejoin = "the node gets a new one while it runs and reaches a master. If the old one is "
         + "unusable, start it with a new join command from a master";
 
+    private const string RenewArbiter = "`keelson rotate cas` on a master renews it with its CA. If it is unusable, "
+        + "stop this arbiter, run `keelson leave --force`, and join again";
+
     private const string RestoreCA = "if it is damaged, copy it from another master or a backup; "
         + "`keelson rotate cas` on a master makes new CAs while the old ones are valid";
 
@@ -28,6 +31,11 @@ internal static class CertificateSurvey
         string directory, MachineFile? machine, ClusterSettings cluster)
     {
         CertificateFacts Of(string file, string renewal) => Read(Path.Combine(directory, file), file, renewal);
+
+        if (machine is { IsArbiter: true })
+        {
+            return [Of("pki/store-ca.crt", RestoreCA), Of($"pki/{ArbiterFiles.Own}", RenewArbiter)];
+        }
 
         if (machine is { IsMaster: false })
         {

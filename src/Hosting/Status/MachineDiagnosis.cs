@@ -25,7 +25,7 @@ internal static class MachineDiagnosis
         .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
             ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
-            : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(OfNodes(facts)),
+            : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(facts.IsArbiter ? [] : OfNodes(facts)),
         .. facts.Nodes.SelectMany(static node => node.MissingVolumes).Select(static volume => volume.Diagnose()),
         .. TaskDiagnosis.Of(facts),
         .. OfVersions(facts),
@@ -52,7 +52,7 @@ internal static class MachineDiagnosis
     {
         const string Topic = "this machine";
         string who = facts.Machine is { } machine
-            ? $"the {(machine.IsMaster ? "master" : "node")} {machine.Name} at {machine.Address}"
+            ? $"the {machine.Role.Noun()} {machine.Name} at {machine.Address}"
             : "a cluster of one machine";
         yield return facts.Process switch
         {
@@ -87,7 +87,7 @@ internal static class MachineDiagnosis
                 facts.IsNode
                     ? "join again: run the line here that `keelson token create` prints on a master. Pods keep running"
                     : $"stop it, run {facts.Command("leave", "--force")}, and join again with the line that "
-                        + "`keelson token create --master` prints on a master");
+                        + $"`keelson token create --{facts.Machine!.Role.Noun()}` prints on a master");
         }
 
         if (facts.RuntimeError is { } error)

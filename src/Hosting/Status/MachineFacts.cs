@@ -65,7 +65,9 @@ internal sealed record MachineFacts
     /// <summary>Null if none are scheduled.</summary>
     public BackupFacts? Backups { get; init; }
 
-    public bool IsNode => Machine is { IsMaster: false };
+    public bool IsNode => Machine is { Role: MachineRole.Node };
+
+    public bool IsArbiter => Machine is { IsArbiter: true };
 
     /// <summary>Whether some other master responds, and none with a certificate of this machine's CAs.</summary>
     public bool IsLockedOut
@@ -85,7 +87,8 @@ internal sealed record MachineFacts
     }
 
     /// <summary>From inside a container the process may not be visible.</summary>
-    public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null });
+    public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null })
+        || (IsArbiter && Store is { Leader: not null });
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>
@@ -144,6 +147,8 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
 {
     public ulong? Id { get; init; }
+
+    public bool IsArbiter { get; init; }
 }
 
 /// <param name="Last">Null if there is none.</param>

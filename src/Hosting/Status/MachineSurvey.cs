@@ -49,6 +49,12 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),
         };
+        if (facts.IsArbiter)
+        {
+            // An arbiter has no credentials for the API.
+            return facts with { Store = await new StoreSurvey(directory, machine, cluster, timeout, time).RunAsync() };
+        }
+
         facts = facts.IsNode
             ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
             : await QueryAsMasterAsync(facts, cluster);

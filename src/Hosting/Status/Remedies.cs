@@ -8,6 +8,10 @@ internal static class Remedies
     public static string Command(this MachineFacts facts, params string[] words) =>
         Quote(["keelson", .. words, "--data-dir", facts.Directory]);
 
+    /// <summary>A command that works only on a master.</summary>
+    public static string OnMaster(this MachineFacts facts, params string[] words) =>
+        facts.IsArbiter ? $"{Quote(["keelson", .. words])} on a master" : facts.Command(words);
+
     public static string Kubectl(this MachineFacts facts, params string[] words) => Quote(
     [
         "kubectl", "--kubeconfig", Path.Combine(facts.Directory, facts.IsNode ? "node.kubeconfig" : "admin.kubeconfig"),

@@ -11,6 +11,7 @@ internal static class StoreDiagnosis
 
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
+        .Concat(OfArbiters(store, facts))
         .Concat(OfCorruption(store, facts)).Concat(OfSpace(store)).Concat(DiskDiagnosis.Of(store, facts));
 
     private static Finding Unknown(MachineFacts facts) => Finding.Error(
@@ -59,7 +60,8 @@ internal static class StoreDiagnosis
                     $"{member.Name} does not respond: {member.Error}",
                     member.Name == facts.Machine?.Name ? "that is this machine: see above"
                     : hasMajority
-                        ? $"start it; if it is lost, {facts.Command("leave", member.Name)} and join another master"
+                        ? $"start it; if it is lost, {facts.OnMaster("leave", member.Name)} and join another "
+                            + (member.IsArbiter ? "arbiter" : "master")
                     : "start it, or fix the network between the masters");
             }
             else if (member.IsLearner)
@@ -84,12 +86,36 @@ internal static class StoreDiagnosis
 
         text += store.Leader is null ? "" : $", {store.Leader} leads";
         return voters == 1 ? Finding.Ok(Topic, "1 member; only a backup outlives the loss of this machine")
-            : voters == 2 ? Finding.Warn(
+            : voters == 2 && !store.Members.Any(static member => member.IsArbiter) ? Finding.Warn(
                 Topic,
                 $"{text}; two masters are worse than one, as the loss of either stops the cluster",
-                $"join a third: {facts.Command("token", "create", "--master")} prints the join command")
+                $"join a third, or an arbiter on any small machine: {facts.Command("token", "create", "--arbiter")} "
+                + "prints the join command, and with --master one for a master")
+            : voters == 2 && up == 2 ? Finding.Ok(Topic, text)
             : spare > 0 ? Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more")
             : Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
+    }
+
+    private static IEnumerable<Finding> OfArbiters(StoreFacts store, MachineFacts facts)
+    {
+        const string Arbiter = "arbiter";
+        int masters = store.Members.Count(static member => !member.IsArbiter);
+        foreach (MemberFacts each in store.Members.Where(static member => member is { IsArbiter: true, Error: null }))
+        {
+            if (masters == 1)
+            {
+                yield return Finding.Warn(
+                    Arbiter,
+                    $"{each.Name} votes beside a single master, which is worse than that master alone",
+                    $"join a second master, or remove the arbiter with {facts.OnMaster("leave", each.Name)}");
+            }
+            else
+            {
+                yield return Finding.Ok(Arbiter, store.Leader == each.Name
+                    ? $"{each.Name} leads until a master has caught up"
+                    : $"{each.Name} votes beside {masters} masters");
+            }
+        }
     }
 
     private static bool HasAlarm(StoreFacts store, string kind) =>
@@ -106,7 +132,7 @@ internal static class StoreDiagnosis
             ? Finding.Error(
                 Topic,
                 $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
-                $"{facts.Command("leave", first)} ends the alarm; then join a master with a healthy disk")
+                $"{facts.OnMaster("leave", first)} ends the alarm; then join a master with a healthy disk")
             : Finding.Error(
                 Topic,
                 "alarm CORRUPT: the data is damaged, or differs between the members",

@@ -106,12 +106,12 @@ internal sealed class StoreSurvey(
 
         Hosts = machine is null
             ? []
-            : [.. list.Members.Where(member => member.ID != status?.Header.MemberId).Select(HostOf)];
+            : [.. list.Members.Where(each => each.ID != status?.Header.MemberId && !each.IsArbiter()).Select(HostOf)];
         MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
             NameOf(member),
             member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
             member.IsLearner)
-        { Id = member.ID }));
+        { Id = member.ID, IsArbiter = member.IsArbiter() }));
         return FactsOf(
             [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)],
             status,
@@ -174,14 +174,7 @@ internal sealed class StoreSurvey(
     /// <summary>Caches the result, so that no member is waited for twice.</summary>
     private Task<(MemberListResponse? Response, string? Error)> QueryAsync(string url)
     {
-        string PathOf(string file) => Path.Combine(directory, "pki", file);
-
-        var files = new TransportSecurity
-        {
-            CertificateFile = PathOf("store-peer.crt"),
-            KeyFile = PathOf("store-peer.key"),
-            TrustedAuthorityFile = PathOf("store-ca.crt"),
-        };
+        TransportSecurity files = ArbiterFiles.PeerSecurityOf(directory, machine is { IsArbiter: true });
         return _queries.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
             ? asked
             : _queries[url] =

@@ -58,7 +58,7 @@ internal sealed class StoreMembers(string directory, TimeProvider time) : IDispo
         }
 
         return result.IsOK ? result.Value : throw new IOException(result.Status == EtcdErrors.Unhealthy
-            ? "another master is down, and the rest would lack a majority: start it, or let it leave first"
+            ? "another master or arbiter is down, and the rest would lack a majority: start it, or let it leave first"
             : $"the store at {SocketIn(directory)} says: {result.Status.Message}");
     }
 

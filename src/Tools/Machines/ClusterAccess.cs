@@ -5,6 +5,7 @@ using Keelson.Client.Connections;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
+using Keelson.Hosting.Status;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -18,9 +19,16 @@ internal static class ClusterAccess
     public static readonly TimeSpan NodeTtl = TimeSpan.FromHours(24);
     public static readonly TimeSpan MasterTtl = TimeSpan.FromHours(2);
 
-    public static async Task PrintJoinAsync(LocalMaster master, SharedFlags shared, bool isForMaster, TimeSpan ttl)
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
+
+    public static async Task PrintJoinAsync(LocalMaster master, SharedFlags shared, MachineRole role, TimeSpan ttl)
     {
-        await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(shared, isForMaster, ttl));
+        if (role == MachineRole.Arbiter)
+        {
+            await RequireOneReleaseAsync(master);
+        }
+
+        await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(shared, role, ttl));
         string server = master.Machine.Servers[0];
         if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
         {
@@ -71,5 +79,19 @@ internal static class ClusterAccess
         HintFile.Contacts.Write(directory, masters);
         return Console.Out.WriteLineAsync(
             $"{machine.Name} now also looks for its cluster at {string.Join(", ", masters)}; its pods keep running");
+    }
+
+    /// <summary>A master of a release without arbiters refuses an arbiter's certificate, and so its vote.</summary>
+    private static async Task RequireOneReleaseAsync(LocalMaster master)
+    {
+        MachineFacts facts = await new MachineSurvey(master.Directory, SurveyTimeout, master.Time).RunAsync();
+        string own = ApiServer.ApiServerNode.Version.Split('+')[^1];
+        if (facts.Servers.FirstOrDefault(each => each.Version.Length > 0 && each.Version.Split('+')[^1] != own)
+            is { } other)
+        {
+            throw new IOException(
+                $"the master at {other.Address} runs {other.Version}, and this program is {own}: finish the upgrade "
+                + "before an arbiter joins");
+        }
     }
 }

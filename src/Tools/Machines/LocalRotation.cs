@@ -32,6 +32,7 @@ internal static class LocalRotation
             {
                 Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),
                 ListMasters = () => MasterNames.ListAsync(directory, store, TimeProvider.System),
+                ListArbiters = () => MasterNames.ListArbitersAsync(directory, TimeProvider.System),
                 Choices = choices,
             }.RunAsync(kind);
         }

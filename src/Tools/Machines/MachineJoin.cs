@@ -36,9 +36,9 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             machine = await CreateJoin().RunAsync(
                 _directory, settings.Name ?? MachineSettings.HostName, settings.Address, shared, TimeProvider.System);
             await Console.Out.WriteLineAsync(
-                $"joining as the {(settings.IsMaster ? "master" : "node")} {machine.Name} at {machine.Address}");
+                $"joining as the {settings.Role.Noun()} {machine.Name} at {machine.Address}");
         }
-        else if (!machine.IsMaster && masters.Length > 0)
+        else if (machine.Role == MachineRole.Node && masters.Length > 0)
         {
             machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
         }
@@ -52,9 +52,9 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
     {
         Inherited =
         [
-            .. machine.IsMaster ? DefaultsOfMaster(IPText.Parse(machine.Address)) : DefaultsOfNode(machine),
+            .. DefaultsOf(machine),
             new(FlagNames.NodeName, machine.Name),
-            .. FindRuntime(),
+            .. machine.IsArbiter ? [] : FindRuntime(),
             .. machine.Cluster.Flags,
         ],
     };
@@ -81,7 +81,7 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             return;
         }
 
-        if (machine.IsMaster
+        if (machine.Role != MachineRole.Node
             || !await CreateJoin().TryReturnAsync(_directory, machine, TimeProvider.System))
         {
             throw new IOException(
@@ -101,10 +101,11 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
                 $"{_directory} has a cluster of its own, which `keelson up` starts: name another --data-dir");
         }
 
-        if (machine is { IsMaster: false } && settings.IsMaster)
+        if (machine is not null && machine.Role != settings.Role)
         {
             throw new IOException(
-                $"{_directory} belongs to a node: run `keelson leave {machine.Name}` on a master first");
+                $"{_directory} belongs to {machine.Role.WithArticle()}: "
+                + $"run `keelson leave {machine.Name}` on a master first");
         }
     }
 
@@ -117,17 +118,29 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             throw Missing("the address of a master");
         }
 
-        if (_request.Key is not null && !settings.IsMaster)
+        if (_request.Key is not null && settings.Role == MachineRole.Node)
         {
-            throw new IOException("--key is for masters: add --master, or leave it out to join as a node");
+            throw new IOException(
+                "--key is for masters and arbiters: add --master or --arbiter, or leave it out to join as a node");
         }
 
         return new ClusterJoin(
             _request.ParseMasters(),
             _request.Token ?? throw Missing("--token"),
             _request.CAHash ?? throw Missing("--ca-hash"),
-            settings.IsMaster ? Convert.FromHexString(_request.Key ?? throw Missing("--key")) : null);
+            settings.Role == MachineRole.Node ? null : Convert.FromHexString(_request.Key ?? throw Missing("--key")))
+        {
+            IsArbiter = settings.IsArbiter,
+        };
     }
+
+    private FlagSet DefaultsOf(MachineFile machine) => machine.Role switch
+    {
+        MachineRole.Master => DefaultsOfMaster(IPText.Parse(machine.Address)),
+        MachineRole.Arbiter =>
+            DefaultsOfMaster(IPText.Parse(machine.Address)).Named(FlagNames.BindAddress, FlagNames.AdvertiseAddress),
+        _ => DefaultsOfNode(machine),
+    };
 
     private FlagSet DefaultsOfNode(MachineFile machine)
     {

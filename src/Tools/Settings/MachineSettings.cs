@@ -29,6 +29,15 @@ internal sealed record MachineSettings(string DataDirectory, bool IsMaster, Flag
     /// <summary>The arguments that start the machine again, which <c>keelson status</c> prints.</summary>
     public IReadOnlyList<string> StartArguments { get; init; } = [];
 
+    public bool IsArbiter { get; init; }
+
+    public MachineRole Role => this switch
+    {
+        { IsMaster: true } => MachineRole.Master,
+        { IsArbiter: true } => MachineRole.Arbiter,
+        _ => MachineRole.Node,
+    };
+
     public FlagSet Merged => Own.WithDefaults(Inherited);
 
     public ClusterSettings Cluster => new(Merged);
@@ -38,7 +47,9 @@ internal sealed record MachineSettings(string DataDirectory, bool IsMaster, Flag
 
     /// <summary>The address that the user has fixed; null for none.</summary>
     public string? Address =>
-        Own.Find(IsMaster ? FlagNames.AdvertiseAddress : FlagNames.NodeIP) is { } text ? IPText.Expand(text) : null;
+        Own.Find(Role == MachineRole.Node ? FlagNames.NodeIP : FlagNames.AdvertiseAddress) is { } text
+            ? IPText.Expand(text)
+            : null;
 
     /// <summary>The endpoint of the container runtime; empty for none, and null if it is not chosen yet.</summary>
     public string? Runtime => Merged.Find(FlagNames.Runtime);

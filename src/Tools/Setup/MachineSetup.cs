@@ -88,6 +88,12 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
 
         MachineFile? machine = MachineFile.Find(_directory);
+        if (_settings.IsArbiter)
+        {
+            MachineSettings arbiter = _settings with { Inherited = machine?.Cluster.Flags ?? [] };
+            return new MachineNeeds([arbiter.Cluster.PeerPort], []) { RunsPods = false };
+        }
+
         if (machine is not null || join is not { Masters: [_, ..], CAHash: { } hash })
         {
             return new MachineNeeds(PortsOf(machine is { IsMaster: true } ? machine.Cluster : null), []);
@@ -118,6 +124,11 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             throw new IOException(
                 $"{file} replaces the service's command, so a new one would have no effect: move its flags into "
                 + $"{ConfigFile.DefaultPath}, and remove its ExecStart lines");
+        }
+
+        if (_settings.IsArbiter)
+        {
+            return;
         }
 
         var own = new OwnContainerd(_directory);
@@ -196,7 +207,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     {
         MachineFile? machine = MachineFile.Find(_directory);
         await Console.Out.WriteLineAsync(
-            $"\nThe {(machine is { IsMaster: false } ? "node" : "master")} {NodeName} is ready, and starts at "
+            $"\nThe {_settings.Role.Noun()} {NodeName} is ready, and starts at "
             + "every boot. `keelson status` checks it.");
         if (plan.Role == "up")
         {
@@ -217,7 +228,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         else if (plan.Role == "up" && machine is not null)
         {
             string join = await LocalMaster.Open(_directory, TimeProvider.System)
-                .CreateJoinCommandAsync(shared, isForMaster: false, ClusterAccess.NodeTtl);
+                .CreateJoinCommandAsync(shared, MachineRole.Node, ClusterAccess.NodeTtl);
             await Console.Out.WriteLineAsync($"""
 
                 To add a node, run this on it within a day:

@@ -33,6 +33,12 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
         FlagSet ofFile = readFile(role, [.. typed, .. config]);
         FlagSet kept = [.. config, .. earlier.Without(config).Without(ofFile)];
         FlagSet flags = [.. typed, .. kept];
+        if (typed.Has(FlagNames.Arbiter) || MachineFile.Find(former.Directory) is { IsArbiter: true })
+        {
+            // An arbiter has no container runtime.
+            return new SetupLine(flags, kept, former);
+        }
+
         FlagSet chosen = [.. flags, .. ofFile];
         if (!chosen.Has(FlagNames.Runtime))
         {

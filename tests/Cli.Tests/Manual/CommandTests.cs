@@ -122,7 +122,8 @@ public sealed class CommandTests
         }
 
         // An unknown flag is no error where it can pass for an argument. `join` hands its arguments on.
-        string[] runs = command.Name != "join" ? [] : words.Contains("--master") ? ["up"] : ["node"];
+        string[] runs = command.Name != "join" ? []
+            : words.Contains("--master") || words.Contains("--arbiter") ? ["up"] : ["node"];
         Option[] known =
         [
             .. command.Options, .. Root.Options,

@@ -83,12 +83,15 @@ internal sealed class DiagnosisTests
         Assert.That($"{found}", Does.Match("FAULT.*shop/db has vanished from n1.*\n.*mkdir .*./my data/pvc-1.`"));
     }
 
-    /// <param name="members">+ runs, - does not, l is a learner.</param>
+    /// <param name="members">+ runs, - does not, l is a learner; an arbiter is A, or a if it is down.</param>
     /// <param name="leader">Null if this machine's member does not respond.</param>
     /// <param name="expected">The lines that are not ok; * stands for any text.</param>
     [TestCase("+", "m1")]
     [TestCase("+++++", "m2")]
-    [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*")]
+    [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*token create --arbiter*")]
+    [TestCase("++A", "m2")]
+    [TestCase("+A", "m1", "WARN*m2 votes beside a single master*`keelson leave m2 *")]
+    [TestCase("++a", "m2", "WARN*the next loss*", "FAULT*m3 does not respond*join another arbiter")]
     [TestCase("+l", "m1", "WARN*m2 is catching up*")]
     [TestCase("++-", "m2", "WARN*the next loss stops the cluster*", "FAULT*m3 does not respond*`keelson leave m3 *")]
     [TestCase("+++-", "m2", "WARN*3 of 4 members*the next loss*", "FAULT*m4 does not respond*")]
@@ -243,7 +246,11 @@ internal sealed class DiagnosisTests
 
     private static StoreFacts Store(string members) => new(
         [.. members.Select(static (kind, at) => new MemberFacts(
-            $"m{at + 1}", kind == '-' ? Refused : null, IsLearner: kind == 'l') { Id = (ulong)at + 1 })])
+            $"m{at + 1}", kind is '-' or 'a' ? Refused : null, IsLearner: kind == 'l')
+        {
+            Id = (ulong)at + 1,
+            IsArbiter = kind is 'A' or 'a',
+        })])
     {
         Leader = "m2",
         UsedBytes = 5_000_000,

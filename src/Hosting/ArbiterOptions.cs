@@ -1,0 +1,16 @@
+using System.Net;
+using Keelson.Hosting.Machines;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.Hosting;
+
+/// <summary>How an arbiter runs.</summary>
+/// <param name="DataDirectory">Has joined as an arbiter.</param>
+/// <param name="Listen">Where the arbiter listens for the other members.</param>
+/// <param name="Address">The address by which they reach it.</param>
+/// <param name="Store">The member's name, and what else flags set.</param>
+internal sealed record ArbiterOptions(
+    string DataDirectory, IPEndPoint Listen, IPAddress Address, StoreServerOptions Store)
+{
+    public AddressTracking? AddressTracking { get; init; }
+}
