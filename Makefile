@@ -4,6 +4,7 @@
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
 .PHONY: bench-cluster bench-raft bench-embedded bench-remote bench-micro bench-api bench-scheduler bench-network
 .PHONY: bench-disks bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
+.PHONY: bench-arbiter
 
 ##@ Build and run
 
@@ -175,6 +176,10 @@ bench-disks: ## Compare with etcd what each fault of a disk costs (needs root)
 	@eng/peers.sh
 	@eng/chaos.sh "" "" "" --measure-disks "$(or $(MIB),1024)"
 	@eng/chaos.sh "" "" .peers/bin/etcd --measure-disks "$(or $(MIB),1024)"
+
+bench-arbiter: ## Measure two masters with a distant arbiter (needs root)
+## ROUNDS=5
+	@eng/masters.sh arbiter --rounds "$(or $(ROUNDS),5)"
 
 bench-masters: ## Measure joining and master failover (needs root)
 ## ROUNDS=5 NODES=3

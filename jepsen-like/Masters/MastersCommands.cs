@@ -53,6 +53,13 @@ internal static class MastersCommands
                 new RolloutDemo(testbed, clock).RunAsync().WaitAsync(stopping)),
             Create("failover", "measures joins and the loss of a master", [rounds], (line, testbed, clock, stopping) =>
                 new FailoverBench(testbed, clock).RunAsync(line.GetValue(rounds), stopping)),
+            Create(
+                "arbiter",
+                "measures two masters with a distant arbiter",
+                [rounds],
+                (line, testbed, clock, stopping) =>
+                    new ArbiterBench(testbed, clock).RunAsync(line.GetValue(rounds)).WaitAsync(stopping),
+                static machines => machines with { Nodes = 0, HasArbiter = true }),
             CreateApplications(),
         ];
     }

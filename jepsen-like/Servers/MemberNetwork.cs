@@ -39,6 +39,8 @@ internal sealed class MemberNetwork : IDisposable
     /// <summary>Whether members can be cut off from each other.</summary>
     public bool CanCut { get; private set; }
 
+    public string Bridge => _bridge;
+
     public static MemberNetwork Create(int members)
     {
         // The kernel removes an earlier network's namespaces with a delay, so each network needs unique names.
@@ -67,6 +69,10 @@ internal sealed class MemberNetwork : IDisposable
 
     /// <summary>From now on nothing that <paramref name="from"/> sends arrives at <paramref name="to"/>.</summary>
     public void Cut(int from, int to) => CountCut(from, to, 1);
+
+    /// <summary>Sends what one member has for another through this host's routing, until the first reboots.</summary>
+    public void Detour(int from, int to) => Tool.Run(
+        "ip", "-n", NamespaceOf(from), "route", "replace", $"{Members[to].Client.Address}", "via", $"{_prefix}1");
 
     public void Heal(int from, int to) => CountCut(from, to, -1);
 

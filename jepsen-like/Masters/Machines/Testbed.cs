@@ -41,9 +41,15 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
             ["up", "--bind-address=0.0.0.0", "--keep-pods", $"--simulated-nodes={simulated}", .. options.Flags]);
         clock.Log("m1 serves: keelson up --bind-address 0.0.0.0");
         string[] line = CreateJoinArguments("--master");
-        while (_masters.Count < MasterCount)
+        while (_masters.Count < MasterCount - (options.HasArbiter ? 1 : 0))
         {
             await TimeAsync(await AddMachineAsync(), "master", machine => StartMasterAsync(machine, line));
+        }
+
+        if (options.HasArbiter)
+        {
+            line = CreateJoinArguments("--arbiter");
+            await TimeAsync(await AddMachineAsync(), "store arbiter", machine => StartServerAsync(machine, line));
         }
 
         line = options.Nodes > 0 ? CreateJoinArguments() : [];
@@ -94,14 +100,19 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
             CultureInfo.InvariantCulture, $"{machine.Name} has joined as a {role} in {took.TotalSeconds:0.0} s"));
     }
 
-    private async Task StartMasterAsync(TestMachine machine, string[] words)
+    private static Task StartServerAsync(TestMachine machine, string[] words)
     {
         machine.Start(words);
-        await Polling.UntilAsync($"{machine.Name} is ready", _ =>
+        return Polling.UntilAsync($"{machine.Name} is ready", _ =>
         {
             machine.Server.RequireRunning();
             return Task.FromResult(machine.Server.HasLoggedReady);
         });
+    }
+
+    private async Task StartMasterAsync(TestMachine machine, string[] words)
+    {
+        await StartServerAsync(machine, words);
         _masters.Add(new MasterMachine(machine));
         await _masters[^1].WaitUntilServingAsync();
     }

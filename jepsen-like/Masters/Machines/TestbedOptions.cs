@@ -11,6 +11,9 @@ internal sealed record TestbedOptions(IReadOnlyList<string> Program, int Nodes)
     /// <summary>Whether each machine has a <see cref="Servers.MachineDisk"/>.</summary>
     public bool HasDisks { get; init; }
 
+    /// <summary>Whether an arbiter takes the place of the third master.</summary>
+    public bool HasArbiter { get; init; }
+
     /// <summary>Further flags of the cluster.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 }
