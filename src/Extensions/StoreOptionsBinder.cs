@@ -10,6 +10,7 @@ namespace Keelson.Extensions;
 internal static class StoreOptionsBinder
 {
     private const string Inner = nameof(KeelsonStoreOptions.Store) + ":";
+    private const string Backup = Inner + nameof(StoreOptions.ContinuousBackup) + ":";
 
     private static readonly Dictionary<string, Action<KeelsonStoreOptions, string>> Setters = new()
     {
@@ -41,6 +42,12 @@ internal static class StoreOptionsBinder
             options.Store = options.Store with { ScrubInterval = TimeOrNull(text) },
         [Inner + nameof(StoreOptions.WatchProgressInterval)] = static (options, text) =>
             options.Store = options.Store with { WatchProgressInterval = Time(text) },
+        [Backup + nameof(ContinuousBackupOptions.Directory)] = static (options, text) =>
+            SetBackup(options, backup => backup with { Directory = text }),
+        [Backup + nameof(ContinuousBackupOptions.KeyFile)] = static (options, text) =>
+            SetBackup(options, backup => backup with { KeyFile = text }),
+        [Backup + nameof(ContinuousBackupOptions.Retention)] = static (options, text) =>
+            SetBackup(options, backup => backup with { Retention = Time(text) }),
     };
 
     /// <summary>Changes what the section sets, and leaves the rest.</summary>
@@ -69,6 +76,10 @@ internal static class StoreOptionsBinder
                 $"Failed to convert configuration value '{text}' at '{path}': {exception.Message}", exception);
         }
     }
+
+    private static void SetBackup(
+        KeelsonStoreOptions options, Func<ContinuousBackupOptions, ContinuousBackupOptions> change) =>
+        options.Store = options.Store with { ContinuousBackup = change(options.Store.ContinuousBackup ?? new("")) };
 
     private static int Int(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

@@ -22,6 +22,9 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
 
     public static FileFormat History => new(1, 1);
 
+    /// <summary>The files of a continuous backup.</summary>
+    public static FileFormat Piece => new(1, 1);
+
     /// <summary>
     /// Whether this program can read the version. Call it only after verifying the checksum that covers the version.
     /// </summary>

@@ -1,14 +1,24 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store;
 
-// Backups in etcd's format, and their restoration.
+// Backups, and their restoration.
 public sealed partial class KeyValueStore
 {
+    /// <summary>Null without <see cref="StoreOptions.ContinuousBackup"/>.</summary>
+    public ContinuousBackupStatus? BackupStatus => _backup?.Status ?? _member?.BackupStatus;
+
+    /// <summary>The moments that a continuous backup has, going by the names of its files.</summary>
+    /// <param name="backupDirectory">The <see cref="ContinuousBackupOptions.Directory"/>.</param>
+    /// <exception cref="IOException">The directory cannot be read.</exception>
+    public static IReadOnlyList<BackupSpan> ListBackupSpans(string backupDirectory) =>
+        BackupLocation.OfFolder(backupDirectory).ListSpans();
+
     /// <summary>
     /// Writes a backup of the current state while writes continue: a bbolt file and its SHA-256, like <c>etcdctl
     /// snapshot save</c>. etcdutl and <see cref="RestoreAsync"/> can restore it. It needs a few MiB of memory, whatever
@@ -33,14 +43,16 @@ public sealed partial class KeyValueStore
     /// as they were, and so are the users and roles of servers. Raised alarms are not restored. The directory appears
     /// only when it is complete.
     /// </summary>
-    /// <param name="snapshotFile">The backup.</param>
+    /// <param name="snapshotFile">The backup; or the directory of a continuous one, or of its timeline.</param>
     /// <param name="directory">The directory of the new store. It must be empty or not exist.</param>
     /// <param name="options">Further options.</param>
     /// <param name="cancellationToken">Cancels the restoration, which leaves nothing behind.</param>
     /// <exception cref="StoreDamageException">The file is not a backup, or it is damaged.</exception>
     /// <exception cref="StoreDiskException">The disk failed, or a file does not exist.</exception>
     /// <exception cref="StoreVersionException">The backup has a storage version above 3.7.</exception>
-    /// <exception cref="IOException">The directory is in use or not empty.</exception>
+    /// <exception cref="IOException">
+    /// The directory is in use or not empty, or a continuous backup lacks what the moment needs.
+    /// </exception>
     public static async ValueTask<RestoreResult> RestoreAsync(
         string snapshotFile,
         string directory,
@@ -51,7 +63,7 @@ public sealed partial class KeyValueStore
         options ??= new RestoreOptions();
         try
         {
-            return await SnapshotRestore.RunAsync(snapshotFile, directory, options, cancellationToken);
+            return await MomentRestore.RunOnPathAsync(snapshotFile, directory, options, cancellationToken);
         }
         catch (DiskException cause)
         {

@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Diagnostics;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
@@ -52,6 +53,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private readonly Func<StoreEngine> _current;
     private readonly IStoreMember? _member;
     private readonly StoreEngine? _owned;
+    private readonly ContinuousBackup? _backup;
     private readonly StoreMeter _meter;
     private readonly long _requestBytesMax;
     private readonly long _timeoutMilliseconds = ProposalTimeout.Forever;
@@ -64,9 +66,19 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     {
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
+        if (options.ContinuousBackup is not null)
+        {
+            options.Check();
+            _backup = new ContinuousBackup(
+                options, directory.Length == 0 ? null : directory, () => _owned,
+                text => _logger?.BackupWarns(Location, text));
+            options = options with { Batches = _backup.Feed };
+        }
+
         StoreEngine engine = _owned = open(WithReports(options));
+        _backup?.Start();
         _current = () => engine;
-        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
+        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed, () => BackupStatus);
         _requestBytesMax = options.OwnRequestBytesMax;
         _overflow = new OverflowQueue(_timeoutMilliseconds);
         _retention = options.HistoryRetention is { } retention
@@ -84,7 +96,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         _current = () => member.Engine;
-        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed);
+        _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed, () => BackupStatus);
         _requestBytesMax = options.OwnRequestBytesMax;
         _timeoutMilliseconds = member.TimeoutMilliseconds;
         _overflow = new OverflowQueue(_timeoutMilliseconds);
@@ -325,7 +337,26 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         return isFirst;
     }
 
-    private ValueTask StopAsync() => _owned?.DisposeAsync() ?? default;
+    private ValueTask StopAsync()
+    {
+        if (_backup is null)
+        {
+            return _owned?.DisposeAsync() ?? default;
+        }
+
+        return new ValueTask(LoopWorkers.RunWaiting(() =>
+        {
+            _backup.FinishBase();
+            try
+            {
+                CallerThread.Wait(_owned!.DisposeAsync());
+            }
+            finally
+            {
+                _backup.FinishChanges();
+            }
+        }));
+    }
 
     private void EndClose(bool isFirst)
     {

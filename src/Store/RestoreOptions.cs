@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Mvcc;
 
@@ -24,6 +25,15 @@ public sealed record RestoreOptions
 
     /// <summary>Periodically receives the number of restored bytes and the total size of the backup.</summary>
     public IProgress<(long Done, long Total)>? Progress { get; init; }
+
+    /// <summary>The moment of a continuous backup to restore; null for its last.</summary>
+    public DateTimeOffset? AtTime { get; init; }
+
+    /// <summary>The revision of a continuous backup to restore, in place of <see cref="AtTime"/>.</summary>
+    public Revision? AtRevision { get; init; }
+
+    /// <summary>The <see cref="ContinuousBackupOptions.KeyFile"/> of a continuous backup.</summary>
+    public string? KeyFile { get; init; }
 
     /// <summary>The minimum time to live of each restored lease, while its owner still renews it elsewhere.</summary>
     internal long LeaseSecondsMin { get; init; }

@@ -1,4 +1,5 @@
 using Keelson.Store.Log;
+using Keelson.Store.Mvcc;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store;
@@ -81,6 +82,11 @@ public sealed record StoreOptions
     /// exists; null for never. See <see cref="KeyValueStore.Damage"/>.
     /// </summary>
     public TimeSpan? ScrubInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>Null for none. See <see cref="KeyValueStore.BackupStatus"/>.</summary>
+    public ContinuousBackupOptions? ContinuousBackup { get; init; }
+
+    internal IBatchObserver? Batches { get; init; }
 
     /// <summary>
     /// Called on any thread that finds damage, and before <see cref="Failed"/> if that stops the store.
@@ -193,6 +199,11 @@ public sealed record StoreOptions
         if (ScrubInterval is { Ticks: <= 0 })
         {
             errors.Add($"{nameof(ScrubInterval)} is above zero, or null for never");
+        }
+
+        if (ContinuousBackup is { Directory: null or "" } or { Retention.Ticks: <= 0 })
+        {
+            errors.Add($"{nameof(ContinuousBackup)} has a directory, and a retention above zero");
         }
 
         if (errors.Count > 0)

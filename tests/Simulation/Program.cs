@@ -19,6 +19,7 @@ internal static class Program
 
     private static readonly SortedDictionary<string, Func<ulong, SeedReport>> Kinds = new(StringComparer.Ordinal)
     {
+        ["backups"] = static seed => new ClusterRun(seed).WithBackups().Run(),
         ["cluster"] = static seed => new ClusterRun(seed).Run(),
         ["control-plane"] = static seed => new ControlPlaneRun(seed).Run(),
         ["machines"] = static seed => new ControlPlaneRun(seed) { IsAboutMachines = true }.Run(),

@@ -70,7 +70,7 @@ internal sealed class LeaseApplier(
     public void Expire()
     {
         long deletedKeys = 0;
-        while (deletedKeys < ExpiredKeysPerBatchMax && leases.TryGetDue(out LeaseId id))
+        while (deletedKeys < ExpiredKeysPerBatchMax && !state.HasReachedEnd && leases.TryGetDue(out LeaseId id))
         {
             bool found = leases.TryGet(id, out LeaseEntry lease);
             Invariant.Require(found);

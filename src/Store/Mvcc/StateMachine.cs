@@ -58,6 +58,8 @@ internal sealed class StateMachine
     /// <summary>The maximum size of a response. A larger one is dropped, but its request is still applied.</summary>
     public int ResponseBytesMax { get; init; } = Array.MaxLength;
 
+    public IBatchObserver? Observer { get; set; }
+
     /// <inheritdoc cref="WorkingState.RecordedBytes"/>
     public long RecordedBytes => _state.RecordedBytes;
 
@@ -93,14 +95,14 @@ internal sealed class StateMachine
     {
         if (batch.IsEmpty)
         {
-            return _state.Publish(index, term);
+            return Publish(index, term, batch);
         }
 
         var reader = new BatchReader(batch);
         reader.RequireKnown(index);
         _state.ClusterTimeMilliseconds = Math.Max(_state.ClusterTimeMilliseconds, reader.ClusterTimeMilliseconds);
         int requests = 0;
-        for (; reader.Next(); requests++)
+        for (; !_state.HasReachedEnd && reader.Next(); requests++)
         {
             _state.BeginRequest();
             ProtoBuffer? response = outcomes?.ResponseOf(requests);
@@ -123,7 +125,7 @@ internal sealed class StateMachine
         Invariant.Require(!reader.Malformed);
         Volatile.Write(ref _appliedRequests, _appliedRequests + Math.Max(1, requests));
         _leases.Expire();
-        return _state.Publish(index, term);
+        return Publish(index, term, batch);
     }
 
     /// <summary>
@@ -139,6 +141,13 @@ internal sealed class StateMachine
 
     /// <summary>The state to publish after work between batches.</summary>
     public StoreState PublishPart() => _state.PublishPart();
+
+    private StoreState Publish(LogIndex index, Term term, ReadOnlySpan<byte> batch)
+    {
+        StoreState state = _state.Publish(index, term);
+        Observer?.Applied(batch, state);
+        return state;
+    }
 
     private StoreError Apply(RequestKind kind, ReadOnlySpan<byte> request, ProtoBuffer? response)
     {

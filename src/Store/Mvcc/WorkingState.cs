@@ -74,6 +74,11 @@ internal sealed class WorkingState
     /// <summary>The newest complete revision.</summary>
     public Revision Revision { get; private set; }
 
+    /// <summary>The revision at which a restore ends, even within a batch.</summary>
+    public long LastRevision { get; init; } = long.MaxValue;
+
+    public bool HasReachedEnd => Revision.Value >= LastRevision;
+
     public long CompactRevision { get; set; }
 
     public long ClusterTimeMilliseconds { get; set; }

@@ -12,6 +12,15 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
 {
     private readonly ClusterStage _stage = new(seed, canary);
 
+    /// <summary>Null unless the members make continuous backups.</summary>
+    public BackupSite? Backups { get; private set; }
+
+    public ClusterRun WithBackups()
+    {
+        Backups = new BackupSite(_stage);
+        return this;
+    }
+
     /// <summary>Runs the seed.</summary>
     public SeedReport Run()
     {
@@ -25,7 +34,7 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
             if (error is null)
             {
                 var verdict = new ClusterChecker(_stage, recovery.Core);
-                error = verdict.Check();
+                error = verdict.Check() ?? Backups?.CheckEnd(recovery.Core);
                 expired = verdict.ExpiredLeases;
             }
         }

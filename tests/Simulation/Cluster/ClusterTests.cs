@@ -18,6 +18,15 @@ public sealed class ClusterTests
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
+    [Seeds(1, 30, basicCount: 2)]
+    public void Run_WithBackups_RestoresTheMembersHashes(int seed)
+    {
+        ClusterRun run = new ClusterRun((ulong)seed).WithBackups();
+        SeedReport report = run.Run();
+        TestContext.Out.WriteLine($"{run.Backups!.Compared} earlier revisions compared");
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
+    }
+
     /// <summary>
     /// 10685: a leader without other voters answered a read before it had applied what its learner had acknowledged.
     /// </summary>

@@ -49,6 +49,9 @@ internal class StoreNode
 
     public SimulatedClock Clock { get; }
 
+    /// <summary>Called at each start.</summary>
+    public Func<Store.Mvcc.IBatchObserver>? CreateObserver { get; set; }
+
     public LogRecorder Recorder { get; }
 
     /// <summary>Null while it does not run.</summary>
@@ -117,7 +120,7 @@ internal class StoreNode
                 Threads = _threads,
                 Ordering = CreateOrdering(),
             };
-            Engine = StoreEngine.Open(CreateOptions(), dependencies);
+            Engine = StoreEngine.Open(CreateOptions() with { Batches = CreateObserver?.Invoke() }, dependencies);
             _threads.IsOpen = true;
             Opened(Engine, dependencies);
             _world.Note($"{Name} runs, applied", Engine.State.AppliedIndex.Value);

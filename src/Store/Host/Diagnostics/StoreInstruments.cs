@@ -18,7 +18,7 @@ internal sealed class StoreInstruments : IDisposable
 
     /// <param name="current">Returns the engine to measure.</param>
     /// <param name="directory">Tells the stores of one program apart.</param>
-    public StoreInstruments(Func<StoreEngine> current, string directory)
+    public StoreInstruments(Func<StoreEngine> current, string directory, Func<ContinuousBackupStatus?>? backup)
     {
         _meter = new Meter(new MeterOptions(Name) { Tags = [new("keelson.store.directory", directory)] });
         Ranges = _meter.CreateCounter<long>("keelson.store.ranges", "{range}", "Reads by Get and Range.");
@@ -32,6 +32,12 @@ internal sealed class StoreInstruments : IDisposable
             "keelson.store.revision", () => current().State.Revision.Value, "{revision}", "The newest revision.");
         _meter.CreateObservableUpDownCounter(
             "keelson.store.watchers", () => CountWatchers(current()), "{watcher}", "Watches that are open.");
+        if (backup?.Invoke() is not null)
+        {
+            _meter.CreateObservableGauge(
+                "keelson.store.backup.lag", () => backup()!.Lag.TotalSeconds, "s",
+                "Age of the oldest write that the continuous backup lacks.");
+        }
     }
 
     public Counter<long> Ranges { get; }

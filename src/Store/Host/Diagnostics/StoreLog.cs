@@ -29,4 +29,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(7, LogLevel.Warning, "Rebuilt the index of the store in {Directory}, because {Damage}")]
     public static partial void Rebuilt(this ILogger logger, string directory, string damage);
+
+    [LoggerMessage(8, LogLevel.Warning, "Continuous backup of the store in {Directory}: {Trouble}")]
+    public static partial void BackupWarns(this ILogger logger, string directory, string trouble);
 }

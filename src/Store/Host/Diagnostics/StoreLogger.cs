@@ -34,5 +34,8 @@ internal sealed class StoreLogger(ILogger logger)
     public void Rebuilt(string directory, string damage) => logger.Rebuilt(directory, damage);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
+    public void BackupWarns(string directory, string trouble) => logger.BackupWarns(directory, trouble);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     private static StoreLogger Create(object factory) => new(((ILoggerFactory)factory).CreateLogger(StoreLog.Category));
 }

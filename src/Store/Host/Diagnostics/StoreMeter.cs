@@ -16,6 +16,7 @@ internal sealed class StoreMeter : IDisposable
     private readonly Func<StoreEngine> _current;
     private readonly string _directory;
     private readonly Func<bool> _isMeasuring;
+    private readonly Func<ContinuousBackupStatus?>? _backup;
     private readonly Lock _lock = new();
     private volatile StoreInstruments? _instruments;
     private long _nextCheckAt;
@@ -25,8 +26,13 @@ internal sealed class StoreMeter : IDisposable
     /// <param name="current">Returns the engine to measure.</param>
     /// <param name="directory">Tells the stores of one program apart.</param>
     /// <param name="isMeasuring">Whether this process may have a listener.</param>
-    public StoreMeter(Func<StoreEngine> current, string directory, Func<bool> isMeasuring)
+    public StoreMeter(
+        Func<StoreEngine> current,
+        string directory,
+        Func<bool> isMeasuring,
+        Func<ContinuousBackupStatus?>? backup = null)
     {
+        _backup = backup;
         _current = current;
         _directory = directory;
         _isMeasuring = isMeasuring;
@@ -71,7 +77,7 @@ internal sealed class StoreMeter : IDisposable
 
         lock (_lock)
         {
-            return _isDisposed ? null : _instruments ??= new StoreInstruments(_current, _directory);
+            return _isDisposed ? null : _instruments ??= new StoreInstruments(_current, _directory, _backup);
         }
     }
 }

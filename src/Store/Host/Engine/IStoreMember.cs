@@ -9,6 +9,9 @@ internal interface IStoreMember
     /// <summary>Why the member has stopped for good; null while it runs or may come back.</summary>
     Exception? Failure { get; }
 
+    /// <summary>Null without a continuous backup.</summary>
+    ContinuousBackupStatus? BackupStatus => null;
+
     /// <summary>The timeout of a write, which cannot complete without a majority.</summary>
     long TimeoutMilliseconds { get; }
 

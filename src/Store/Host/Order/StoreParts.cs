@@ -102,6 +102,8 @@ internal sealed class StoreParts : IDisposable
             IdentityHeader.RefuseNewer(disk);
             parts = OpenNewestRoot(disk, options);
             parts.ReadProtection();
+            options.Batches?.Opened(parts.State);
+            parts.Machine.Observer = options.Batches;
             var log = new LogOptions
             {
                 SegmentBytes = options.LogSegmentBytes,

@@ -44,6 +44,9 @@ internal sealed class Snapshot : IDisposable
     /// </summary>
     public StoreState State { get; }
 
+    /// <summary>Frees memory in a store that has no maintenance loop to do so.</summary>
+    public Action? BetweenSteps { get; init; }
+
     public PageStore Pages { get; }
 
     public HistoryStore History { get; }
@@ -58,7 +61,11 @@ internal sealed class Snapshot : IDisposable
 
     /// <summary>Call it after each step: if it returns, the data read so far is complete.</summary>
     /// <exception cref="StoreException">Compacted: the step took too long.</exception>
-    public void Renew() => _revisionPin.Renew();
+    public void Renew()
+    {
+        _revisionPin.Renew();
+        BetweenSteps?.Invoke();
+    }
 
     public void Dispose()
     {

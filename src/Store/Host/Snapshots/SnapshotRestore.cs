@@ -16,6 +16,9 @@ internal static class SnapshotRestore
     /// <summary>Appended to the directory's name until it is complete; see <see cref="WorkPath"/>.</summary>
     public const string PartialSuffix = ".partial";
 
+    /// <summary>The file to which a moment of a continuous backup is written on its way.</summary>
+    public const string MomentName = "keelson-moment.db";
+
     // Newer formats are unknown; etcd does not start on a newer version either.
     private static readonly Version NewestStorageVersion = new(3, 7);
 
@@ -92,7 +95,7 @@ internal static class SnapshotRestore
     /// An interrupted restore leaves only roots and segments. Anything else is somebody's, and so is a store that was
     /// ever opened, which has a log.
     /// </summary>
-    private static void RequireOnlyLeftovers(string partial)
+    public static void RequireOnlyLeftovers(string partial)
     {
         var folder = new DirectoryInfo(partial);
         if (!folder.Exists)
@@ -112,7 +115,7 @@ internal static class SnapshotRestore
     }
 
     private static bool IsLeftover(FileSystemInfo entry) => entry is FileInfo { Name: var name }
-        && (name == RealDisk.LockName || RootSlots.IsFileName(name) || RootRecord.MayName(name)
+        && (name is RealDisk.LockName or MomentName || RootSlots.IsFileName(name) || RootRecord.MayName(name)
             || PortableDisk.IsDeleted(name));
 
     private static void RequireKnownVersion(SnapshotReader snapshot)
@@ -135,7 +138,7 @@ internal static class SnapshotRestore
     }
 
     /// <summary>The files go while they are locked. Windows removes their directory only when none is open.</summary>
-    private static void Remove(string partial, IOwnedDisk disk)
+    public static void Remove(string partial, IOwnedDisk disk)
     {
         if (Directory.Exists(partial))
         {
@@ -146,7 +149,7 @@ internal static class SnapshotRestore
         }
     }
 
-    private static void Clear(IDisk disk)
+    public static void Clear(IDisk disk)
     {
         foreach (string name in disk.List())
         {

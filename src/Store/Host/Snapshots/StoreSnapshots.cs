@@ -17,6 +17,9 @@ internal sealed class StoreSnapshots(
     private static readonly BackupMember[] DefaultMembers =
         [new(new MemberId(1), "default", ["http://localhost:2380"], [])];
 
+    /// <inheritdoc cref="Snapshot.BetweenSteps"/>
+    public Action? BetweenSteps { get; init; }
+
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, to be listed in the backup.</param>
     /// <param name="adapt">Changes the backup's content other than the keys.</param>
@@ -88,7 +91,8 @@ internal sealed class StoreSnapshots(
     }
 
     /// <summary>A snapshot of the newest whole state, which may lack the last changes after a large deletion.</summary>
-    public Snapshot OpenSnapshot() => new(parts, readers, revisionPins, () => published().Whole);
+    public Snapshot OpenSnapshot() =>
+        new(parts, readers, revisionPins, () => published().Whole) { BetweenSteps = BetweenSteps };
 
     /// <summary>Waits until a snapshot has everything that was acknowledged before the call.</summary>
     private void AwaitWritten()

@@ -1,0 +1,149 @@
+namespace Keelson.Store.Host.Continuous;
+
+/// <summary>
+/// Finds the files that lead to a moment. Any member's timeline will do, but where timelines may disagree, a person has
+/// to name one.
+/// </summary>
+internal sealed class MomentChoice
+{
+    /// <summary>Members whose clocks differ by less do not contradict each other.</summary>
+    private static readonly TimeSpan SkewMax = TimeSpan.FromMinutes(1);
+
+    private readonly string _place;
+    private readonly long? _revision;
+    private readonly DateTimeOffset _time;
+
+    /// <summary>The timelines that began in time, the one that comes nearest to the moment first.</summary>
+    private readonly Timeline[] _timelines;
+
+    /// <exception cref="IOException">No timeline has the moment, or a person has to choose.</exception>
+    public MomentChoice(string place, Timeline[] all, RestoreOptions options)
+    {
+        _place = place;
+        _revision = options.AtRevision?.Value;
+        _time = options.AtTime ?? DateTimeOffset.MaxValue;
+        if (all.Length == 0)
+        {
+            throw new IOException($"expected a continuous backup in {place}, found no timeline there");
+        }
+
+        _timelines =
+        [
+            .. all.Where(timeline => timeline.Moments.Any(IsNotAfter))
+                .OrderByDescending(timeline => Before(timeline).Revision)
+                .ThenByDescending(timeline => Before(timeline).Time),
+        ];
+        if (_revision is not null)
+        {
+            _timelines = Array.FindAll(_timelines, timeline => Reaches(timeline.Moments[^1]));
+        }
+
+        if (_timelines.Length == 0)
+        {
+            throw new IOException($"the backup does not have that moment. It has:{Describe(all)}");
+        }
+
+        if (Array.Exists(_timelines, MayDisagree))
+        {
+            throw new IOException(
+                "the timelines may disagree: they are of several stores, or of one that went back or was started empty "
+                + $"before its restore. Name the one to restore:{Describe(_timelines)}");
+        }
+    }
+
+    /// <summary>A base and its changes; null if no timeline has all that the moment needs.</summary>
+    public (Timeline Timeline, List<PieceName> Chain)? FindChain()
+    {
+        long revisionMin = Before(_timelines[0]).Revision;
+        foreach (Timeline timeline in _timelines.OrderByDescending(timeline => Reaches(Needed(timeline))))
+        {
+            PieceName needed = Needed(timeline);
+            // An idle store leaves entries without changes out of its backup.
+            bool IsEnough(PieceName piece) => piece.Index >= needed.Index
+                || (needed.Kind == PieceKind.Base && !IsNotAfter(needed) && piece.Revision == needed.Revision);
+            foreach (List<PieceName> chain in timeline.Bases.Where(IsNotAfter).Reverse().Select(timeline.Follow))
+            {
+                if (needed.Revision >= revisionMin && IsEnough(chain[^1]))
+                {
+                    int last = chain.FindIndex(piece => piece.Index >= needed.Index);
+                    return (timeline, last < 0 ? chain : chain[..(last + 1)]);
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Says why there is no chain, and what can be had instead.</summary>
+    /// <param name="fault">The first piece that was found to be unusable, and why; null if none was.</param>
+    public IOException Refuse(string? fault)
+    {
+        PieceName? last = _timelines.Select(FindEnd).MaxBy(static end => end?.Revision);
+        return new IOException(
+            $"{fault ?? DescribeMissing(_timelines[0])}. Nothing was restored. "
+            + (last is null
+                ? "No earlier moment can be restored either"
+                : $"The last moment that can be restored without that is {last.DescribeMoment()}"));
+    }
+
+    private bool IsNotAfter(PieceName piece) => _revision is null ? piece.Time <= _time : piece.Revision <= _revision;
+
+    private bool Reaches(PieceName piece) => _revision is null ? piece.Time > _time : piece.Revision >= _revision;
+
+    private PieceName Before(Timeline timeline) => timeline.Moments.Last(IsNotAfter);
+
+    /// <summary>The piece that has the moment, or else the timeline's last: its store may have been idle.</summary>
+    private PieceName Needed(Timeline timeline)
+    {
+        // A clock that was once ahead has given earlier pieces later times.
+        int first = _revision is null ? Array.FindLastIndex(timeline.Moments, IsNotAfter) : 0;
+        return timeline.Moments.Skip(first).FirstOrDefault(Reaches) ?? timeline.Moments[^1];
+    }
+
+    private PieceName? FindEnd(Timeline timeline) =>
+        timeline.Bases.LastOrDefault(IsNotAfter) is { } start ? timeline.Follow(start)[^1] : null;
+
+    private bool MayDisagree(Timeline other)
+    {
+        Timeline best = _timelines[0];
+        if (other.Name.Source != best.Name.Source)
+        {
+            return true;
+        }
+
+        if (_revision is not null)
+        {
+            // A store that made this revision anew has begun its timeline after another had it.
+            return other.Moments[0].Revision < _revision
+                && _timelines.Any(earlier => earlier != other && Needed(earlier).Time < other.Name.Begun);
+        }
+
+        DateTimeOffset end = Needed(best).Time;
+        return Before(other).Revision < Before(best).Revision
+            && (other.Name.Begun > end || Before(other).Time - end > SkewMax);
+    }
+
+    private string DescribeMissing(Timeline timeline)
+    {
+        string folder = $"{_place}/{timeline.Name}";
+        PieceName? start = timeline.Moments.LastOrDefault(piece => piece.Kind == PieceKind.Base && IsNotAfter(piece));
+        if (start is null)
+        {
+            return $"{folder} has no base from before that moment";
+        }
+
+        if (start.ListParts().FirstOrDefault(part => !timeline.Has(part)) is { } missing)
+        {
+            return $"{folder}/{missing} is missing";
+        }
+
+        PieceName end = timeline.Follow(start)[^1];
+        PieceName next = timeline.Moments.First(piece => piece.Index > end.Index);
+        return $"the changes between {end} and {next} are missing from {folder}";
+    }
+
+    private string Describe(IEnumerable<Timeline> timelines) => string.Concat(
+        from timeline in timelines
+        select $"\n  {_place}/{timeline.Name}\n    {timeline.Moments[0].DescribeMoment()} to "
+            + timeline.Moments[^1].DescribeMoment());
+}

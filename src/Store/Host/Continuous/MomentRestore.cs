@@ -1,0 +1,145 @@
+using Keelson.Base.Codec;
+using Keelson.Base.Seams;
+using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Host.Threads;
+
+namespace Keelson.Store.Host.Continuous;
+
+/// <summary>
+/// Turns a moment of a continuous backup into a backup in etcd's format. That is then restored like any other, which
+/// drops the former members and alarms.
+/// </summary>
+internal sealed class MomentRestore(BackupLocation location, RestoreOptions options, CancellationToken stop)
+{
+    private const long ProgressBytes = 64 << 20;
+
+    /// <summary>Restores a continuous backup if the path is a directory, and otherwise a file.</summary>
+    public static async ValueTask<RestoreResult> RunOnPathAsync(
+        string path, string directory, RestoreOptions options, CancellationToken stop)
+    {
+        if (options is { AtTime: not null, AtRevision: not null })
+        {
+            throw new ArgumentException("expected a time or a revision to restore, found both", nameof(options));
+        }
+
+        if (!Directory.Exists(path) && options is { AtTime: null, AtRevision: null })
+        {
+            return await SnapshotRestore.RunAsync(path, directory, options, stop);
+        }
+
+        if (!Directory.Exists(path))
+        {
+            throw new IOException($"{path} is not the directory of a continuous backup, which alone has moments");
+        }
+
+        var restore = new MomentRestore(BackupLocation.OfFolder(path), options, stop);
+        return (await restore.RunAsync(directory, file => SnapshotRestore.RunAsync(file, directory, options, stop)))
+            .Store;
+    }
+
+    /// <summary>Restores the moment into a new or empty directory, completely or not at all.</summary>
+    /// <param name="restore">Restores a file in etcd's format into that directory.</param>
+    public async Task<(RestoredMoment Moment, RestoreResult Store)> RunAsync(
+        string directory, Func<string, ValueTask<RestoreResult>> restore)
+    {
+        string target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
+        SnapshotRestore.RequireEmpty(target);
+        RestoreResult? store = null;
+        RestoredMoment moment =
+            await ExportAsync($"{SnapshotRestore.WorkPath(target)}-replay", async file => store = await restore(file));
+        new TimelineNote(target).Write(moment.Timeline.Source);
+        return (moment, store!);
+    }
+
+    /// <param name="work">A directory that is created and removed, also what an interrupted call left in it.</param>
+    /// <param name="use">Gets the path of the file in etcd's format, which it may move away.</param>
+    public async Task<RestoredMoment> ExportAsync(string work, Func<string, Task> use)
+    {
+        var cipher = PieceCipher.Of(options.KeyFile);
+        string file = Path.Combine(work, SnapshotRestore.MomentName);
+        SnapshotRestore.RequireOnlyLeftovers(work);
+        using IOwnedDisk disk = RealDisk.OpenUnsynced(work);
+        try
+        {
+            (ChainReplay replay, RestoredMoment moment) = await LoopWorkers.RunAsync(() => Replay(disk, cipher));
+            using (replay)
+            {
+                await using FileStream output = File.Create(file);
+                await replay.Finish().WriteAsync(output, stop);
+            }
+
+            Array.ForEach([.. disk.List().Except([SnapshotRestore.MomentName])], disk.Delete);
+            await use(file);
+            return moment;
+        }
+        finally
+        {
+            SnapshotRestore.Remove(work, disk);
+        }
+    }
+
+    /// <summary>Builds the moment's state. An older base or another member's files replace a damaged piece.</summary>
+    /// <exception cref="IOException">The moment cannot be restored.</exception>
+    public (ChainReplay Replay, RestoredMoment Moment) Replay(IDisk disk, PieceCipher cipher)
+    {
+        Timeline[] all = location.ReadTimelines();
+        var choice = new MomentChoice(location.Target.Place, all, options);
+        List<string> faults = [];
+        while (choice.FindChain() is var (timeline, chain))
+        {
+            SnapshotRestore.Clear(disk);
+            ChainReplay? replay = new(disk, options);
+            try
+            {
+                if (Add(replay, timeline, chain, cipher) is { } fault)
+                {
+                    faults.Add(fault);
+                    continue;
+                }
+
+                long revision = replay.State.Revision.Value;
+                long newest = all.Where(each => each.Name.Source == timeline.Name.Source)
+                    .Max(static each => each.Moments[^1].Revision);
+                RestoredMoment moment = new(timeline.Name, replay.Time, revision, newest - revision, replay.Attachment);
+                (ChainReplay complete, replay) = (replay, null);
+                return (complete, moment with { Faults = faults });
+            }
+            finally
+            {
+                replay?.Dispose();
+            }
+        }
+
+        throw choice.Refuse(faults.FirstOrDefault());
+    }
+
+    /// <summary>Returns what is wrong with the first unusable piece, which it excludes from the timeline.</summary>
+    private string? Add(ChainReplay replay, Timeline timeline, List<PieceName> chain, PieceCipher cipher)
+    {
+        var files = new PieceFiles(location.Target, timeline.Name, cipher);
+        PieceName[] pieces = [.. chain[0].ListParts(), .. chain[1..]];
+        (long done, long reported, long total) = (0, 0, pieces.Sum(timeline.BytesOf));
+        var plain = new PooledBuffer();
+        foreach (PieceName piece in pieces)
+        {
+            stop.ThrowIfCancellationRequested();
+            replay.IsLastPiece = piece == pieces[^1];
+            if ((files.Read(piece, plain) ?? replay.Add(piece, plain.Written)) is { } fault)
+            {
+                timeline.Exclude(piece);
+                return $"{files.PlaceOf(piece)} {fault}";
+            }
+
+            done += timeline.BytesOf(piece);
+            if (done - reported >= ProgressBytes)
+            {
+                reported = done;
+                options.Progress?.Report((done, total));
+            }
+        }
+
+        plain.Release();
+        return null;
+    }
+}

@@ -1,0 +1,227 @@
+using Keelson.Base.Codec;
+using Keelson.Store.CatchUp;
+using Keelson.Store.Host.Engine;
+using Keelson.Store.Host.Snapshots;
+
+namespace Keelson.Store.Host.Continuous;
+
+/// <summary>
+/// The loop of a continuous backup that chooses the timeline, writes its bases, checks that nothing is missing from it,
+/// and prunes it. It touches no other timeline.
+/// </summary>
+internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shipper) : IDisposable
+{
+    /// <summary>A restore replays at most this many times the store's size.</summary>
+    private const int ChangesPerBase = 4;
+
+    private const long ChangeBytesMin = 1L << 30;
+
+    /// <summary>A base that waits for its target keeps compacted versions from being freed.</summary>
+    private const int AttemptsPerPart = 5;
+
+    /// <summary>With the usual interval, the timeline is listed every 15 minutes.</summary>
+    private const int IntervalsPerListing = 180;
+
+    /// <summary>With the usual interval, a base that found no room is tried again after five minutes.</summary>
+    private const int IntervalsWithoutRoom = 60;
+
+    private Queue<PieceName> _unneeded = new();
+    private BaseUpload? _upload;
+    private (PieceName? Name, ulong KeyId, long FeedBytes) _base;
+    private long _listAt;
+    private long _uploadAt;
+    private int _attempts;
+    private bool _needsRoom;
+    private bool _hasMadeRoom;
+
+    /// <summary>Whether the last base has failed, and no other has been written since.</summary>
+    public bool HasFailedBase => _uploadAt != 0;
+
+    private long Now => context.Clock.MonotonicMilliseconds;
+
+    /// <summary>Does a little work, and returns how long to sleep unless woken.</summary>
+    public TimeSpan Step()
+    {
+        if (shipper.Files is not { } files)
+        {
+            Begin();
+            return TimeSpan.Zero;
+        }
+
+        if (_base.Name is not null && _base.KeyId != files.Cipher.KeyId)
+        {
+            // No single key opens the base and the changes after it.
+            context.Feed.ReportGap(0, TimeSpan.Zero);
+            _base = default;
+        }
+
+        _needsRoom |= context.Target.IsFull && !_hasMadeRoom;
+        if (_upload is not null)
+        {
+            Upload(_upload);
+        }
+        else if (Now >= _listAt || _needsRoom)
+        {
+            Review(files);
+        }
+        else if (!TryBeginBase(files) && !TryRemove(files))
+        {
+            return context.Options.Interval;
+        }
+
+        return TimeSpan.Zero;
+    }
+
+    public void Dispose()
+    {
+        _upload?.Dispose();
+        _upload = null;
+    }
+
+    private long After(int intervals) => Now + (intervals * (long)context.Options.Interval.TotalMilliseconds);
+
+    private void Begin()
+    {
+        PieceCipher cipher = context.ReadKey();
+        string source = context.Source ?? context.Note.FindSource() ?? $"{context.Random.Next():x16}";
+        if (context.Note.FindTimeline() is { } own && own.Source == source)
+        {
+            var timeline = Timeline.Read(context.Target, own);
+            if (timeline.Moments is not [.., var last] || !context.Feed.Contradicts(last))
+            {
+                Resume(timeline, new PieceFiles(context.Target, own, cipher));
+                return;
+            }
+
+            context.Warn(
+                $"{context.Target.Place}/{own} has writes that this store lacks, as after a disk was set back. That "
+                + "timeline stays until you delete it, and a new one begins");
+        }
+
+        var name = new TimelineName(source, context.Clock.Now, $"{context.Random.Next() >> 32:x8}");
+        context.Note.Write($"{name}");
+        shipper.Begin(new PieceFiles(context.Target, name, cipher), shipped: 0);
+    }
+
+    /// <summary>The last run may have had another key, or ended before it had read its last pieces back.</summary>
+    private void Resume(Timeline timeline, PieceFiles files)
+    {
+        if (timeline.Bases is not [.., var start])
+        {
+            shipper.Begin(files, shipped: 0);
+            return;
+        }
+
+        PieceName end = timeline.Follow(start)[^1];
+        var plain = new PooledBuffer();
+        bool isReadable = files.Read(start, plain) is null && files.Read(end, plain) is null;
+        plain.Release();
+        context.Feed.ReportGap(end.Index, context.Clock.Now - end.Time);
+        if (isReadable)
+        {
+            _base = (start, files.Cipher.KeyId, 0);
+            context.Feed.ReportRestorable(end.Index);
+        }
+
+        shipper.Begin(files, timeline.Moments.LastOrDefault(IsShipped)?.Index ?? 0);
+
+        bool IsShipped(PieceName piece) => piece.Kind == PieceKind.Changes && piece.Index <= end.Index;
+    }
+
+    private void Review(PieceFiles files)
+    {
+        long shipped = Math.Max(shipper.Shipped, _base.Name?.Index ?? 0);
+        var timeline = Timeline.Read(context.Target, files.Name);
+        PieceName? newest = timeline.Bases.LastOrDefault();
+        PieceName? end = newest is null ? null : timeline.Follow(newest)[^1];
+        if (context.Feed.GapEnd is null && (end is null || end.Index < shipped))
+        {
+            context.Warn($"files are missing from {context.Target.Place}/{files.Name}; a new base is written");
+            context.Feed.ReportGap(shipped, context.Clock.Now - (end?.Time ?? files.Name.Begun));
+        }
+
+        DateTimeOffset now = context.Clock.Now;
+        TimeSpan retention = TimeSpan.FromTicks(Math.Min(context.Options.Retention.Ticks, now.UtcTicks));
+        PieceName? oldest = timeline.FindOldestNeeded(now - retention);
+        if (_needsRoom && timeline.Bases is [_, var second, ..] && second.Index > (oldest?.Index ?? -1))
+        {
+            context.Warn($"{context.Target.Place} is full, so the moments before {second.Time:u} are removed early");
+            oldest = second;
+        }
+
+        _unneeded = new Queue<PieceName>(timeline.ListUnneeded(oldest));
+        _listAt = After(_needsRoom ? IntervalsWithoutRoom : IntervalsPerListing);
+        (_hasMadeRoom, _needsRoom) = (_needsRoom, false);
+    }
+
+    private bool TryRemove(PieceFiles files)
+    {
+        if (!_unneeded.TryPeek(out PieceName? piece))
+        {
+            return false;
+        }
+
+        files.Delete(piece);
+        _unneeded.Dequeue();
+        return true;
+    }
+
+    private bool TryBeginBase(PieceFiles files)
+    {
+        if (Now < _uploadAt || context.FindEngine() is not { } engine || !IsBaseDue(engine))
+        {
+            return false;
+        }
+
+        StateSource source = engine.SendState(StatePosition.Start);
+        shipper.AnnounceBase(source.State.AppliedIndex.Value);
+        (_upload, _attempts) = (new BaseUpload(context, files, source), 0);
+        return true;
+    }
+
+    private bool IsBaseDue(StoreEngine engine)
+    {
+        if (context.Feed.GapEnd is { } gapEnd)
+        {
+            return engine.State.Whole.AppliedIndex.Value >= gapEnd;
+        }
+
+        // A base from the future was written while the clock was wrong.
+        TimeSpan age = (context.Clock.Now - _base.Name!.Time).Duration();
+        bool isOld = age >= context.Options.Retention / Timeline.BasesPerRetention;
+        long changeBytes = context.Feed.TotalBytes - _base.FeedBytes;
+        return (isOld && context.Feed.HasWritesAfter(_base.Name))
+            || changeBytes >= Math.Max(ChangeBytesMin, ChangesPerBase * engine.BytesInUse);
+    }
+
+    private void Upload(BaseUpload upload)
+    {
+        try
+        {
+            _attempts++;
+            bool isComplete = upload.Step();
+            _attempts = 0;
+            if (!isComplete)
+            {
+                return;
+            }
+        }
+        catch when (!upload.HasUnsentPart || _attempts >= AttemptsPerPart || context.Target.IsFull)
+        {
+            // The next listing finds the parts that were written, and they are removed before the next attempt.
+            _needsRoom = context.Target.IsFull;
+            (_listAt, _uploadAt) = (0, After(_needsRoom ? IntervalsWithoutRoom : 2));
+            Dispose();
+            throw;
+        }
+
+        _base = (upload.Name, upload.KeyId, context.Feed.TotalBytes);
+        if (upload.KeyId == shipper.Files!.Cipher.KeyId)
+        {
+            context.Feed.ReportRestorable(upload.Name.Index);
+        }
+
+        (_listAt, _uploadAt) = (0, 0);
+        Dispose();
+    }
+}

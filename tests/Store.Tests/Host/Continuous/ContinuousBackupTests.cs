@@ -1,0 +1,240 @@
+using System.Security.Cryptography;
+using Keelson.Base.Identity;
+using Keelson.Store.Host.Continuous;
+
+namespace Keelson.Store.Tests.Host.Continuous;
+
+/// <summary>Goal: an embedded store's backup gives back every moment, or says which piece is in the way.</summary>
+[Parallelizable(ParallelScope.All)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class ContinuousBackupTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("keelson-test-").FullName;
+    private int _restores;
+
+    public ContinuousBackupTests() => File.WriteAllText(KeyFile, new string('k', 32));
+
+    private string Folder => Path.Combine(_root, "backup");
+
+    private string KeyFile => Path.Combine(_root, "key");
+
+    private ContinuousBackupOptions Backup =>
+        new(Folder) { KeyFile = KeyFile, Interval = TimeSpan.FromMilliseconds(20), PieceBytes = 10_000 };
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Test]
+    public async Task Restore_OfARevision_HasItsHash_AlsoWithinABatch()
+    {
+        await using KeyValueStore store = await OpenAsync();
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(each => store.PutAsync($"k{each % 7}", "secret").AsTask()));
+        await ShippedAsync(store);
+
+        foreach (long revision in (long[])[1, 2, 100, 101, 201])
+        {
+            await using KeyValueStore restored = await RestoreAsync(new() { AtRevision = new Revision(revision) });
+            Assert.That(await restored.HashAsync(), Is.EqualTo(await store.HashAsync(new Revision(revision))));
+        }
+
+        Assert.That(Files("*").Select(File.ReadAllText), Has.None.Contain("secret"));
+        Assert.That(await RefusalOfAsync(new() { AtRevision = new Revision(202) }), Does.Contain("to revision 201"));
+    }
+
+    [Test]
+    public async Task Restore_OfATime_HasOnlyEarlierWrites_AndTheirLeases()
+    {
+        KeyValueStore store = await OpenAsync(Backup with { Interval = TimeSpan.FromHours(1) });
+        LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
+        await store.PutAsync("k", "early", new PutOptions { Lease = lease.Id });
+        DateTimeOffset between = DateTimeOffset.UtcNow;
+        await Task.Delay(20);
+        await store.RevokeLeaseAsync(lease.Id);
+        await store.DisposeAsync();
+
+        await using KeyValueStore early = await RestoreAsync(new() { AtTime = between });
+        await using KeyValueStore last = await RestoreAsync(new());
+
+        Assert.That((early.Get("k")?.Lease, early.ListLeases().Count), Is.EqualTo((lease.Id, 1)));
+        Assert.That((last.Get("k"), last.Revision.Value), Is.EqualTo(((KeyValue?)null, 3L)));
+    }
+
+    [Test]
+    public async Task Store_ThatRestartsOrIdles_WritesNoBaseAndNoChanges()
+    {
+        await RunAsync("one");
+        await RunAsync("two");
+        await using KeyValueStore store = await OpenAsync();
+        LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromHours(1));
+        await ShippedAsync(store);
+        string[] before = Files("*");
+
+        await store.KeepLeaseAliveAsync(lease.Id);
+        await Task.Delay(200);
+
+        Assert.That(Files("*"), Is.EqualTo(before).And.One.EndsWith(".base"));
+        Assert.That(KeyValueStore.ListBackupSpans(Folder).Single().LastRevision, Is.EqualTo(store.Revision));
+    }
+
+    [Test]
+    public async Task Piece_ThatIsLost_IsNamed_AndTheNextRunHealsTheGap([Values] bool isDeleted)
+    {
+        await RunAsync("one", "two", "three");
+        string[] changes = Files("*.changes");
+        File.WriteAllBytes(changes[1], File.ReadAllBytes(changes[0]));
+        if (isDeleted)
+        {
+            File.Delete(changes[1]);
+        }
+
+        Assert.That(
+            await RefusalOfAsync(new()),
+            Does.Contain(Path.GetFileName(changes[isDeleted ? 0 : 1])).And.Contain("is revision 2 of"));
+        Assert.That(Directory.GetDirectories(_root, "restored*"), Is.Empty);
+        Assert.That(await ReadAsync(new() { AtRevision = new Revision(2) }), Is.EqualTo("one"));
+
+        File.Delete(changes[1]);
+        await RunAsync("four");
+        Assert.That(await ReadAsync(new()), Is.EqualTo("four"));
+    }
+
+    [Test]
+    public async Task Target_ThatFailsForLong_DelaysNoWrite_AndGetsANewBase()
+    {
+        await using KeyValueStore store = await OpenAsync();
+        Directory.Move(Folder, $"{Folder}.away");
+        await File.WriteAllTextAsync(Folder, "a file in the way");
+        for (int count = 0; count < 50; count++)
+        {
+            await store.PutAsync("k", RandomNumberGenerator.GetBytes(10_000));
+        }
+
+        await store.PutAsync("k", "last");
+        await UntilAsync(() => store.BackupStatus is { Error: not null, Lag.Ticks: > 0 });
+        File.Delete(Folder);
+        await ShippedAsync(store);
+
+        Assert.That(await ReadAsync(new()), Is.EqualTo("last"));
+    }
+
+    [Test]
+    public async Task Key_ThatChanges_IsEnoughForLaterMoments()
+    {
+        await using KeyValueStore store = await OpenAsync();
+        await store.PutAsync("k", "old");
+        await ShippedAsync(store);
+
+        await File.WriteAllTextAsync(KeyFile, new string('n', 32));
+        await UntilAsync(() => Files("*.base").Length == 2);
+        await store.PutAsync("k", "new");
+        await ShippedAsync(store);
+
+        Assert.That(await ReadAsync(new()), Is.EqualTo("new"));
+        Assert.That(await RefusalOfAsync(new() { AtRevision = Revision.First }), Does.Contain("another key"));
+    }
+
+    [Test]
+    public async Task Store_ThatWentBack_PrunesOnlyItsNewTimeline([Values] bool isRestored)
+    {
+        await RunAsync("one");
+        string past = Directory.CreateDirectory(Path.Combine(_root, "past")).FullName;
+        foreach (string file in isRestored ? [] : Directory.GetFiles(Path.Combine(_root, "data")))
+        {
+            File.Copy(file, Path.Combine(past, Path.GetFileName(file)));
+        }
+
+        await RunAsync([.. Enumerable.Repeat("later", 20)]);
+        if (isRestored)
+        {
+            await KeyValueStore.RestoreAsync(Folder, past, new() { AtRevision = new Revision(2), KeyFile = KeyFile });
+        }
+
+        string[] earlier = Files("*");
+        await using KeyValueStore store = await OpenAsync(Backup with { Retention = TimeSpan.FromTicks(4) }, "past");
+        string own = Path.GetDirectoryName(Files("*.base").Except(earlier).Single())!;
+        string strangers = Path.Combine(own, "notes.changes");
+        await File.WriteAllTextAsync(strangers, "");
+        for (int count = 0; count < 7; count++)
+        {
+            PutResult put = await store.PutAsync("k", "anew");
+            await UntilAsync(() => Directory.GetFiles(own, $"*Z-{put.Revision}-*.base").Length > 0);
+        }
+
+        await UntilAsync(() => Directory.GetFiles(own, "*.base").Length == Timeline.BasesPerRetention + 1);
+        Assert.That(Files("*"), Is.SupersetOf(earlier.Append(strangers)));
+        Assert.That(await RefusalOfAsync(new()), Does.Contain("Name the one"));
+        Assert.That(await RefusalOfAsync(new() { AtRevision = store.Revision }), Does.Contain("Name the one"));
+        Assert.That(await ReadAsync(new(), own), Is.EqualTo("anew"));
+        Assert.That(await ReadAsync(new(), Path.GetDirectoryName(earlier[0])), Is.EqualTo("later"));
+    }
+
+    [Test]
+    public async Task Sample_OfTheFirstFormat_IsRestored()
+    {
+        await using Stream sample = GetType().Assembly.GetManifestResourceStream("continuous-backup-1.tar")!;
+        await System.Formats.Tar.TarFile.ExtractToDirectoryAsync(sample, _root, overwriteFiles: false);
+
+        Assert.That(await ReadAsync(new() { AtRevision = new Revision(3) }), Is.EqualTo("second"));
+        await using KeyValueStore last = await RestoreAsync(new());
+        Assert.That($"{last.Get("k")?.Value}", Is.EqualTo("third"));
+        Assert.That(last.Get("leased")?.Lease, Is.EqualTo(last.ListLeases().Single()));
+    }
+
+    private static async Task UntilAsync(Func<bool> condition)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!condition())
+        {
+            await Task.Delay(5, patience.Token);
+        }
+    }
+
+    private static Task ShippedAsync(KeyValueStore store) => UntilAsync(() => store.BackupStatus!.Lag == default);
+
+    private string[] Files(string pattern) =>
+        [.. Directory.GetFiles(Folder, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+
+    private async Task<KeyValueStore> OpenAsync(ContinuousBackupOptions? backup = null, string name = "data")
+    {
+        var store = KeyValueStore.Open(
+            Path.Combine(_root, name),
+            new() { ContinuousBackup = backup ?? Backup, RequestBytesMax = 100_000, WaitingBytesMax = 100_000 });
+        await ShippedAsync(store);
+        return store;
+    }
+
+    /// <summary>Opens the store, writes each value into a piece of its own, and closes it.</summary>
+    private async Task RunAsync(params string[] values)
+    {
+        await using KeyValueStore store = await OpenAsync();
+        foreach (string value in values)
+        {
+            await store.PutAsync("k", value);
+            await ShippedAsync(store);
+        }
+    }
+
+    private async Task<KeyValueStore> RestoreAsync(RestoreOptions moment, string? folder = null)
+    {
+        string directory = Path.Combine(_root, $"restored{++_restores}");
+        await KeyValueStore.RestoreAsync(folder ?? Folder, directory, moment with { KeyFile = KeyFile });
+        return KeyValueStore.Open(directory);
+    }
+
+    private async Task<string> ReadAsync(RestoreOptions moment, string? folder = null)
+    {
+        await using KeyValueStore restored = await RestoreAsync(moment, folder);
+        return $"{restored.Get("k")?.Value}";
+    }
+
+    private async Task<string> RefusalOfAsync(RestoreOptions moment)
+    {
+        try
+        {
+            return $"restored: {await ReadAsync(moment)}";
+        }
+        catch (IOException refusal)
+        {
+            return refusal.Message;
+        }
+    }
+}
