@@ -121,6 +121,9 @@ public sealed record ApiServerOptions
     /// <summary>Whether resource.k8s.io is also served as v1beta2, which Kubernetes has but turns off.</summary>
     public bool ServesBetaDevices { get; init; }
 
+    /// <summary>Whether clients can only read objects, as when a backup is served.</summary>
+    internal bool IsReadOnly { get; init; }
+
     public AdmissionOptions Admission { get; init; } = new();
 
     /// <summary>/healthz and /readyz fail until this completes, so that clients wait for other components.</summary>

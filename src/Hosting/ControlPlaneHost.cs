@@ -263,6 +263,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         ComponentPorts = _metrics?.ByPort ?? [],
         DataDirectory = Directory,
         Time = _context.Time.Steady(),
+        IsReadOnly = _options.IsReadOnly,
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },
@@ -283,7 +284,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         (Admin, Components, KeyValues) = (components.Admin, components, store);
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
-        _services.Push(new ControlPlaneTasks(_options, components, _context));
+        _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
         _services.Push(_options.RotatesKeys ? new MasterKeys(_options, store, Admin, ReloadKeysAsync, _context) : null);
     }
 

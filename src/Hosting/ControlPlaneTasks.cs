@@ -4,6 +4,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Rpc.Server;
+using Keelson.Store.Host.Continuous;
 
 namespace Keelson.Hosting;
 
@@ -13,7 +14,8 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
 
-    public ControlPlaneTasks(ControlPlaneOptions options, ControlPlaneComponents components, HostContext context)
+    public ControlPlaneTasks(
+        ControlPlaneOptions options, ControlPlaneComponents components, ContinuousBackup? backup, HostContext context)
     {
         string directory = options.DataDirectory;
         var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
@@ -58,6 +60,15 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
         else
         {
             File.Delete(HintFile.Backups.PathIn(directory));
+        }
+
+        if (backup is not null)
+        {
+            _running.Add(loops.RunAsync(new MasterBackup(backup, directory, options.SimulatedNodes, context).RunAsync));
+        }
+        else
+        {
+            File.Delete(HintFile.ContinuousBackup.PathIn(directory));
         }
     }
 

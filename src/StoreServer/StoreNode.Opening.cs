@@ -5,6 +5,7 @@ using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Store.Host;
+using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
@@ -217,7 +218,7 @@ public sealed partial class StoreNode
         ReplicaOptions replication = _cluster.Replication;
         _member = new MemberEngine(new MemberEngineOptions
         {
-            Store = EngineOptions(),
+            Store = WithBackup(EngineOptions()),
             Replica = replication with
             {
                 Outvoted = index => _logger.StateIsWrong(id, index.Value),
@@ -269,6 +270,24 @@ public sealed partial class StoreNode
         Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
             : (_options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default).ForRealTime(),
     }).Within(MemoryBytes);
+
+    private Store.StoreOptions WithBackup(Store.StoreOptions engine)
+    {
+        if (engine.ContinuousBackup is null)
+        {
+            return engine;
+        }
+
+        ContinuousBackup backup = Backup = new ContinuousBackup(
+            engine,
+            _options.IsInMemory ? null : _options.EffectiveDataDirectory,
+            () => _member is { IsServing: true, Replica.IsOutvoted: false } ? Engine : null,
+            _logger.BackupTroubled);
+        _meter.CreateObservableGauge(
+            BackupLagMetric, () => backup.Feed.Lag.TotalSeconds, null,
+            "Age of the oldest write that this member has and its continuous backup lacks.");
+        return engine with { Batches = backup.Feed };
+    }
 
     /// <summary>The engine has checked its own files; the others are the server's.</summary>
     private void EndScrub(DateTimeOffset time)

@@ -7,6 +7,7 @@ using Keelson.Rpc.Health;
 using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Keelson.Store;
+using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
@@ -34,6 +35,8 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 {
     /// <summary>Why a removed member's node stops, in etcd's words.</summary>
     public const string RemovedReason = "the member has been permanently removed from the cluster";
+
+    internal const string BackupLagMetric = "keelson_backup_lag_seconds";
 
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HealthService _health = new();
@@ -74,6 +77,9 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     /// <summary>The store that is served.</summary>
     internal StoreEngine Engine => _member!.Engine;
 
+    /// <summary>Null without one. The master around an unattended store starts it, and adds its keys.</summary>
+    internal ContinuousBackup? Backup { get; private set; }
+
     /// <summary>Admits large reads.</summary>
     internal ReadGates Gates { get; } = new(AnswerMemory.OfThisProcess());
 
@@ -104,6 +110,8 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     StoreEngine IStoreMember.Engine => Engine;
 
     Exception? IStoreMember.Failure => _failure ?? (Removed.IsCompleted ? new IOException(RemovedReason) : null);
+
+    ContinuousBackupStatus? IStoreMember.BackupStatus => Backup?.Status;
 
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 
@@ -247,6 +255,10 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         {
             await AttendAsync(store, loops);
         }
+        else
+        {
+            Backup?.Start($"{identity.Cluster}");
+        }
 
         _health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         _logger.Ready(identity.Member.ToString(), Addresses);
@@ -306,6 +318,11 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     {
         await _stopping.CancelAsync();
         await _background;
+        if (Backup is not null)
+        {
+            await Task.Run(Backup.FinishBase);
+        }
+
         if (_cluster is not null)
         {
             await _cluster.StopAsync();
@@ -320,6 +337,11 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         if (_cluster is not null)
         {
             await _cluster.DisposeAsync();
+        }
+
+        if (Backup is not null)
+        {
+            await Task.Run(Backup.FinishChanges);
         }
     }
 

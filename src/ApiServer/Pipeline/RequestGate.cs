@@ -20,10 +20,16 @@ internal sealed class RequestGate(IStoreSpace? space)
 
     private static readonly StatusError Unready = StatusErrors.Unavailable("other components are still starting");
 
+    private static readonly StatusError OnlyReadable =
+        new(StatusCodes.Status403Forbidden, "Forbidden", "this server is a view of a backup, and can only be read");
+
     private volatile bool _isInitialized;
 
     /// <inheritdoc cref="ApiServerOptions.Readiness"/>
     public Task Readiness { get; init; } = Task.CompletedTask;
+
+    /// <inheritdoc cref="ApiServerOptions.IsReadOnly"/>
+    public bool IsReadOnly { get; init; }
 
     public bool IsOpen => Error is null;
 
@@ -47,6 +53,13 @@ internal sealed class RequestGate(IStoreSpace? space)
     /// <summary>Null if the request may go on.</summary>
     public StatusError? Check(HttpContext context, RequestInfo info)
     {
+        // The server's own clients have no port. These subresources would reach the pods of the real cluster.
+        if (IsReadOnly && context.Connection.RemotePort > 0 && (!HttpMethods.IsGet(context.Request.Method)
+            || info.Subresource is "exec" or "attach" or "portforward" or "proxy" or "log"))
+        {
+            return OnlyReadable;
+        }
+
         if (Error is not { } error || info.Path is "/livez" or "/version" or Metrics.ServerMetrics.Path)
         {
             return !Readiness.IsCompleted && info.Path is "/healthz" or "/readyz" ? Unready : null;

@@ -1,6 +1,7 @@
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Text;
 using Keelson.Tools.Backups;
+using Keelson.Tools.Serving;
 using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;
@@ -12,16 +13,16 @@ internal static class RestoreCommand
     {
         var file = new Argument<string>("file")
         {
-            Description = "Backup file; or s3://BUCKET/FOLDER for the newest one there, or the URL of one.",
+            Description = "Backup file or its URL; or a folder or s3://BUCKET/FOLDER, for the last moment there.",
         };
         Option<string> directory = Define.DataDirectory();
         var command = new Command("restore", "Restore a cluster backup into a data directory")
         {
             file, directory,
         };
-        var s3 = new S3Flags();
+        var moment = new MomentFlags();
         command.Add(Define.Config());
-        s3.AddTo(command, HelpGroup.Store);
+        moment.AddTo(command);
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(async () =>
         {
             CancellationToken stop = new StopSignals().Token;
@@ -30,10 +31,20 @@ internal static class RestoreCommand
                 : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
             FlagSet typed = flags.ReadGiven();
             string? Find(Option option) => ConfigFile.Find(typed, option.Name, option.FindPathKind());
-            int code = await new RestoreInput(url => s3.Read(url, Find), () => s3.ReadKeyFile(Find)).OpenAsync(
-                flags.GetRequiredValue(file),
-                archive => MachineRestore.RunAsync(archive, target, UpFlags.Shared, stop),
-                stop);
+            RestoreInput input = moment.Read(flags, flags.GetRequiredValue(file), Find);
+            if (flags.GetValue(moment.Lists))
+            {
+                await input.ListAsync();
+                return ExitCode.Success;
+            }
+
+            if (flags.GetValue(moment.Serves))
+            {
+                return await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
+            }
+
+            int code =
+                await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
             if (flags.GetResult(directory) is { Implicit: true }
                 && DataDirectories.FindInstalled() is { } installed && installed != target)
             {
@@ -47,6 +58,9 @@ internal static class RestoreCommand
         return command.WithExamples("""
             # Restore a backup, and print the command that starts the cluster
             keelson restore cluster.tar --data-dir /var/lib/keelson
+
+            # Look at the cluster as it was ten minutes ago
+            keelson restore /var/lib/keelson/backups --at 10m --serve
             """);
     }
 }

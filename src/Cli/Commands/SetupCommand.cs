@@ -1,4 +1,5 @@
 using Keelson.Tools.Setup;
+using Keelson.Tools.Units;
 
 namespace Keelson.Cli.Commands;
 
@@ -17,11 +18,19 @@ internal static class SetupCommand
     private static readonly Option<string> Timeout =
         Define.Duration("--timeout", "10m", "How long to wait for the node to be ready.");
 
+    private static readonly Option<string?> Backup = Define.Flag<string?>(
+        "--restore", "Backup to restore first, as for `keelson restore`. The machine's former state is set aside.");
+
+    private static readonly Option<bool> Rejoins = Define.Switch(
+        SetupRecovery.RejoinFlag, "Set this master's former state aside first, to join a restored cluster.");
+
+    private static readonly MomentFlags Moment = new();
+
     public static Command Create()
     {
         var command = new Command("setup", "Check this machine, install the service, and start a cluster or join one")
         {
-            Args, IgnoresFaults, Timeout,
+            Args, IgnoresFaults, Timeout, Backup, Moment.At, Rejoins,
         };
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() => RunAsync(flags)));
         return command.WithExamples("""
@@ -38,9 +47,49 @@ internal static class SetupCommand
         Command root = flags.RootCommandResult.Command;
         string[] typed = flags.GetValue(Args) ?? [];
         (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
+        SetupRecovery? restored = await RecoverAsync(flags, role, FlagSet.Parse(words));
         SetupLine line = await SetupLine.OfAsync(role, FlagSet.Parse(words), new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         var setup = new MachineSetup(new UnitPlanner(root).Read(role, line.Flags), line.Former, UpFlags.Shared);
-        return await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
+        int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
+        if (code != ExitCode.Success || restored is null)
+        {
+            return code;
+        }
+
+        return await ToolRunner.RunOnClusterAsync(restored.DescribeOthersAsync);
+    }
+
+    /// <summary>Returns null unless it has restored a backup.</summary>
+    private static async Task<SetupRecovery?> RecoverAsync(ParseResult flags, string role, FlagSet typed)
+    {
+        (string? backup, bool rejoins) = (flags.GetValue(Backup), flags.GetValue(Rejoins));
+        if ((backup is null && flags.GetValue(Moment.At) is not null) || (role == "up" ? rejoins : backup is not null))
+        {
+            throw new FormatException(
+                $"{Backup.Name} and its {Moment.At.Name} are for the first master, {Rejoins.Name} for those that join");
+        }
+
+        if (backup is null && !rejoins)
+        {
+            return null;
+        }
+
+        (FormerMachine former, typed) = SetupLine.FindMachine(typed);
+        FlagSet kept = MachineRestore.FindOwnFlags(former).Flags;
+        typed = [.. typed, .. kept.Named(ConfigFile.Flag).Without(typed)];
+        // A mistyped line is refused before anything is set aside.
+        UnitPlan plan = new UnitPlanner(flags.RootCommandResult.Command).Read(role, typed);
+        var recovery = new SetupRecovery(former, UpFlags.Shared);
+        if (backup is null)
+        {
+            await recovery.SetAsideAsync(plan.Machine!.Join!);
+            return null;
+        }
+
+        string? Find(Option option) =>
+            ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
+        await Moment.Read(flags, backup, Find).OpenAsync(recovery.RestoreAsync, CancellationToken.None);
+        return recovery;
     }
 }

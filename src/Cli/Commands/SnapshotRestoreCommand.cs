@@ -1,9 +1,12 @@
 using Keelson.Store;
+using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
+using Keelson.Tools.Backups;
 using Keelson.Tools.Progress;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;
 
@@ -16,7 +19,10 @@ internal static class SnapshotRestoreCommand
 {
     private const string DataDirectorySuffix = ".etcd";
 
-    private static readonly Argument<string> FileArgument = new("file") { Description = "Snapshot file." };
+    private static readonly Argument<string> FileArgument =
+        new("file") { Description = "Snapshot file; or the folder or S3 URL of a continuous backup." };
+
+    private static readonly MomentFlags Moment = new();
 
     private static readonly Option<string?> DataDirectory =
         Define.Folder("--data-dir", "Data directory to create. Defaults to <name>.etcd.");
@@ -51,7 +57,8 @@ internal static class SnapshotRestoreCommand
         };
         Array.ForEach(Cluster, command.Add);
         command.Add(Define.Flag<string>("--initial-memory-map-size", "Ignored; accepted for etcdutl scripts."));
-        command.SetAction((result, _) => ToolRunner.RunAsync(stop => RunAsync(result, stop)));
+        Moment.AddTo(command);
+        command.SetAction((result, _) => ToolRunner.RunWithUsageAsync(() => RunAsync(result, new StopSignals().Token)));
         return command;
     }
 
@@ -73,24 +80,31 @@ internal static class SnapshotRestoreCommand
             RevisionBump = bump,
             Progress = new RestoreProgress(),
         };
-        string file = result.GetRequiredValue(FileArgument);
+        if (result.GetValue(Moment.Lists))
+        {
+            await InputOf(result).ListAsync();
+            return ExitCode.Success;
+        }
+
+        if (result.GetValue(Moment.Serves))
+        {
+            return await BackupView.ServeStoreAsync(
+                (folder, own) => RestoreAsync(result, folder, own, member: null, cancellationToken),
+                options,
+                cancellationToken);
+        }
+
         string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");
         SnapshotRestore.RequireEmpty(directory);
         bool isLogApart = LogDirectory.WillBeSeparate(directory, wal);
-        RestoreResult restored;
-        switch (ReadMember(result, directory))
+        OptionsReading? member = ReadMember(result, directory);
+        if (member is OptionsReading.Refuse refuse)
         {
-            case OptionsReading.Refuse refuse:
-                await Console.Error.WriteLineAsync(string.Join('\n', refuse.Faults));
-                return ExitCode.Usage;
-            case OptionsReading.Serve member:
-                restored = await MemberRestore.RunAsync(file, directory, options, member.Options, cancellationToken);
-                break;
-            default:
-                restored = await KeyValueStore.RestoreAsync(file, directory, options, cancellationToken);
-                break;
+            throw new FormatException(string.Join('\n', refuse.Faults));
         }
 
+        RestoreResult restored = await RestoreAsync(
+            result, directory, options, (member as OptionsReading.Serve)?.Options, cancellationToken);
         if (isLogApart)
         {
             LogDirectory.Move(directory, wal);
@@ -98,6 +112,35 @@ internal static class SnapshotRestoreCommand
 
         await RestoreReport.WriteAsync(restored, directory);
         return ExitCode.Success;
+    }
+
+    private static RestoreInput InputOf(ParseResult flags) =>
+        Moment.Read(flags, flags.GetRequiredValue(FileArgument), option => flags.GetValue<string?>(option.Name));
+
+    private static async Task<RestoreResult> RestoreAsync(
+        ParseResult flags, string directory, RestoreOptions options, StoreServerOptions? member, CancellationToken stop)
+    {
+        ValueTask<RestoreResult> RestoreFileAsync(string file) => member is null
+            ? KeyValueStore.RestoreAsync(file, directory, options, stop)
+            : MemberRestore.RunAsync(file, directory, options, member, stop);
+
+        RestoreInput input = InputOf(flags);
+        if (input.FindFolder() is not { } folder)
+        {
+            return await RestoreFileAsync(flags.GetRequiredValue(FileArgument));
+        }
+
+        if (member is not null && InitialMembers.Of(member).Count > 1
+            && (folder.Only is null || !input.AsksForRevision))
+        {
+            throw new FormatException(
+                "all members must restore the same state: name a timeline and --at REVISION, which --list shows");
+        }
+
+        (RestoredMoment moment, RestoreResult store) =
+            await input.RestoreOf(folder, stop).RunAsync(directory, RestoreFileAsync);
+        RestoreReport.Write(moment);
+        return store;
     }
 
     /// <summary>Null if no flag describes a cluster.</summary>

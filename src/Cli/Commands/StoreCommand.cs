@@ -3,6 +3,7 @@ using Keelson.Base.Identity;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
+using Keelson.Tools.Backups;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Stores;
 
@@ -78,7 +79,7 @@ internal static class StoreCommand
                 return ExitCode.Usage;
             case OptionsReading.Serve serve:
                 RuntimeMemory.LimitHeap();
-                return await ToolRunner.RunAsync(() => StoreRunner.RunAsync(serve));
+                return await ToolRunner.RunAsync(() => StoreRunner.RunAsync(StoreBackup.AddTo(serve)));
             default:
                 throw new System.Diagnostics.UnreachableException();
         }

@@ -2,6 +2,8 @@ using System.Net;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
+using Keelson.Store;
+using Keelson.Store.Host.Continuous;
 using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Flags;
@@ -43,6 +45,15 @@ internal static class MasterTaskFlags
         "--backup-s3-url", "Where encrypted copies of the backups go, such as s3://BUCKET/FOLDER.")
         .Accepting(S3Location.IsUrl, "a URL such as s3://BUCKET/FOLDER");
 
+    private static readonly Option<string> Continuous = Define.Flag<string>(
+        "--continuous-backup",
+        "Where changes are copied every 5 s: folder, s3 or none. A service with backups defaults to folder.")
+        .Accepting(static place => place is "folder" or "s3" or "none", "folder, s3 or none");
+
+    private static readonly Option<string> Retention = Define.Text(
+        "--continuous-backup-retention", "48h", "How far back any moment can be restored.")
+        .AcceptingDuration(static time => time > TimeSpan.Zero, "a time such as 48h");
+
     private static readonly S3Flags S3 = new();
 
     private static readonly Option<bool> Encrypts = Define.Flag<bool>(
@@ -53,7 +64,7 @@ internal static class MasterTaskFlags
         command.AddFlags(HelpGroup.Common, Manifests);
         command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
         command.AddFlags(HelpGroup.Controllers, Metrics);
-        command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket);
+        command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket, Continuous, Retention);
         S3.AddTo(command, HelpGroup.Store);
     }
 
@@ -73,6 +84,7 @@ internal static class MasterTaskFlags
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
+            ContinuousBackup = ReadContinuous(flags, Folder(Backups, "backups")),
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
                 ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
                 {
@@ -83,25 +95,66 @@ internal static class MasterTaskFlags
     }
 
     /// <summary>Null unless flags contradict each other.</summary>
-    public static string? FindError(ParseResult flags, ControlPlaneOptions options) =>
-        flags.GetValue(Bucket) is not null && options.Backups is null
-            ? $"{Bucket.Name} copies scheduled backups, and there are none: add {Interval.Name} 12h"
-        : EncryptionFlags.Read(flags) is not null && options.EncryptsSecrets
+    public static string? FindError(ParseResult flags, ControlPlaneOptions options)
+    {
+        if (flags.GetValue(Bucket) is not null && options.Backups is null && ContinuousOf(flags) != "s3")
+        {
+            return $"{Bucket.Name} copies scheduled backups, and there are none: add {Interval.Name} 12h";
+        }
+
+        if (ContinuousOf(flags) == "s3" && flags.GetValue(Bucket) is null)
+        {
+            return $"{Continuous.Name} s3 needs {Bucket.Name}";
+        }
+
+        if (flags.GetValue(Continuous) is "folder" or "s3" && options.ExternalStore is not null)
+        {
+            return $"{Continuous.Name} needs the master's own store: an external `keelson store` has flags for it";
+        }
+
+        return EncryptionFlags.Read(flags) is not null && options.EncryptsSecrets
             ? $"{Encrypts.Name} keeps its own configuration: leave it out, or {FlagNames.EncryptionFile}"
-        : FindAddressError(options);
+            : FindAddressError(options);
+    }
+
+    /// <summary>Whoever has turned a service's scheduled backups off wants no others either.</summary>
+    private static string ContinuousOf(ParseResult flags) => flags.GetValue(Continuous)
+        ?? (Systemd.IsService && flags.ReadDuration(Interval) > TimeSpan.Zero ? "folder" : "none");
+
+    private static ContinuousBackupOptions? ReadContinuous(ParseResult flags, string folder)
+    {
+        string? Find(Option option) => flags.GetValue<string?>(option.Name);
+        string place = ContinuousOf(flags);
+        return place == "none" ? null : new ContinuousBackupOptions(folder)
+        {
+            KeyFile = S3.FindKeyFile(Find),
+            Retention = flags.ReadDuration(Retention),
+            Target = place == "s3" && flags.GetValue(Bucket) is { } url
+                ? new S3Target(S3.Read(url, Find))
+                : new FolderTarget(folder) { KeptFreeBytes = BackupRoom.KeptFreeByContinuous },
+        };
+    }
 
     /// <summary>Whoever gives these flags believes that there are backups, or copies of them.</summary>
     private static IEnumerable<Trouble> FindIdle(ParseResult flags)
     {
         bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
         bool isScheduled = flags.ReadDuration(Interval) > TimeSpan.Zero;
-        if (!isScheduled && !IsGiven(Interval) && Array.Find<Option>([Backups, Kept], IsGiven) is { } local)
+        bool isContinuous = ContinuousOf(flags) != "none";
+        if (!isContinuous && IsGiven(Retention))
+        {
+            yield return new Trouble("backups", $"{Retention.Name} has no effect", $"add {Continuous.Name} folder");
+        }
+
+        if (!isScheduled && !isContinuous && !IsGiven(Interval)
+            && Array.Find<Option>([Backups, Kept], IsGiven) is { } local)
         {
             yield return new Trouble(
                 "backups", $"{local.Name} has no effect, and no backups are made", $"add {Interval.Name} 12h");
         }
 
-        if (isScheduled && !IsGiven(Bucket) && Array.Find(S3.Options, IsGiven) is { } remote)
+        if ((isScheduled || isContinuous) && !IsGiven(Bucket)
+            && Array.Find(isContinuous ? S3.OfService : S3.Options, IsGiven) is { } remote)
         {
             yield return new Trouble(
                 "backups", $"{remote.Name} has no effect, and no backup is copied", $"add {Bucket.Name}");

@@ -1,3 +1,4 @@
+using Keelson.StoreServer.Options;
 using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Flags;
@@ -9,11 +10,11 @@ internal sealed class S3Flags
     private const string CredentialsFile = "--backup-s3-credentials-file";
 
     private readonly Option<string?> _key =
-        Define.File(KeyFile, "File with the random text that encrypts backups in S3.");
+        Define.File(KeyFile, "File with the random text that encrypts continuous backups and those in S3.");
 
     private readonly Option<string> _endpoint =
         Define.Flag<string>("--backup-s3-endpoint", "URL of an S3 service other than Amazon's.").Accepting(
-            IsEndpoint, "a URL such as https://s3.example.com");
+            BackupFlags.IsEndpoint, "a URL such as https://s3.example.com");
 
     private readonly Option<string?> _region =
         Define.Flag<string?>("--backup-s3-region", "Region of the bucket. Defaults to us-east-1.");
@@ -23,28 +24,28 @@ internal sealed class S3Flags
 
     public Option[] Options => [_key, _endpoint, _region, _credentials];
 
+    /// <summary>Those that mean nothing without a bucket.</summary>
+    public Option[] OfService => [_endpoint, _region, _credentials];
+
     public void AddTo(Command command, HelpGroup group) => command.AddFlags(group, Options);
 
     /// <param name="find">Returns the value of an option; null for none.</param>
-    /// <exception cref="FormatException">No key file is named.</exception>
-    public string ReadKeyFile(Func<Option, string?> find) => Path.GetFullPath(
-        find(_key) ?? throw new FormatException($"backups in S3 are encrypted, and need {KeyFile}"));
+    public string? FindKeyFile(Func<Option, string?> find) => find(_key) is { } file ? Path.GetFullPath(file) : null;
 
-    /// <inheritdoc cref="ReadKeyFile"/>
+    /// <inheritdoc cref="FindKeyFile"/>
+    /// <exception cref="FormatException">No key file is named.</exception>
     public S3Location Read(string url, Func<Option, string?> find)
     {
-        var place = S3Location.Parse(url, ReadKeyFile(find));
+        var place = S3Location.Parse(
+            url, FindKeyFile(find) ?? throw new FormatException($"backups in S3 are encrypted, and need {KeyFile}"));
         string? endpoint = find(_endpoint);
         return place with
         {
             Endpoint = endpoint is null ? null
-                : IsEndpoint(endpoint) ? new Uri(endpoint)
+                : BackupFlags.IsEndpoint(endpoint) ? new Uri(endpoint)
                 : throw new FormatException($"{_endpoint.Name} takes a URL, not \"{endpoint}\""),
             Region = find(_region) ?? place.Region,
             CredentialsFile = find(_credentials) is { } file ? Path.GetFullPath(file) : null,
         };
     }
-
-    private static bool IsEndpoint(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https";
 }

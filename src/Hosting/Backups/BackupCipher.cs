@@ -1,13 +1,12 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using System.Text;
+using Keelson.Store.Host.Continuous;
 
 namespace Keelson.Hosting.Backups;
 
 /// <summary>Encrypts a backup that leaves its machine (docs/formats/cluster-backup.md).</summary>
 internal sealed class BackupCipher
 {
-    private const int SecretLengthMin = 32;
     private const int SaltBytes = 32;
     private const int KeyBytes = 32;
     private const int ChunkBytes = 1 << 16;
@@ -15,17 +14,8 @@ internal sealed class BackupCipher
 
     private readonly byte[] _secret;
 
-    /// <param name="keyFile">Has a long random text. White space around it does not count.</param>
-    /// <exception cref="IOException">The key file cannot be read, or is too short.</exception>
-    public BackupCipher(string keyFile)
-    {
-        _secret = Encoding.UTF8.GetBytes(File.ReadAllText(keyFile).Trim());
-        if (_secret.Length < SecretLengthMin)
-        {
-            throw new IOException($"expected at least {SecretLengthMin} random characters in {keyFile}, found "
-                + $"{_secret.Length}: write it with `head -c 32 /dev/urandom | base64`");
-        }
-    }
+    /// <inheritdoc cref="PieceCipher.ReadSecret"/>
+    public BackupCipher(string keyFile) => _secret = PieceCipher.ReadSecret(keyFile);
 
     private static ReadOnlySpan<byte> Magic => "keelson-encrypted-backup-1\n"u8;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
+using Keelson.StoreServer;
 
 namespace Keelson.Hosting.Backups;
 
@@ -33,10 +34,23 @@ internal sealed record BackupManifest
 
     /// <summary>See <see cref="SharedFlags"/>.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
+
+    public static BackupManifest Of(BackupOrigin source, string directory, DateTimeOffset now) => new()
+    {
+        Format = FirstFormat,
+        Program = ServedVersion.Program,
+        Created = now,
+        Cluster = source.Cluster.Id,
+        Revision = source.Revision,
+        AcceptsMachines = MachineDirectory.Read(directory) is not null,
+        SimulatedNodes = (int)source.SimulatedNodes,
+        Flags = MachineDirectory.ReadSettings(directory).Flags.ToWords(),
+    };
 }
 
 /// <summary>Generated, as the native program has no reflection.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true, RespectNullableAnnotations = true)]
+[JsonSerializable(typeof(MasterAttachment))]
 [JsonSerializable(typeof(BackupManifest))]
 internal sealed partial class BackupJson : JsonSerializerContext;

@@ -15,6 +15,9 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
     /// <summary>How much more room the backup would have needed; not positive if it has enough.</summary>
     public long LackingBytes { get; private set; }
 
+    /// <summary>A continuous backup stops earlier, so that scheduled ones still find room.</summary>
+    public static long KeptFreeByContinuous(long diskBytes) => KeptFreeOf(diskBytes) * 5 / 4;
+
     /// <param name="value">The bytes that are still to come.</param>
     /// <exception cref="IOException">There is no room for them.</exception>
     public void Report(ulong value)
@@ -23,8 +26,7 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
         _bytes = Math.Max(_bytes, (long)value);
         // The archive is a second copy.
         long needed = (long)value + _bytes;
-        long kept = freeBytesMin
-            ?? Math.Clamp((long)(disk.TotalSize * FreeShare), SmallDiskFreeBytes, LargeDiskFreeBytes);
+        long kept = freeBytesMin ?? KeptFreeOf(disk.TotalSize);
         LackingBytes = kept - (disk.AvailableFreeSpace - needed);
         if (LackingBytes > 0)
         {
@@ -33,4 +35,7 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
                 + $"{HumanBytes.Format(2 * _bytes)} and leaves {HumanBytes.Format(kept)} free");
         }
     }
+
+    private static long KeptFreeOf(long diskBytes) =>
+        Math.Clamp((long)(diskBytes * FreeShare), SmallDiskFreeBytes, LargeDiskFreeBytes);
 }

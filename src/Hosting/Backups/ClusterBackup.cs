@@ -2,7 +2,6 @@ using Keelson.Etcd.Client;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.Store.Host.Snapshots;
-using Keelson.StoreServer;
 
 namespace Keelson.Hosting.Backups;
 
@@ -16,8 +15,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     {
         if (MachineDirectory.Read(directory) is { IsMaster: false } machine)
         {
-            throw new IOException(
-                $"{directory} belongs to the node {machine.Name}: run this on a master, such as {machine.Servers[0]}");
+            throw machine.RefuseAsNoMaster(directory);
         }
 
         RequireUsableTarget(file);
@@ -37,17 +35,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
                 + "writes");
         }
 
-        var manifest = new BackupManifest
-        {
-            Format = BackupManifest.FirstFormat,
-            Program = ServedVersion.Program,
-            Created = context.Time.GetUtcNow(),
-            Cluster = source.Cluster.Id,
-            Revision = source.Revision,
-            AcceptsMachines = MachineDirectory.Read(directory) is not null,
-            SimulatedNodes = (int)source.SimulatedNodes,
-            Flags = MachineDirectory.ReadSettings(directory).Flags.ToWords(),
-        };
+        var manifest = BackupManifest.Of(source, directory, context.Time.GetUtcNow());
         await SaveAsync(source.Member, manifest, directory, file, stop);
     }
 

@@ -26,9 +26,13 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
 
     /// <exception cref="IOException">The file is corrupt, or the directory is in use or foreign.</exception>
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
-        string file, string directory, CancellationToken stop)
+        string file, string directory, CancellationToken stop) =>
+        await RunAsync(ClusterSource.OfArchive(file, stop), directory, stop);
+
+    /// <inheritdoc cref="RunAsync(string, string, CancellationToken)"/>
+    public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
+        ClusterSource source, string directory, CancellationToken stop)
     {
-        BackupArchive.RequireArchive(file);
         RequireEmptyOrOfMachine(directory);
         RequireOneDisk(directory);
         string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static path => !Directory.Exists(path))];
@@ -39,8 +43,8 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         try
         {
             Remove(work);
-            BackupManifest manifest = BackupArchive.Read(file, work, stop);
-            RestoreResult store = await RestoreStoreAsync(manifest, work, stop);
+            (BackupManifest manifest, long laterRevisions) = await source.UnpackAsync(work);
+            RestoreResult store = await RestoreStoreAsync(manifest, laterRevisions, work, stop);
             SnapshotRestore.Sync(Path.Combine(work, "pki"));
             var replaced = new ReplacedState(directory, time.GetUtcNow());
             replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
@@ -112,11 +116,13 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     }
 
     private async Task<RestoreResult> RestoreStoreAsync(
-        BackupManifest manifest, string work, CancellationToken stop)
+        BackupManifest manifest, long laterRevisions, string work, CancellationToken stop)
     {
         var options = new RestoreOptions
         {
-            RevisionBump = RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
+            RevisionBump = Math.Min(
+                laterRevisions + RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
+                RestoreOptions.RevisionBumpMax),
             Progress = progress,
             Replay = static state =>
             {

@@ -10,6 +10,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Scheduler.Configuration;
+using Keelson.Store;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Hosting.ControlPlane;
@@ -50,6 +51,9 @@ internal sealed record ControlPlaneOptions
 
     /// <summary>Simulated nodes belong to the first master.</summary>
     public bool HasJoined { get; init; }
+
+    /// <inheritdoc cref="ApiServerOptions.IsReadOnly"/>
+    public bool IsReadOnly { get; init; }
 
     public bool HasControllers { get; init; } = true;
 
@@ -109,6 +113,9 @@ internal sealed record ControlPlaneOptions
 
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }
+
+    /// <summary>Null for none. It needs a store member of the master's own.</summary>
+    public ContinuousBackupOptions? ContinuousBackup { get; init; }
 
     /// <summary>Settings that were given and have no effect, for <c>keelson status</c>.</summary>
     public IReadOnlyList<Trouble> IdleSettings { get; init; } = [];

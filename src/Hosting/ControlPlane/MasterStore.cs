@@ -43,6 +43,11 @@ internal static class MasterStore
     public static StoreServerOptions Configure(ControlPlaneOptions options, CertificateFiles certificates)
     {
         StoreServerOptions store = WithPeers(OnSocket(options), options, certificates);
+        if (options.ContinuousBackup is { } backup)
+        {
+            store = store with { Engine = (store.Engine ?? new()) with { ContinuousBackup = backup } };
+        }
+
         return options.StorePort is not { } port ? store : store with
         {
             ListenClientUrls = [.. store.ListenClientUrls, EndpointUrl.Https(new IPEndPoint(IPAddress.Loopback, port))],

@@ -2,6 +2,7 @@ using Keelson.Hosting.Backups;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Files;
+using Keelson.Store.Host.Continuous;
 
 namespace Keelson.Hosting.Installation;
 
@@ -27,6 +28,7 @@ internal sealed class DataRemoval(string directory)
             return [];
         }
 
+        DeleteTimeline();
         DeleteIn("backups", FindBackups);
         OwnFiles.DeleteIfEmpty(Path.Combine(directory, "manifests"));
         OwnFiles.DeleteIfEmpty(Path.Combine(directory, "images"));
@@ -59,6 +61,22 @@ internal sealed class DataRemoval(string directory)
     {
         string[] paths = [.. NodeEntries.Select(name => Path.Combine(folder, name))];
         return Array.Exists(paths[^2..], Path.Exists) ? paths : [];
+    }
+
+    /// <summary>The timelines from before a restore stay, since they may have writes that this store lacks.</summary>
+    private void DeleteTimeline()
+    {
+        string backups = Path.Combine(directory, "backups");
+        if (Directory.Exists(backups) && !OwnFiles.IsElsewhere(backups)
+            && new TimelineNote(Path.Combine(directory, "store")).FindTimeline() is { } own)
+        {
+            string folder = Path.Combine(backups, $"{own}");
+            if (Directory.Exists(folder) && !OwnFiles.IsElsewhere(folder))
+            {
+                Array.ForEach(Array.FindAll(Directory.GetFiles(folder), FolderTarget.IsPiece), File.Delete);
+                OwnFiles.DeleteIfEmpty(folder);
+            }
+        }
     }
 
     /// <summary>A folder that is a link or a mount point, such as a share for backups, keeps its files.</summary>

@@ -28,6 +28,12 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="BackupResult"/>.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
+    /// <summary>Where this master's continuous backup goes.</summary>
+    public static HintFile ContinuousBackup { get; } = new("backing-up");
+
+    /// <summary>The ID of the token for which this machine has last set its state aside, or must not do so.</summary>
+    public static HintFile Rejoined { get; } = new("rejoined");
+
     /// <summary>The cluster's ID, and the revisions of the backups from which this master's data descends.</summary>
     public static HintFile BackupLineage { get; } = new("backup-lineage");
 
@@ -53,7 +59,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
-            KeptFlags, UnitFlags,
+            KeptFlags, UnitFlags, ContinuousBackup, Rejoined,
         ],
         static file => file.Name);
 

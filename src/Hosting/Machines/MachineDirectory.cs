@@ -66,6 +66,7 @@ internal static class MachineDirectory
             HintFile.Masters.PathIn(directory), HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
             HintFile.KeptFlags.PathIn(directory), HintFile.UnitFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
+            HintFile.ContinuousBackup.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         if (isDrained || !PodFolder.All(Path.Combine(directory, "node")).Any())

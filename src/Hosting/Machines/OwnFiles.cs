@@ -99,7 +99,7 @@ internal static partial class OwnFiles
     }
 
     [GeneratedRegex(
-        @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found)(\.new)?"
+        @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found|timeline)(\.new)?"
         + @"|lock|directories|repairs|lost-log)\z")]
     private static partial Regex MemberFile();
 

@@ -81,12 +81,15 @@ internal sealed class MachineRemoval(HostContext context)
 
         await using FileStream held = MachineDirectory.Hold(directory);
         BackupFolder? backups = BackupResult.Find(directory)?.Folder;
+        string? place = backups?.FindTimes("").Any() == true
+            ? backups.Folder
+            : HintFile.ContinuousBackup.Read(directory).FirstOrDefault();
         MachineDirectory.Forget(directory);
         await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
-        if (backups?.FindTimes("").Any() == true)
+        if (place is not null)
         {
             await context.Output.WriteLineAsync(
-                $"The backups in {backups.Folder} stay, and have the cluster's keys: delete those you do not need.");
+                $"The backups in {place} stay, and have the cluster's keys: delete those you do not need.");
         }
     }
 

@@ -65,6 +65,8 @@ internal sealed record MachineFacts
     /// <summary>Null if none are scheduled.</summary>
     public BackupFacts? Backups { get; init; }
 
+    public BackupLag? ContinuousBackup { get; init; }
+
     public bool IsNode => Machine is { Role: MachineRole.Node };
 
     public bool IsArbiter => Machine is { IsArbiter: true };

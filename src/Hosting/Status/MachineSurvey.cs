@@ -48,6 +48,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),
+            ContinuousBackup = await BackupLag.ReadAsync(directory, timeout),
         };
         if (facts.IsArbiter)
         {

@@ -24,6 +24,7 @@ internal static class TaskDiagnosis
         .. facts.IsRotating ? [Rotating] : (Finding[])[],
         .. OfManifests(facts),
         .. facts.Backups is { } backups ? [OfBackups(backups, facts.Now)] : (Finding[])[],
+        .. facts.ContinuousBackup is { } lag ? [lag.Diagnose()] : (Finding[])[],
     ];
 
     private static IEnumerable<Finding> OfManifests(MachineFacts facts)

@@ -59,4 +59,7 @@ internal static partial class DiskLogMessages
 
     [LoggerMessage(134, LogLevel.Warning, "raised and compacted the revision for the new cluster")]
     public static partial void BumpedRevision(this ILogger logger, long revision);
+
+    [LoggerMessage(139, LogLevel.Warning, "trouble with the continuous backup")]
+    public static partial void BackupTroubled(this ILogger logger, string trouble);
 }

@@ -14,6 +14,7 @@ internal static class FlagTable
         (ClusterFlags.Title, ClusterFlags.All),
         (SecurityFlags.Title, SecurityFlags.All),
         (MonitoringFlags.Title, MonitoringFlags.All),
+        (BackupFlags.Title, BackupFlags.All),
         (FeatureFlags.Title, FeatureFlags.All),
     ];
 

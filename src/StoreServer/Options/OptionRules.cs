@@ -20,6 +20,7 @@ internal static class OptionRules
             .Concat(Listening("listen-metrics-urls", options.ListenMetricsUrls))
             .Concat(KnownGates.Check(options))
             .Concat(DiscoveryFlags.Check(options))
+            .Concat(BackupFlags.Check(options.Backup))
             .Concat(TlsRules.Check(options));
 
     private static IEnumerable<string> Membership(StoreServerOptions options)

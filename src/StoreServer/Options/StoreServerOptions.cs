@@ -280,6 +280,12 @@ public sealed record StoreServerOptions
     /// <summary>An embedding program's sizes of caches and files.</summary>
     internal Store.StoreOptions? Engine { get; init; }
 
+    /// <summary>The program turns these into options of the <see cref="Engine"/>, since only it can reach S3.</summary>
+    internal BackupSettings Backup { get; init; } = new();
+
+    /// <summary>Whether clients can only read, as when a backup is served.</summary>
+    internal bool IsReadOnly { get; init; }
+
     /// <summary>The names of settings in error messages.</summary>
     internal SettingNames Names { get; init; } = SettingNames.Flags;
 

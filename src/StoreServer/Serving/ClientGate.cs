@@ -26,6 +26,11 @@ internal sealed class ClientGate(
     public RpcStatus Enter(RpcRoute route, RpcCall call)
     {
         requests.Count(route, call);
+        if (store.Options.IsReadOnly && !OnlyReads(route))
+        {
+            return new RpcStatus(StatusCode.PermissionDenied, "this store is a view of a backup, and can only be read");
+        }
+
         // Renewals have ways around a stalled disk: see LeaseRenewals.
         if (store.Outage is { } outage && IsDataCall(route)
             && (outage != Outages.Stalled || route.Method != "LeaseKeepAlive"))
@@ -92,6 +97,11 @@ internal sealed class ClientGate(
             }
         }
     }
+
+    private static bool OnlyReads(RpcRoute route) => route.Method
+        is "Range" or "RangeStream" or "Watch" or "LeaseTimeToLive" or "LeaseLeases" or "MemberList" or "Status"
+        or "Hash" or "HashKV" or "Snapshot" or "Check" or "Authenticate" or "AuthStatus" or "UserGet" or "UserList"
+        or "RoleGet" or "RoleList";
 
     /// <summary>Status requests are always allowed.</summary>
     private static bool IsDataCall(RpcRoute route) => route.Method == "Snapshot"

@@ -1,15 +1,126 @@
 using Keelson.Hosting.Backups;
+using Keelson.Store;
+using Keelson.Store.Host.Continuous;
+using Keelson.Tools.Progress;
 
 namespace Keelson.Tools.Backups;
 
-/// <summary>What <c>keelson restore</c> reads: an archive, an encrypted one, or one in S3.</summary>
+/// <summary>What a restore reads: a file, an encrypted one, one in S3, or a moment of a continuous backup.</summary>
+/// <param name="source">A path or a URL.</param>
+/// <param name="moment">The time or revision that was asked for.</param>
 /// <param name="locate">Completes the URL of a backup in S3.</param>
-/// <param name="findKeyFile">Called only for an encrypted file.</param>
-internal sealed class RestoreInput(Func<string, S3Location> locate, Func<string> findKeyFile)
+/// <param name="findKeyFile">Called only where a key may be needed; returns null if none is named.</param>
+internal sealed class RestoreInput(
+    string source, RestoreOptions moment, Func<string, S3Location> locate, Func<string?> findKeyFile)
 {
-    /// <summary>Calls the function with the path of a plain archive, which may be temporary.</summary>
+    public bool AsksForRevision => moment.AtRevision is not null;
+
+    private bool AsksForMoment => moment is not { AtTime: null, AtRevision: null };
+
+    /// <summary>Null for a single file.</summary>
+    /// <exception cref="FormatException">A flag is missing, or does not fit.</exception>
+    public BackupLocation? FindFolder()
+    {
+        if (S3Location.IsUrl(source) && !source.EndsWith(CopyName.Suffix, StringComparison.Ordinal))
+        {
+            return S3Target.Locate(locate(source));
+        }
+
+        if (Directory.Exists(source))
+        {
+            return BackupLocation.OfFolder(source);
+        }
+
+        return AsksForMoment ? throw RefuseFile() : null;
+    }
+
+    public MomentRestore RestoreOf(BackupLocation folder, CancellationToken stop) =>
+        new(folder, moment with { KeyFile = findKeyFile(), Progress = new RestoreProgress() }, stop);
+
+    public async Task ListAsync()
+    {
+        BackupLocation folder = FindFolder() ?? throw RefuseFile();
+        BackupSpan[] spans = folder.ListSpans();
+        (string Name, BackupHead Head)[] scheduled = ListScheduled(folder);
+        if (spans.Length + scheduled.Length == 0)
+        {
+            throw new IOException($"there is nothing to restore in {source}");
+        }
+
+        foreach (IGrouping<string, BackupSpan> timeline in spans.GroupBy(static span => span.Timeline))
+        {
+            await Console.Out.WriteLineAsync(timeline.Key + string.Concat(timeline.Select(static span =>
+                $"\n  {span.From:u} to {span.To:u}, revisions {span.FirstRevision} to {span.LastRevision}")));
+        }
+
+        foreach ((string name, BackupHead head) in scheduled)
+        {
+            await Console.Out.WriteLineAsync(head.Revision == 0 ? name : $"{name}\n  revision {head.Revision}");
+        }
+    }
+
+    /// <summary>Calls the function with the backup of a cluster.</summary>
     /// <exception cref="FormatException">A flag is missing.</exception>
-    public async Task<int> OpenAsync(string source, Func<string, Task<int>> use, CancellationToken stop)
+    public Task<int> OpenAsync(Func<ClusterSource, Task<int>> use, CancellationToken stop) =>
+        FindFolder() is { } folder && UsesTimelines(folder)
+            ? use(ClusterSource.OfMoment(RestoreOf(folder, stop), RestoreReport.Write))
+            : OpenArchiveAsync(file => use(ClusterSource.OfArchive(file, stop)), stop);
+
+    private static (string Name, BackupHead Head)[] ListScheduled(BackupLocation folder)
+    {
+        BackupHead? FindHead(string name)
+        {
+            if (folder.Target is S3Target)
+            {
+                return CopyName.Parse(name) is { } copy ? copy.Head ?? new(new(null, null), Revision: 0) : null;
+            }
+
+            return Path.GetExtension(name) == ".tar" ? BackupHead.Find(Path.Combine(folder.Target.Place, name)) : null;
+        }
+
+        return folder.Only is not null ? [] :
+        [
+            .. from file in folder.Target.List("")
+               where file.Bytes > 0
+               let head = FindHead(file.Name)
+               where head is not null
+               orderby head.Revision
+               select (file.Name, head),
+        ];
+    }
+
+    private FormatException RefuseFile() =>
+        new($"--at and --list need the folder of a continuous backup, and {source} is no folder");
+
+    /// <exception cref="IOException">A scheduled backup beside them may be the one that is meant.</exception>
+    private bool UsesTimelines(BackupLocation folder)
+    {
+        if (AsksForMoment || folder.Only is not null)
+        {
+            return true;
+        }
+
+        if (folder.ReadTimelines().MaxBy(static each => each.Moments[^1].Revision) is not { } best)
+        {
+            return false;
+        }
+
+        foreach ((string name, BackupHead head) in ListScheduled(folder).Reverse())
+        {
+            bool isForeign = head.Cluster.Id is { } id && $"{id:N}" != best.Name.Source;
+            if (isForeign || head.Revision > best.Moments[^1].Revision)
+            {
+                throw new IOException(
+                    "a scheduled backup is newer than the continuous one, or of another cluster. Name the one to "
+                    + $"restore:\n  {folder.Target.Place}/{name}\n  {folder.Target.Place}/{best.Name}");
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Calls the function with the path of a plain archive, which may be temporary.</summary>
+    private async Task<int> OpenArchiveAsync(Func<string, Task<int>> use, CancellationToken stop)
     {
         bool isRemote = S3Location.IsUrl(source);
         if (!isRemote && !(File.Exists(source) && BackupCipher.IsEncrypted(source)))
@@ -30,7 +141,9 @@ internal sealed class RestoreInput(Func<string, S3Location> locate, Func<string>
                 }
                 else
                 {
-                    await DecryptAsync(source, new BackupCipher(findKeyFile()), plain, stop);
+                    string keyFile = findKeyFile()
+                        ?? throw new FormatException($"{source} is encrypted, and needs --backup-key-file");
+                    await DecryptAsync(source, new BackupCipher(keyFile), plain, stop);
                 }
             }
 

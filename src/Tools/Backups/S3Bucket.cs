@@ -20,19 +20,40 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
         or IOException or HttpRequestException or TimeoutException or InvalidDataException;
 
     /// <summary>The names of the objects in the folder that begin with a text.</summary>
-    public async Task<List<string>> ListAsync(string start, CancellationToken stop)
+    public async Task<List<string>> ListAsync(string start, CancellationToken stop) =>
+        [.. (await ListEntriesAsync(start, stop)).Objects.Select(static each => each.Name)];
+
+    /// <summary>The same with sizes, and with the folders, whose names end with a slash.</summary>
+    public async Task<(List<(string Name, long Bytes)> Objects, List<string> Folders)> ListEntriesAsync(
+        string start, CancellationToken stop)
     {
         var request =
             new ListObjectsV2Request { BucketName = place.Bucket, Prefix = place.Folder + start, Delimiter = "/" };
-        List<string> names = [];
+        (List<(string, long)> objects, List<string> folders) = ([], []);
         do
         {
             ListObjectsV2Response page = await _client.ListObjectsV2Async(request, stop);
-            names.AddRange((page.S3Objects ?? []).Select(each => each.Key[place.Folder.Length..]));
+            objects.AddRange((page.S3Objects ?? []).Select(each => (each.Key[place.Folder.Length..], each.Size ?? 0)));
+            folders.AddRange((page.CommonPrefixes ?? []).Select(each => each[place.Folder.Length..]));
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
         while (request.ContinuationToken is not null);
-        return names;
+        return (objects, folders);
+    }
+
+    /// <summary>Writes a small object with one request.</summary>
+    public async Task PutAsync(string key, ArraySegment<byte> bytes, CancellationToken stop)
+    {
+        using var content = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
+        var request = new PutObjectRequest
+        {
+            BucketName = place.Bucket,
+            Key = key,
+            InputStream = content,
+            MD5Digest = DigestOf(bytes),
+            UseChunkEncoding = false,
+        };
+        await _client.PutObjectAsync(request, stop);
     }
 
     public async Task ReadAsync(string key, Func<Stream, Task> read, CancellationToken stop)

@@ -1,4 +1,5 @@
 using Keelson.Store;
+using Keelson.Store.Host.Continuous;
 
 namespace Keelson.Tools.Progress;
 
@@ -15,5 +16,15 @@ internal static class RestoreReport
             await Console.Error.WriteLineAsync(
                 "authentication was enabled in the backup: the server asks for its users and their passwords");
         }
+    }
+
+    public static void Write(RestoredMoment moment)
+    {
+        foreach (string fault in moment.Faults)
+        {
+            Console.Error.WriteLine($"{fault}; other files took its place");
+        }
+
+        Console.WriteLine($"read revision {moment.Revision} of {moment.Time:u} from {moment.Timeline}");
     }
 }

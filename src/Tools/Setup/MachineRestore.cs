@@ -26,25 +26,34 @@ internal static class MachineRestore
     public static string? FindSetUp() =>
         DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
 
-    public static async Task<int> RunAsync(string file, string directory, SharedFlags shared, CancellationToken stop)
+    public static async Task<int> RunAsync(
+        ClusterSource source, string directory, SharedFlags shared, CancellationToken stop)
     {
         var former = FormerMachine.In(directory);
-        (string? name, FlagSet kept) = FindOwnFlags(former);
-        (BackupManifest manifest, RestoreResult store, string? replaced) =
-            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(file, directory, stop);
-        former.KeepAfterRestore(kept, manifest, shared);
-        await Console.Out.WriteLineAsync($"""
-            restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
-            {DescribeFiles(directory, replaced)}
-
-            This starts it with the cluster's flags:
-              {DescribeStart(manifest, former, name, shared)}
-            """);
+        (BackupManifest manifest, string? name) = await RestoreAsync(source, former, shared, stop);
+        await Console.Out.WriteLineAsync(
+            $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}");
         if (manifest.AcceptsMachines)
         {
             await Console.Out.WriteLineAsync(OtherMachines);
         }
 
+        return ExitCode.Success;
+    }
+
+    /// <returns>Also the machine's name so far; null if it had none.</returns>
+    public static async Task<(BackupManifest Manifest, string? Name)> RestoreAsync(
+        ClusterSource source, FormerMachine former, SharedFlags shared, CancellationToken stop)
+    {
+        string directory = former.Directory;
+        (string? name, FlagSet kept) = FindOwnFlags(former);
+        (BackupManifest manifest, RestoreResult store, string? replaced) =
+            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, directory, stop);
+        former.KeepAfterRestore(kept, manifest, shared);
+        await Console.Out.WriteLineAsync($"""
+            restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
+            {DescribeFiles(directory, replaced)}
+            """);
         if (ClusterSettings.Parse(manifest.Flags).StoreUrls is { } endpoints)
         {
             await Console.Error.WriteLineAsync(
@@ -57,7 +66,7 @@ internal static class MachineRestore
                 "That store had users, and this one asks for them too: `etcdctl auth disable` as its root ends that.");
         }
 
-        return ExitCode.Success;
+        return (manifest, name);
     }
 
     /// <param name="name">The machine's name so far. Under another name, its node would end its pods.</param>
@@ -82,7 +91,7 @@ internal static class MachineRestore
             : "A backup has no volumes. Keep node/volumes of the former data directory, or move it into this one.");
 
     /// <summary>What belongs to the machine, not to its cluster, outlasts the restore.</summary>
-    private static (string? Name, FlagSet Flags) FindOwnFlags(FormerMachine former)
+    public static (string? Name, FlagSet Flags) FindOwnFlags(FormerMachine former)
     {
         try
         {

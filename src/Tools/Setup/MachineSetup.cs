@@ -181,7 +181,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
     }
 
-    private static async Task<bool> IsRunningAsync()
+    public static async Task<bool> IsRunningAsync()
     {
         string state = await new Systemctl(TimeProvider.System).ShowAsync(ServiceStart.Unit, "ActiveState");
         return state is "active" or "activating";

@@ -19,14 +19,7 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
     public static async Task<SetupLine> OfAsync(string role, FlagSet typed, Func<string, FlagSet, FlagSet> readFile)
     {
         // The file's keys are checked against the role of the machine in the directory, so the directory comes first.
-        string? directory = ConfigFile.Find(typed, FlagNames.DataDirectory, PathKind.Folder);
-        if (directory is null)
-        {
-            directory = DataDirectories.FindOfService();
-            typed = [.. typed, new(FlagNames.DataDirectory, directory)];
-        }
-
-        var former = FormerMachine.In(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory)));
+        (FormerMachine former, typed) = FindMachine(typed);
         FlagSet earlier = former.FindKeptFlags().Without(typed);
         // A kept --config names the file whose keys replace the other kept flags.
         FlagSet config = earlier.Named(ConfigFile.Flag);
@@ -56,6 +49,19 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
         }
 
         return new SetupLine(flags, kept, former);
+    }
+
+    /// <returns>Also the typed flags, with the directory if nothing names it.</returns>
+    public static (FormerMachine Former, FlagSet Typed) FindMachine(FlagSet typed)
+    {
+        string? directory = ConfigFile.Find(typed, FlagNames.DataDirectory, PathKind.Folder);
+        if (directory is null)
+        {
+            directory = DataDirectories.FindOfService();
+            typed = [.. typed, new(FlagNames.DataDirectory, directory)];
+        }
+
+        return (FormerMachine.In(Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))), typed);
     }
 
     /// <summary>The file is written first, so that a flag which a check refuses can be deleted from it.</summary>

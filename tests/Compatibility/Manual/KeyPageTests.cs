@@ -111,8 +111,16 @@ internal sealed class KeyPageTests : PageFixture
         other.Run("test -z \"$(grep -rl findme /var/tmp)\"", commands[0]);
         Assert.That(other.Try(commands[1]).Errors, Does.Contain("encrypted with another key"));
         other.Run("cp key /etc/keelson/backup.key", commands[1]);
-        other.Start($"keelson up --data-dir {Data} --config ''", Ready);
+        up = other.Start($"keelson up --data-dir {Data} --continuous-backup s3", Ready);
         other.Run($"export KUBECONFIG={Data}/admin.kubeconfig", "kubectl get configmap/big12 secret/kept");
+
+        // The same folder now gets a continuous backup, which is newer than the copies in it.
+        other.Run($"KUBECONFIG={Data}/admin.kubeconfig kubectl create configmap later --from-literal a=findme");
+        other.Interrupt(up);
+        other.Run("test -z \"$(grep -rl findme /var/tmp)\"");
+        Assert.That(master.Run(commands[1]), Does.Contain("from timeline-"));
+        master.Start($"keelson up --data-dir {Data} --config ''", Ready);
+        master.Run($"export KUBECONFIG={Data}/admin.kubeconfig", "kubectl get configmap/later secret/kept");
     }
 
     /// <summary>Each is tried by a client that trusts any server.</summary>

@@ -1,0 +1,45 @@
+using System.Globalization;
+using Keelson.Base.Identity;
+using Keelson.Store;
+using Keelson.Tools.Backups;
+using Keelson.Tools.Changes;
+
+namespace Keelson.Cli.Flags;
+
+/// <summary>Which moment of a backup a command restores, and whether it only lists or serves it.</summary>
+internal sealed class MomentFlags
+{
+    private readonly S3Flags _s3 = new();
+
+    public Option<string> At { get; } = Define.Flag<string>(
+        "--at", "Time or revision of a continuous backup, such as 14:05, 90m or 48213. Defaults to its last moment.")
+        .Accepting(static text => Parse(text) is not null, $"a revision, or {PastTime.Expected}");
+
+    public Option<bool> Lists { get; } = Define.Switch("--list", "Only list the moments that the folder has.");
+
+    public Option<bool> Serves { get; } =
+        Define.Switch("--serve", "Only serve the backup, read-only and on this machine, until Ctrl+C.");
+
+    public void AddTo(Command command)
+    {
+        command.AddFlags(HelpGroup.Common, At, Lists, Serves);
+        _s3.AddTo(command, HelpGroup.Store);
+    }
+
+    /// <param name="find">Returns the value of an option for S3 or the key; null for none.</param>
+    public RestoreInput Read(ParseResult flags, string source, Func<Option, string?> find) => new(
+        source,
+        flags.GetValue(At) is { } text ? Parse(text)! : new RestoreOptions(),
+        url => _s3.Read(url, find),
+        () => _s3.FindKeyFile(find));
+
+    private static RestoreOptions? Parse(string text)
+    {
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long revision))
+        {
+            return revision > 0 ? new RestoreOptions { AtRevision = new Revision(revision) } : null;
+        }
+
+        return PastTime.ParseEnd(text, TimeProvider.System) is { } time ? new RestoreOptions { AtTime = time } : null;
+    }
+}

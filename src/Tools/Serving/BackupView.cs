@@ -1,0 +1,92 @@
+using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Encryption;
+using Keelson.Hosting;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Text;
+using Keelson.Store;
+using Keelson.StoreServer;
+using Keelson.StoreServer.Options;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Progress;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Keelson.Tools.Serving;
+
+/// <summary>
+/// Serves a backup on a free port of the loopback address, for reading, until a signal comes. It is restored into a
+/// temporary directory that only this user can enter.
+/// </summary>
+internal static class BackupView
+{
+    /// <summary>Nobody renews the leases, and their keys must stay.</summary>
+    private const long LeaseSeconds = 365L * 24 * 3600;
+
+    public static Task<int> ServeClusterAsync(ClusterSource source, CancellationToken stop) => RunAsync(async folder =>
+    {
+        (BackupManifest manifest, _, _) =
+            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, folder, stop);
+        // With CAs of its own, the view and the real cluster accept none of each other's credentials.
+        OwnFiles.Delete(Path.Combine(folder, "pki"), CertificateFiles.SharedFiles);
+        string? keys = SecretsKeyFile.PathIn(folder) is var own && File.Exists(own)
+            ? own
+            : FlagSet.Parse(manifest.Flags).Find(FlagNames.EncryptionFile);
+        var options = new ControlPlaneOptions
+        {
+            DataDirectory = folder,
+            HasControllers = false,
+            HasScheduler = false,
+            HasProvisioner = false,
+            IsReadOnly = true,
+            ConfigureApiServer = api => api with { Encryption = keys is null ? null : new EncryptionOptions(keys) },
+        };
+        await using ControlPlaneHost host = await ControlPlaneHost.StartAsync(options, ProcessHost.Console, stop);
+        await WaitAsync(
+            $"the cluster as of {manifest.Created:u}",
+            ShellLine.Of("kubectl", "--kubeconfig", host.Server.KubeconfigPath, "get", "namespaces"), host.Ended, stop);
+    });
+
+    /// <param name="restore">Restores the backup into a directory, with these options.</param>
+    public static Task<int> ServeStoreAsync(
+        Func<string, RestoreOptions, Task<RestoreResult>> restore, RestoreOptions options, CancellationToken stop) =>
+        RunAsync(async folder =>
+        {
+            RestoreResult restored = await restore(folder, options with { LeaseSecondsMin = LeaseSeconds });
+            var server = new StoreServerOptions
+            {
+                DataDirectory = folder,
+                ListenClientUrls = [EndpointUrl.Parse("http://127.0.0.1:0", out _)!],
+                ListenPeerUrls = [EndpointUrl.Unix(Path.Combine(folder, "peers.sock"))],
+                IsReadOnly = true,
+            };
+            await using StoreNode node = await StoreNode.OpenAsync(server, NullLogger.Instance, stop);
+            await WaitAsync(
+                $"revision {restored.Revision}", $"etcdctl --endpoints {node.Addresses[0]} get --prefix ''",
+                node.Failed, stop);
+        });
+
+    private static async Task<int> RunAsync(Func<string, Task> serve)
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("keelson-view-");
+        try
+        {
+            await serve(folder.FullName);
+            return ExitCode.Success;
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static async Task WaitAsync(string subject, string example, Task failed, CancellationToken stop)
+    {
+        await Console.Out.WriteLineAsync($"serving {subject}, read-only:\n  {example}\nCtrl+C ends it");
+        if (await Task.WhenAny(failed, Task.Delay(Timeout.Infinite, stop)) == failed)
+        {
+            throw new IOException($"the view's store has failed: check the disk of {Path.GetTempPath()}");
+        }
+    }
+}

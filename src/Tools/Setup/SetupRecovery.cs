@@ -1,0 +1,129 @@
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Installation;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
+using Keelson.Rpc.Certificates;
+using Keelson.Tools.Machines;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>
+/// What <c>keelson setup</c> does first to bring a cluster back: it restores on one master, and has the others set
+/// their state aside. The flags are kept in between, so a setup that is cut short goes on without its backup.
+/// </summary>
+internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
+{
+    public const string RejoinFlag = "--rejoin";
+
+    private const string SimulatedNodes = "--simulated-nodes";
+
+    private readonly string _directory = former.Directory;
+
+    public async Task<int> RestoreAsync(ClusterSource source)
+    {
+        await WhileStoppedAsync(async () =>
+        {
+            (BackupManifest manifest, string? name) =
+                await MachineRestore.RestoreAsync(source, former, shared, CancellationToken.None);
+            FlagSet simulated = manifest.SimulatedNodes > 0 ? [new(SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
+            FlagSet cluster = FlagSet.Parse(manifest.Flags).Where(flag => RestorePlan.Keeps(shared, flag.Name));
+            former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
+        });
+        return ExitCode.Success;
+    }
+
+    public async Task DescribeOthersAsync()
+    {
+        if (MachineFile.Find(_directory) is null)
+        {
+            return;
+        }
+
+        string join = await LocalMaster.Open(_directory, TimeProvider.System)
+            .CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
+        // The line must not set the restored state aside if it is pasted here.
+        HintFile.Rejoined.Write(_directory, [IdOf(FlagSet.Parse(join.Split(' ')).Find("--token")!)]);
+        await Console.Out.WriteLineAsync($"""
+
+            Run this on each other master, old or new, one after the other and within two hours:
+              {join} {RejoinFlag}
+            On an old arbiter, add {RejoinFlag} to the line of `keelson token create --arbiter`. If no master has its
+            former address, run `keelson reconnect ADDRESS:PORT` on each node.
+            """);
+    }
+
+    /// <summary>
+    /// Does nothing the second time: by then the machine is a member, without which there may be no majority.
+    /// </summary>
+    public async Task SetAsideAsync(JoinRequest join)
+    {
+        if (join is not { Masters: not null, CAHash: { } hash, Token: { } token, Key: not null })
+        {
+            throw new FormatException($"{RejoinFlag} needs the whole line that joins a master or an arbiter");
+        }
+
+        if (HintFile.Rejoined.Read(_directory).Contains(IdOf(token)))
+        {
+            return;
+        }
+
+        if (OwnFiles.IsDataDirectory(_directory))
+        {
+            // Nothing is given up for a cluster that does not respond.
+            await JoinConnection.OpenAsync(join.ParseMasters(), hash, token, TimeProvider.System);
+            await WhileStoppedAsync(SetStateAsideAsync);
+        }
+
+        PrivateFiles.CreateDirectory(_directory);
+        HintFile.Rejoined.Write(_directory, [IdOf(token)]);
+    }
+
+    private static string IdOf(string token) => token.Split('.')[0];
+
+    /// <summary>Under another name, the machine's node would end its pods.</summary>
+    private static FlagSet WithName(FlagSet flags, string? name) => name is null || name == MachineSettings.HostName
+        ? flags
+        : flags.WithDefaults([new(FlagNames.NodeName, name)]);
+
+    private async Task SetStateAsideAsync()
+    {
+        await using FileStream held = MachineDirectory.Hold(_directory);
+        (string? name, FlagSet flags) = MachineRestore.FindOwnFlags(former);
+        var replaced = new ReplacedState(_directory, TimeProvider.System.GetUtcNow());
+        replaced.ReplaceWith([]);
+        former.Keep(WithName(flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != SimulatedNodes), name));
+        if (Directory.Exists(replaced.Folder))
+        {
+            await Console.Out.WriteLineAsync(
+                $"The former store and keys are in {replaced.Folder}: delete that when all is well.");
+        }
+    }
+
+    /// <summary>A failure leaves the machine running as before.</summary>
+    private async Task WhileStoppedAsync(Func<Task> work)
+    {
+        Systemd.RequireControl();
+        var systemd = new Systemctl(TimeProvider.System);
+        bool wasRunning = former.Unit is not null && await MachineSetup.IsRunningAsync();
+        if (wasRunning)
+        {
+            await Console.Out.WriteLineAsync($"stopping {ServiceStart.Unit}");
+            await systemd.StopAsync(ServiceStart.Unit);
+        }
+
+        try
+        {
+            await work();
+        }
+        catch when (wasRunning)
+        {
+            await systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
+            throw;
+        }
+    }
+}
