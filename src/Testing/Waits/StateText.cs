@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -12,6 +13,7 @@ namespace Keelson.Testing.Waits;
 internal static class StateText
 {
     private const int LengthMax = 20_000;
+    private const string WithoutReflection = "Without reflection the call throws, and the state's own text is shown.";
 
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
     {
@@ -21,6 +23,8 @@ internal static class StateText
         Converters = { new ObjectConverter() },
     };
 
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = WithoutReflection)]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = WithoutReflection)]
     public static string Of(object? state)
     {
         var yaml = new ArrayBufferWriter<byte>();
