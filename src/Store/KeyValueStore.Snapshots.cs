@@ -2,7 +2,6 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store;

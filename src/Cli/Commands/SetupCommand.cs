@@ -47,8 +47,16 @@ internal static class SetupCommand
         Command root = flags.RootCommandResult.Command;
         string[] typed = flags.GetValue(Args) ?? [];
         (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
-        SetupRecovery? restored = await RecoverAsync(flags, role, FlagSet.Parse(words));
-        SetupLine line = await SetupLine.OfAsync(role, FlagSet.Parse(words), new MachineFlags(root).ReadFile);
+        FlagSet given = FlagSet.Parse(words);
+        if (flags.GetValue(Rejoins) && await new SetupRecovery(SetupLine.FindMachine(given).Former, UpFlags.Shared)
+            .RunsInClusterOfAsync(given.Find("--token")))
+        {
+            await Console.Out.WriteLineAsync("This machine already runs in that cluster. `keelson status` checks it.");
+            return ExitCode.Success;
+        }
+
+        SetupRecovery? restored = await RecoverAsync(flags, role, given);
+        SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         var setup = new MachineSetup(new UnitPlanner(root).Read(role, line.Flags), line.Former, UpFlags.Shared);
         int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));

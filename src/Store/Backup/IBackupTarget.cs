@@ -14,8 +14,11 @@ internal interface IBackupTarget
     /// <summary>The path or URL, for people.</summary>
     string Place { get; }
 
-    /// <summary>Whether the last write was refused for lack of room.</summary>
-    bool IsFull => false;
+    /// <summary>How much more room the last write would have needed; 0 if it had enough.</summary>
+    long LackingBytes => 0;
+
+    /// <summary>How often a write has found its folder gone, where the target can tell.</summary>
+    int Losses => 0;
 
     IReadOnlyList<string> ListFolders();
 

@@ -61,10 +61,18 @@ internal sealed class RestoreInput(
 
     /// <summary>Calls the function with the backup of a cluster.</summary>
     /// <exception cref="FormatException">A flag is missing.</exception>
-    public Task<int> OpenAsync(Func<ClusterSource, Task<int>> use, CancellationToken stop) =>
-        FindFolder() is { } folder && UsesTimelines(folder)
-            ? use(ClusterSource.OfMoment(RestoreOf(folder, stop), RestoreReport.Write))
-            : OpenArchiveAsync(file => use(ClusterSource.OfArchive(file, stop)), stop);
+    public Task<int> OpenAsync(Func<ClusterSource, Task<int>> use, CancellationToken stop)
+    {
+        if (FindFolder() is not { } folder || !UsesTimelines(folder))
+        {
+            return OpenArchiveAsync(file => use(ClusterSource.OfArchive(file, stop)), stop);
+        }
+
+        MomentRestore restore = RestoreOf(folder, stop);
+        // The caller may stop a running master.
+        restore.Check();
+        return use(ClusterSource.OfMoment(restore, RestoreReport.Write));
+    }
 
     private static (string Name, BackupHead Head)[] ListScheduled(BackupLocation folder)
     {

@@ -87,14 +87,17 @@ internal sealed class S3Target(S3Location place) : IBackupTarget
         return true;
     });
 
-    private T Call<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work)
+    private T Call<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work) =>
+        CallerThread.Wait(CallAsync(limit, work));
+
+    private async ValueTask<T> CallAsync<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work)
     {
         using var timeout = new CancellationTokenSource(limit);
         S3Bucket? bucket = null;
         try
         {
             bucket = Interlocked.Exchange(ref _idle, null) ?? new S3Bucket(place);
-            T result = CallerThread.Wait(new ValueTask<T>(work(bucket, timeout.Token)));
+            T result = await work(bucket, timeout.Token);
             bucket = Interlocked.Exchange(ref _idle, bucket);
             return result;
         }

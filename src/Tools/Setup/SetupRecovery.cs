@@ -3,7 +3,6 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
-using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
 using Keelson.Rpc.Certificates;
 using Keelson.Tools.Machines;
@@ -39,6 +38,13 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 
     public async Task DescribeOthersAsync()
     {
+        if (HintFile.ContinuousBackup.Read(_directory).Contains(Path.Combine(_directory, "backups")))
+        {
+            await Console.Out.WriteLineAsync(
+                "\nThe continuous backup goes into this master's own data directory. To outlive the machines, give "
+                + "each master --backup-dir or --continuous-backup s3; a backup does not carry those flags.");
+        }
+
         if (MachineFile.Find(_directory) is null)
         {
             return;
@@ -56,6 +62,11 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
             former address, run `keelson reconnect ADDRESS:PORT` on each node.
             """);
     }
+
+    /// <summary>A restart for nothing would stop a cluster of one or two masters for a while.</summary>
+    public async Task<bool> RunsInClusterOfAsync(string? token) =>
+        token is not null && HintFile.Rejoined.Read(_directory).Contains(IdOf(token))
+        && File.Exists(MachineFile.PathIn(_directory)) && await MachineSetup.IsRunningAsync();
 
     /// <summary>
     /// Does nothing the second time: by then the machine is a member, without which there may be no majority.

@@ -16,13 +16,13 @@ internal sealed record BackupLocation(IBackupTarget Target, TimelineName? Only =
     }
 
     /// <summary>The oldest first.</summary>
-    public Timeline[] ReadTimelines()
+    public TimelineListing[] ReadTimelines()
     {
         IEnumerable<TimelineName?> names = Only is null ? Target.ListFolders().Select(TimelineName.Parse) : [Only];
         return
         [
             .. from name in names.OfType<TimelineName>()
-               let timeline = Timeline.Read(Target, name)
+               let timeline = TimelineListing.Read(Target, name)
                where timeline.Moments.Length > 0
                orderby name.Begun
                select timeline,

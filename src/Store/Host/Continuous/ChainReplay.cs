@@ -37,6 +37,9 @@ internal sealed class ChainReplay : IDisposable
 
     public byte[] Attachment { get; private set; } = [];
 
+    /// <inheritdoc cref="MomentChoice.RevisionMin"/>
+    public long RevisionMin { get; init; }
+
     /// <summary>Times count only in the last piece, since the clock may have been wrong before it.</summary>
     public bool IsLastPiece { get; set; }
 
@@ -118,7 +121,7 @@ internal sealed class ChainReplay : IDisposable
             return null;
         }
 
-        _hasEnded |= IsLastPiece && record.Time > _goal.AtTime;
+        _hasEnded |= IsLastPiece && record.Time > _goal.AtTime && State.Revision.Value >= RevisionMin;
         if (_hasEnded)
         {
             return null;
@@ -135,7 +138,7 @@ internal sealed class ChainReplay : IDisposable
         }
 
         _load!.End(State);
-        Time = record.Time;
+        Time = record.Time > _goal.AtTime ? _goal.AtTime.Value : record.Time;
         // The revision may lie within this batch, whose hash is then not reached.
         _hasEnded = State.Revision == _goal.AtRevision;
         return _hasEnded || record.Hash == 0 || record.Hash == State.ChainHash

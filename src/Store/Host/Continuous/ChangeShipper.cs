@@ -1,6 +1,6 @@
 namespace Keelson.Store.Host.Continuous;
 
-/// <summary>The loop of a continuous backup that writes the changes. Neither a base nor a listing holds it up.</summary>
+/// <summary>The loop of a continuous backup that writes the changes. No base or listing holds it up.</summary>
 internal sealed class ChangeShipper(BackupContext context)
 {
     private volatile PieceFiles? _files;

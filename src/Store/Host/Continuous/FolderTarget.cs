@@ -13,12 +13,15 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     private readonly Lock _lock = new();
-    private volatile bool _isFull;
+    private long _lackingBytes;
+    private volatile int _losses;
     private string? _swept;
 
     public string Place { get; } = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
 
-    public bool IsFull => _isFull;
+    public long LackingBytes => Volatile.Read(ref _lackingBytes);
+
+    public int Losses => _losses;
 
     /// <summary>Given the size of the disk, returns how much of it stays free: the store may be on it too.</summary>
     public Func<long, long> KeptFreeBytes { get; init; } = static total => Math.Min(total / 5, 1L << 30);
@@ -85,9 +88,16 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
         Prepare(path);
         (long free, long total) = MeasureDisk(path);
         long kept = KeptFreeBytes(total);
+        if (PieceName.Parse(name) is not { Kind: PieceKind.Changes })
+        {
+            // Only a new base can free the room that changes have filled.
+            kept -= kept / 5;
+        }
+
         // Some file systems over the network do not tell their size.
-        bool isFull = _isFull = total > 0 && free - content.Length < kept;
-        if (isFull)
+        long lacking = total > 0 ? Math.Max(0, kept + content.Length - free) : 0;
+        Volatile.Write(ref _lackingBytes, lacking);
+        if (lacking > 0)
         {
             throw new IOException(
                 $"the disk of {Place} has {free >> 20} MiB left, and a continuous backup leaves {kept >> 20} MiB free");
@@ -142,7 +152,13 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
     {
         lock (_lock)
         {
+            bool isLost = _swept == path && !Directory.Exists(path);
             Create(path);
+            if (isLost)
+            {
+                _losses++;
+            }
+
             if (_swept != path)
             {
                 Array.ForEach(Array.FindAll(Directory.GetFiles(path, $"*{UnfinishedSuffix}"), IsPiece), File.Delete);

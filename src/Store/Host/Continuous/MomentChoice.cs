@@ -14,10 +14,10 @@ internal sealed class MomentChoice
     private readonly DateTimeOffset _time;
 
     /// <summary>The timelines that began in time, the one that comes nearest to the moment first.</summary>
-    private readonly Timeline[] _timelines;
+    private readonly TimelineListing[] _timelines;
 
     /// <exception cref="IOException">No timeline has the moment, or a person has to choose.</exception>
-    public MomentChoice(string place, Timeline[] all, RestoreOptions options)
+    public MomentChoice(string place, TimelineListing[] all, RestoreOptions options)
     {
         _place = place;
         _revision = options.AtRevision?.Value;
@@ -31,7 +31,8 @@ internal sealed class MomentChoice
         [
             .. all.Where(timeline => timeline.Moments.Any(IsNotAfter))
                 .OrderByDescending(timeline => Before(timeline).Revision)
-                .ThenByDescending(timeline => Before(timeline).Time),
+                .ThenByDescending(timeline => Before(timeline).Index)
+                .ThenBy(timeline => Needed(timeline).Time),
         ];
         if (_revision is not null)
         {
@@ -49,13 +50,19 @@ internal sealed class MomentChoice
                 "the timelines may disagree: they are of several stores, or of one that went back or was started empty "
                 + $"before its restore. Name the one to restore:{Describe(_timelines)}");
         }
+
+        // A history that a restore has abandoned has other writes at the same revisions, and can replace no piece.
+        TimelineListing best = _timelines[0];
+        _timelines = Array.FindAll(_timelines, other => !HasGoneBack(best, other));
     }
 
+    /// <summary>Some member had this revision by the moment. One that was behind gives it a later time.</summary>
+    public long RevisionMin => Before(_timelines[0]).Revision;
+
     /// <summary>A base and its changes; null if no timeline has all that the moment needs.</summary>
-    public (Timeline Timeline, List<PieceName> Chain)? FindChain()
+    public (TimelineListing Timeline, List<PieceName> Chain)? FindChain()
     {
-        long revisionMin = Before(_timelines[0]).Revision;
-        foreach (Timeline timeline in _timelines.OrderByDescending(timeline => Reaches(Needed(timeline))))
+        foreach (TimelineListing timeline in _timelines.OrderByDescending(each => Reaches(Needed(each))))
         {
             PieceName needed = Needed(timeline);
             // An idle store leaves entries without changes out of its backup.
@@ -63,7 +70,7 @@ internal sealed class MomentChoice
                 || (needed.Kind == PieceKind.Base && !IsNotAfter(needed) && piece.Revision == needed.Revision);
             foreach (List<PieceName> chain in timeline.Bases.Where(IsNotAfter).Reverse().Select(timeline.Follow))
             {
-                if (needed.Revision >= revisionMin && IsEnough(chain[^1]))
+                if (needed.Revision >= RevisionMin && IsEnough(chain[^1]))
                 {
                     int last = chain.FindIndex(piece => piece.Index >= needed.Index);
                     return (timeline, last < 0 ? chain : chain[..(last + 1)]);
@@ -78,34 +85,38 @@ internal sealed class MomentChoice
     /// <param name="fault">The first piece that was found to be unusable, and why; null if none was.</param>
     public IOException Refuse(string? fault)
     {
-        PieceName? last = _timelines.Select(FindEnd).MaxBy(static end => end?.Revision);
+        TimelineListing furthest = _timelines.MaxBy(timeline => FindEnd(timeline)?.Revision ?? 0)!;
+        PieceName? last = FindEnd(furthest);
         return new IOException(
             $"{fault ?? DescribeMissing(_timelines[0])}. Nothing was restored. "
             + (last is null
                 ? "No earlier moment can be restored either"
-                : $"The last moment that can be restored without that is {last.DescribeMoment()}"));
+                : $"The last moment that can be restored is {last.DescribeMoment()}, in {furthest.Name}"));
     }
+
+    private static bool HasGoneBack(TimelineListing later, TimelineListing earlier) => later != earlier
+        && later.Name.Begun > earlier.Moments[^1].Time && later.FirstRevision < earlier.Moments[^1].Revision;
 
     private bool IsNotAfter(PieceName piece) => _revision is null ? piece.Time <= _time : piece.Revision <= _revision;
 
     private bool Reaches(PieceName piece) => _revision is null ? piece.Time > _time : piece.Revision >= _revision;
 
-    private PieceName Before(Timeline timeline) => timeline.Moments.Last(IsNotAfter);
+    private PieceName Before(TimelineListing timeline) => timeline.Moments.Last(IsNotAfter);
 
     /// <summary>The piece that has the moment, or else the timeline's last: its store may have been idle.</summary>
-    private PieceName Needed(Timeline timeline)
+    private PieceName Needed(TimelineListing timeline)
     {
         // A clock that was once ahead has given earlier pieces later times.
         int first = _revision is null ? Array.FindLastIndex(timeline.Moments, IsNotAfter) : 0;
         return timeline.Moments.Skip(first).FirstOrDefault(Reaches) ?? timeline.Moments[^1];
     }
 
-    private PieceName? FindEnd(Timeline timeline) =>
+    private PieceName? FindEnd(TimelineListing timeline) =>
         timeline.Bases.LastOrDefault(IsNotAfter) is { } start ? timeline.Follow(start)[^1] : null;
 
-    private bool MayDisagree(Timeline other)
+    private bool MayDisagree(TimelineListing other)
     {
-        Timeline best = _timelines[0];
+        TimelineListing best = _timelines[0];
         if (other.Name.Source != best.Name.Source)
         {
             return true;
@@ -114,16 +125,15 @@ internal sealed class MomentChoice
         if (_revision is not null)
         {
             // A store that made this revision anew has begun its timeline after another had it.
-            return other.Moments[0].Revision < _revision
+            return other.FirstRevision < _revision
                 && _timelines.Any(earlier => earlier != other && Needed(earlier).Time < other.Name.Begun);
         }
 
-        DateTimeOffset end = Needed(best).Time;
-        return Before(other).Revision < Before(best).Revision
-            && (other.Name.Begun > end || Before(other).Time - end > SkewMax);
+        return HasGoneBack(other, best)
+            || (Before(other).Revision < RevisionMin && Before(other).Time - Needed(best).Time > SkewMax);
     }
 
-    private string DescribeMissing(Timeline timeline)
+    private string DescribeMissing(TimelineListing timeline)
     {
         string folder = $"{_place}/{timeline.Name}";
         PieceName? start = timeline.Moments.LastOrDefault(piece => piece.Kind == PieceKind.Base && IsNotAfter(piece));
@@ -142,7 +152,7 @@ internal sealed class MomentChoice
         return $"the changes between {end} and {next} are missing from {folder}";
     }
 
-    private string Describe(IEnumerable<Timeline> timelines) => string.Concat(
+    private string Describe(IEnumerable<TimelineListing> timelines) => string.Concat(
         from timeline in timelines
         select $"\n  {_place}/{timeline.Name}\n    {timeline.Moments[0].DescribeMoment()} to "
             + timeline.Moments[^1].DescribeMoment());

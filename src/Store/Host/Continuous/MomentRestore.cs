@@ -38,6 +38,13 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             .Store;
     }
 
+    /// <exception cref="IOException">The names of the files already show that the moment is not there.</exception>
+    public void Check()
+    {
+        var choice = new MomentChoice(location.Target.Place, location.ReadTimelines(), options);
+        _ = choice.FindChain() ?? throw choice.Refuse(fault: null);
+    }
+
     /// <summary>Restores the moment into a new or empty directory, completely or not at all.</summary>
     /// <param name="restore">Restores a file in etcd's format into that directory.</param>
     public async Task<(RestoredMoment Moment, RestoreResult Store)> RunAsync(
@@ -83,13 +90,13 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     /// <exception cref="IOException">The moment cannot be restored.</exception>
     public (ChainReplay Replay, RestoredMoment Moment) Replay(IDisk disk, PieceCipher cipher)
     {
-        Timeline[] all = location.ReadTimelines();
+        TimelineListing[] all = location.ReadTimelines();
         var choice = new MomentChoice(location.Target.Place, all, options);
         List<string> faults = [];
         while (choice.FindChain() is var (timeline, chain))
         {
             SnapshotRestore.Clear(disk);
-            ChainReplay? replay = new(disk, options);
+            ChainReplay? replay = new(disk, options) { RevisionMin = choice.RevisionMin };
             try
             {
                 if (Add(replay, timeline, chain, cipher) is { } fault)
@@ -115,7 +122,7 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     }
 
     /// <summary>Returns what is wrong with the first unusable piece, which it excludes from the timeline.</summary>
-    private string? Add(ChainReplay replay, Timeline timeline, List<PieceName> chain, PieceCipher cipher)
+    private string? Add(ChainReplay replay, TimelineListing timeline, List<PieceName> chain, PieceCipher cipher)
     {
         var files = new PieceFiles(location.Target, timeline.Name, cipher);
         PieceName[] pieces = [.. chain[0].ListParts(), .. chain[1..]];

@@ -31,7 +31,9 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private long _listAt;
     private long _uploadAt;
     private int _attempts;
-    private bool _needsRoom;
+    private int _losses;
+    private long _lackingBytes;
+    private bool _wantsBase;
     private bool _hasMadeRoom;
 
     /// <summary>Whether the last base has failed, and no other has been written since.</summary>
@@ -55,12 +57,16 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             _base = default;
         }
 
-        _needsRoom |= context.Target.IsFull && !_hasMadeRoom;
+        if (!_hasMadeRoom)
+        {
+            _lackingBytes = Math.Max(_lackingBytes, context.Target.LackingBytes);
+        }
+
         if (_upload is not null)
         {
             Upload(_upload);
         }
-        else if (Now >= _listAt || _needsRoom)
+        else if (Now >= _listAt || _lackingBytes > 0 || _losses != context.Target.Losses)
         {
             Review(files);
         }
@@ -86,7 +92,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         string source = context.Source ?? context.Note.FindSource() ?? $"{context.Random.Next():x16}";
         if (context.Note.FindTimeline() is { } own && own.Source == source)
         {
-            var timeline = Timeline.Read(context.Target, own);
+            var timeline = TimelineListing.Read(context.Target, own);
             if (timeline.Moments is not [.., var last] || !context.Feed.Contradicts(last))
             {
                 Resume(timeline, new PieceFiles(context.Target, own, cipher));
@@ -104,7 +110,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     }
 
     /// <summary>The last run may have had another key, or ended before it had read its last pieces back.</summary>
-    private void Resume(Timeline timeline, PieceFiles files)
+    private void Resume(TimelineListing timeline, PieceFiles files)
     {
         if (timeline.Bases is not [.., var start])
         {
@@ -131,7 +137,9 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private void Review(PieceFiles files)
     {
         long shipped = Math.Max(shipper.Shipped, _base.Name?.Index ?? 0);
-        var timeline = Timeline.Read(context.Target, files.Name);
+        int losses = context.Target.Losses;
+        var timeline = TimelineListing.Read(context.Target, files.Name);
+        _losses = losses;
         PieceName? newest = timeline.Bases.LastOrDefault();
         PieceName? end = newest is null ? null : timeline.Follow(newest)[^1];
         if (context.Feed.GapEnd is null && (end is null || end.Index < shipped))
@@ -143,15 +151,27 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         DateTimeOffset now = context.Clock.Now;
         TimeSpan retention = TimeSpan.FromTicks(Math.Min(context.Options.Retention.Ticks, now.UtcTicks));
         PieceName? oldest = timeline.FindOldestNeeded(now - retention);
-        if (_needsRoom && timeline.Bases is [_, var second, ..] && second.Index > (oldest?.Index ?? -1))
+        _hasMadeRoom = _lackingBytes > 0;
+        if (_hasMadeRoom && FindStartWithRoom(timeline) is { } start && start.Index > (oldest?.Index ?? -1))
         {
-            context.Warn($"{context.Target.Place} is full, so the moments before {second.Time:u} are removed early");
-            oldest = second;
+            context.Warn($"{context.Target.Place} is full, so the moments before {start.Time:u} are removed early");
+            oldest = start;
         }
 
         _unneeded = new Queue<PieceName>(timeline.ListUnneeded(oldest));
-        _listAt = After(_needsRoom ? IntervalsWithoutRoom : IntervalsPerListing);
-        (_hasMadeRoom, _needsRoom) = (_needsRoom, false);
+        (_listAt, _lackingBytes) = (After(_hasMadeRoom ? IntervalsWithoutRoom : IntervalsPerListing), 0);
+    }
+
+    /// <summary>
+    /// The oldest base before which there is enough to remove; null if none has, as when others have filled the disk.
+    /// If the changes after the newest base would be enough, it asks for another.
+    /// </summary>
+    private PieceName? FindStartWithRoom(TimelineListing timeline)
+    {
+        bool AreEnough(IEnumerable<PieceName> pieces) => pieces.Sum(timeline.BytesOf) >= _lackingBytes;
+        PieceName? start = timeline.Bases.Skip(1).FirstOrDefault(each => AreEnough(timeline.ListUnneeded(each)));
+        _wantsBase = start is null && timeline.Bases is [.., var newest] && AreEnough(timeline.Follow(newest)[1..]);
+        return start;
     }
 
     private bool TryRemove(PieceFiles files)
@@ -188,9 +208,9 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
 
         // A base from the future was written while the clock was wrong.
         TimeSpan age = (context.Clock.Now - _base.Name!.Time).Duration();
-        bool isOld = age >= context.Options.Retention / Timeline.BasesPerRetention;
+        bool isOld = age >= context.Options.Retention / TimelineListing.BasesPerRetention;
         long changeBytes = context.Feed.TotalBytes - _base.FeedBytes;
-        return (isOld && context.Feed.HasWritesAfter(_base.Name))
+        return _wantsBase || (isOld && context.Feed.HasWritesAfter(_base.Name))
             || changeBytes >= Math.Max(ChangeBytesMin, ChangesPerBase * engine.BytesInUse);
     }
 
@@ -206,11 +226,11 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
                 return;
             }
         }
-        catch when (!upload.HasUnsentPart || _attempts >= AttemptsPerPart || context.Target.IsFull)
+        catch when (!upload.HasUnsentPart || _attempts >= AttemptsPerPart || context.Target.LackingBytes > 0)
         {
             // The next listing finds the parts that were written, and they are removed before the next attempt.
-            _needsRoom = context.Target.IsFull;
-            (_listAt, _uploadAt) = (0, After(_needsRoom ? IntervalsWithoutRoom : 2));
+            _lackingBytes = context.Target.LackingBytes;
+            (_listAt, _uploadAt) = (0, After(_lackingBytes > 0 ? IntervalsWithoutRoom : 2));
             Dispose();
             throw;
         }
@@ -221,7 +241,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             context.Feed.ReportRestorable(upload.Name.Index);
         }
 
-        (_listAt, _uploadAt) = (0, 0);
+        (_listAt, _uploadAt, _wantsBase) = (0, 0, false);
         Dispose();
     }
 }

@@ -59,6 +59,22 @@ public sealed class ContinuousBackupTests : IDisposable
     }
 
     [Test]
+    public async Task Restore_OfATime_IsNotHeldBackByAMemberThatWasBehind()
+    {
+        await using KeyValueStore ahead = await OpenAsync();
+        new TimelineNote(Directory.CreateDirectory(Path.Combine(_root, "behind")).FullName)
+            .Write(new TimelineNote(Path.Combine(_root, "data")).FindSource()!);
+        await using KeyValueStore behind = await OpenAsync(name: "behind");
+        await ahead.PutAsync("k", "written");
+        DateTimeOffset between = DateTimeOffset.UtcNow;
+        await Task.Delay(20);
+        await behind.PutAsync("k", "written");
+        await Task.WhenAll(ShippedAsync(ahead), ShippedAsync(behind));
+
+        Assert.That(await ReadAsync(new() { AtTime = between }), Is.EqualTo("written"));
+    }
+
+    [Test]
     public async Task Store_ThatRestartsOrIdles_WritesNoBaseAndNoChanges()
     {
         await RunAsync("one");
@@ -117,6 +133,45 @@ public sealed class ContinuousBackupTests : IDisposable
     }
 
     [Test]
+    public async Task Folder_ThatVanishes_GetsABaseAfterTheNextWrite()
+    {
+        await using KeyValueStore store = await OpenAsync(Backup with { Interval = TimeSpan.FromSeconds(1) });
+        Directory.Delete(Folder, recursive: true);
+        await store.PutAsync("k", "last");
+        await UntilAsync(() => Directory.Exists(Folder) && Files("*.base").Length > 0);
+        Assert.That(await ReadAsync(new()), Is.EqualTo("last"));
+    }
+
+    [Test]
+    public async Task Target_ThatIsFull_LosesMomentsOnlyIfThatHelps([Values(100, 1 << 30)] int lacking)
+    {
+        await RunAsync("one", "two", "three");
+        string first = Files("*.changes")[0];
+        var target = new FullTarget(new FolderTarget(Folder), () => File.Exists(first) ? lacking : 0);
+
+        await using KeyValueStore store = await OpenAsync(Backup with { Target = target });
+        await UntilAsync(() => lacking == 100 ? !File.Exists(first) : target.Listings > 3);
+
+        Assert.That(File.Exists(first), Is.EqualTo(lacking > 100));
+        Assert.That(await ReadAsync(new()), Is.EqualTo("three"));
+    }
+
+    [Test]
+    public async Task Timeline_ThatWasAbandoned_ReplacesNoPieceOfItsSuccessor()
+    {
+        await RunAsync("one", "abandoned");
+        string[] earlier = Files("*");
+        string data = Path.Combine(_root, "data");
+        Directory.Delete(data, recursive: true);
+        await KeyValueStore.RestoreAsync(Folder, data, new() { AtRevision = new Revision(2), KeyFile = KeyFile });
+        await RunAsync("anew");
+
+        await File.WriteAllTextAsync(Files("*.base").Except(earlier).Single(), "damage");
+
+        Assert.That(await RefusalOfAsync(new()), Does.Not.StartWith("restored"));
+    }
+
+    [Test]
     public async Task Key_ThatChanges_IsEnoughForLaterMoments()
     {
         await using KeyValueStore store = await OpenAsync();
@@ -159,7 +214,7 @@ public sealed class ContinuousBackupTests : IDisposable
             await UntilAsync(() => Directory.GetFiles(own, $"*Z-{put.Revision}-*.base").Length > 0);
         }
 
-        await UntilAsync(() => Directory.GetFiles(own, "*.base").Length == Timeline.BasesPerRetention + 1);
+        await UntilAsync(() => Directory.GetFiles(own, "*.base").Length == TimelineListing.BasesPerRetention + 1);
         Assert.That(Files("*"), Is.SupersetOf(earlier.Append(strangers)));
         Assert.That(await RefusalOfAsync(new()), Does.Contain("Name the one"));
         Assert.That(await RefusalOfAsync(new() { AtRevision = store.Revision }), Does.Contain("Name the one"));

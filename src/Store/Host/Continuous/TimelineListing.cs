@@ -4,14 +4,14 @@ using Keelson.Store.Backup;
 namespace Keelson.Store.Host.Continuous;
 
 /// <summary>What the names of a timeline's files say: which moments they lead to, and which files may go.</summary>
-internal sealed class Timeline
+internal sealed class TimelineListing
 {
     /// <summary>A base is due this often within the time of retention.</summary>
     public const int BasesPerRetention = 4;
 
     private readonly Dictionary<PieceName, long> _bytes;
 
-    public Timeline(TimelineName name, IEnumerable<(string Name, long Bytes)> files)
+    public TimelineListing(TimelineName name, IEnumerable<(string Name, long Bytes)> files)
     {
         Name = name;
         _bytes = [];
@@ -39,7 +39,11 @@ internal sealed class Timeline
     public PieceName[] Bases => Array.FindAll(
         Moments, piece => piece.Kind == PieceKind.Base && piece.ListParts().All(Has));
 
-    public static Timeline Read(IBackupTarget target, TimelineName name) => new(name, target.List($"{name}"));
+    /// <summary>The revision of the oldest base. Changes before it are those that a start has replayed.</summary>
+    public long FirstRevision =>
+        (Array.Find(Moments, static piece => piece.Kind == PieceKind.Base) ?? Moments[0]).Revision;
+
+    public static TimelineListing Read(IBackupTarget target, TimelineName name) => new(name, target.List($"{name}"));
 
     public bool Has(PieceName piece) => _bytes.ContainsKey(piece);
 
