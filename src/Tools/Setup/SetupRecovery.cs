@@ -3,7 +3,6 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
-using Keelson.Hosting.Status;
 using Keelson.Rpc.Certificates;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Processes;

@@ -8,7 +8,7 @@ using Keelson.Base.Codec;
 namespace Keelson.Store.Host.Continuous;
 
 /// <summary>
-/// Compresses and encrypts the files of a continuous backup (docs/formats/continuous-backup.md). Without a key file the
+/// Compresses and encrypts the files of a continuous backup (docs/formats/piece.md). Without a key file the
 /// secret is empty: anybody can then read the files, but damage still shows.
 /// </summary>
 internal sealed class PieceCipher(byte[] secret)

@@ -1,7 +1,7 @@
 namespace Keelson.Store.Host.Continuous;
 
 /// <summary>
-/// The name of a file of a continuous backup (docs/formats/continuous-backup.md). It describes the state to which the
+/// The name of a file of a continuous backup (docs/formats/piece.md). It describes the state to which the
 /// file leads, so that a listing is enough to plan a restore.
 /// </summary>
 /// <param name="Hash">The chain hash; 0 while a large deletion was being written.</param>
