@@ -2,10 +2,12 @@
 using Keelson.Operators;
 using Keelson.Samples.Operator;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
 var builder = WebApplication.CreateSlimBuilder(args);
-var settings = builder.Configuration;
+// The host's configuration also has the variable KUBECONFIG, which may be empty or a list.
+var settings = new ConfigurationBuilder().AddCommandLine(args).Build();
 Greeter.AddTo(builder.Services.AddOperator("greeter", options => options.Kubeconfig = settings["kubeconfig"]));
 builder.Services.AddHealthChecks().AddOperatorCheck();
 
