@@ -61,7 +61,7 @@ part_native() {
         eng/build.sh
     fi
     [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
-    mapfile -t suites < <(suites_with KEELSON_PROGRAM)
+    mapfile -t suites < <(suites_with 'Category\("Native"\)|KEELSON_PROGRAM')
     run_suites 'cat == Native || cat == Basic || cat == Long || cat == System' "${suites[@]}"
 }
 
