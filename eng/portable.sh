@@ -34,6 +34,7 @@ prepare_wine() {
         --artifacts-path out/artifacts/wine -p:KeelsonLockFolder=out/artifacts/wine/locks
     cp out/wine/Keelson.Wine.exe "$KEELSON_WINDOWS_DOTNET"
     mkdir -p "$WINEPREFIX"
+    [ ! -d "$WINEPREFIX/dosdevices" ] || ln -sfn / "$WINEPREFIX/dosdevices/z:"
     WINEDLLOVERRIDES="mscoree=;$WINEDLLOVERRIDES" wine winecfg -v win10 >"$logs/winecfg.log" 2>&1 </dev/null
 }
 
@@ -73,4 +74,6 @@ part_wine() {
     run_under_wine Keelson.Store.Tests "\.($(classes_with_real_files))\b"
     run_under_wine Keelson.StoreServer.Tests '\.(Repairs|CatchUp|Upgrades)\.'
     run_suites 'cat == Wine' Keelson.Embedding.Tests
+    # dotnet format would follow Wine's link to the root directory, and fail somewhere in /proc.
+    rm -f "$WINEPREFIX/dosdevices/z:"
 }
