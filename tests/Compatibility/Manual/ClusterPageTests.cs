@@ -209,6 +209,12 @@ internal sealed partial class ClusterPageTests : PageFixture
         string invitation = machines[0].Run(commands[2]);
         Join(machines[1], commands[4], invitation);
         RunningCommand third = Join(machines[2], commands[4], invitation);
+        PageMachine arbiter = Boot();
+        // These machines have no systemd, and so no installed directory.
+        arbiter.Replacements["setup join"] = "join";
+        machines[0].Replacements["--arbiter"] = "--arbiter --data-dir /var/lib/keelson";
+        Join(arbiter, commands[6], machines[0].Run(commands[5]));
+        machines[0].Run("keelson leave m5 --data-dir /var/lib/keelson");
 
         ManualPage status = ManualPage.Read(Monitoring).Section("Status");
         machines[1].Await(status.Commands.Single());
