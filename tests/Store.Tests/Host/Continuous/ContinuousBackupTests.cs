@@ -116,7 +116,7 @@ public sealed class ContinuousBackupTests : IDisposable
     [Test]
     public async Task Target_ThatFailsForLong_DelaysNoWrite_AndGetsANewBase()
     {
-        await using KeyValueStore store = await OpenAsync();
+        await using KeyValueStore store = await OpenAndAwaitListingsAsync();
         Directory.Move(Folder, $"{Folder}.away");
         await File.WriteAllTextAsync(Folder, "a file in the way");
         for (int count = 0; count < 50; count++)
@@ -135,7 +135,7 @@ public sealed class ContinuousBackupTests : IDisposable
     [Test]
     public async Task Folder_ThatVanishes_GetsABaseAfterTheNextWrite()
     {
-        await using KeyValueStore store = await OpenAsync(Backup with { Interval = TimeSpan.FromSeconds(1) });
+        await using KeyValueStore store = await OpenAndAwaitListingsAsync();
         Directory.Delete(Folder, recursive: true);
         await store.PutAsync("k", "last");
         await UntilAsync(() => Directory.Exists(Folder) && Files("*.base").Length > 0);
@@ -254,6 +254,15 @@ public sealed class ContinuousBackupTests : IDisposable
             Path.Combine(_root, name),
             new() { ContinuousBackup = backup ?? Backup, RequestBytesMax = 100_000, WaitingBytesMax = 100_000 });
         await ShippedAsync(store);
+        return store;
+    }
+
+    /// <summary>A new store lists its timeline before and after its first base, and then not for minutes.</summary>
+    private async Task<KeyValueStore> OpenAndAwaitListingsAsync()
+    {
+        var target = new FullTarget(new FolderTarget(Folder), static () => 0);
+        KeyValueStore store = await OpenAsync(Backup with { Target = target, Interval = TimeSpan.FromSeconds(0.5) });
+        await UntilAsync(() => target.Listings == 2);
         return store;
     }
 

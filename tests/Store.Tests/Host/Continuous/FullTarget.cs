@@ -10,14 +10,17 @@ internal sealed class FullTarget(IBackupTarget inner, Func<long> findLacking) : 
 
     public long LackingBytes => findLacking();
 
+    public int Losses => inner.Losses;
+
     public int Listings { get; private set; }
 
     public IReadOnlyList<string> ListFolders() => inner.ListFolders();
 
     public IReadOnlyList<(string Name, long Bytes)> List(string folder)
     {
+        IReadOnlyList<(string, long)> files = inner.List(folder);
         Listings++;
-        return inner.List(folder);
+        return files;
     }
 
     public bool TryRead(string folder, string name, PooledBuffer content) => inner.TryRead(folder, name, content);
