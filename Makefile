@@ -1,10 +1,7 @@
-# `make` alone lists the targets. The scripts are in eng/.
+# `make` alone lists the targets. The scripts are in eng/ and bench/cases/.
 .DEFAULT_GOAL := help
 .PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
-.PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench bench-full bench-go
-.PHONY: bench-cluster bench-raft bench-embedded bench-remote bench-micro bench-api bench-scheduler bench-network
-.PHONY: bench-disks bench-sets bench-masters bench-definitions bench-history bench-scale bench-start profile test-all docs
-.PHONY: bench-arbiter
+.PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench profile test-all docs
 
 ##@ Build and run
 
@@ -81,7 +78,7 @@ chaos: ## Break store members, their links and their disks, and check the client
 ## SECONDS=60 SEED=n SERVER=path
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
 
-chaos-masters: ## Do the same to masters and nodes, with an HTML report (needs root)
+chaos-masters: ## Do the same to masters and nodes (needs root)
 ## SECONDS=300 SEED=n NODES=3
 	@eng/masters.sh masters --seconds "$(or $(SECONDS),300)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)")
 
@@ -104,91 +101,17 @@ test-connections: ## Test a store with thousands of watch connections
 ## CONNECTIONS=3000 STREAMS=4
 	@eng/test-connections.sh "$(or $(CONNECTIONS),3000)" "$(or $(STREAMS),4)"
 
-##@ Store benchmarks
+##@ Benchmarks
 
-bench: ## Compare put, get and transaction with etcd
-## ROUNDS=5 SECONDS=5 ONLY=word
-	@eng/bench.sh quick "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
+bench: ## Compare the store with etcd and write a report (ten minutes), or run another case
+## CASE=name (list shows all, with their variables) SERVER=path
+	@test -f "bench/cases/$(or $(CASE),store).sh" || { echo "there is no case $(CASE), only:"; bench/cases/list.sh; exit 1; }
+	@ROUND_SECONDS="$(SECONDS)" exec "bench/cases/$(or $(CASE),store).sh"
 
-bench-full: ## Compare all workloads with etcd (takes hours)
-## ROUNDS=5 SECONDS=5 ONLY=word
-	@eng/bench.sh full "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
+# Earlier releases had a target for each case, in which CASE chose a part.
+bench-%:
+	@$(MAKE) --no-print-directory bench CASE="$*" ONLY="$(or $(ONLY),$(CASE))"
 
-bench-go: ## Compare with etcd under the traffic of its Go client
-## ROUNDS=5 SECONDS=5 ONLY=word
-	@eng/bench.sh go "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
-
-bench-cluster: ## Compare three members with etcd: writes, reads, failover, catch-up
-## ROUNDS=5 SECONDS=5 ONLY=word
-	@eng/bench.sh cluster "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
-
-bench-raft: ## Compare replication with DotNext.Net.Cluster
-## ROUNDS=5 SECONDS=5 ONLY=word
-	@eng/bench.sh raft "$(or $(ROUNDS),5)" "$(or $(SECONDS),5)" "$(ONLY)"
-
-bench-embedded: ## Compare the embedded store with SQLite, LiteDB and RocksDB
-## ROUNDS=5 CASE=word
-	@ROUNDS="$(or $(ROUNDS),5)" eng/bench-embedded.sh $(CASE)
-
-bench-remote: ## Compare the remote store's client with dotnet-etcd
-## ROUNDS=5
-	@eng/bench-remote.sh "$(or $(ROUNDS),5)"
-
-bench-micro: ## Run the microbenchmarks
-## ONLY=word
-	@eng/bench-micro.sh $(ONLY)
-
-##@ Kubernetes benchmarks
-
-bench-api: ## Measure the cost of API requests
-## ROUNDS=1 CASE=name (or all) STORE=etcd KUBE_APISERVER=path
-## OWNERS=no (without managedFields)
-	@STORE="$(STORE)" ROUNDS="$(or $(ROUNDS),1)" eng/bench-api.sh $(CASE)
-
-bench-scale: ## Measure a whole control plane under many nodes and pods
-## NODES=100,1000 PODS=3000 MODE=kubelet,agent KUBERNETES=folder
-## IDLE=20 STEADY=20 CHURN=0 MASTERS=1 RESTART=1 DEADLINE=1800
-## SERVER=path RESULTS=folder
-	@eng/bench-scale.sh
-
-profile: ## Profile the native executable under that load (needs perf)
-## NODES=1000 PHASE=start, and the variables of bench-scale
+profile: ## Profile the native executable under the load of CASE=scale (needs perf)
+## NODES=1000 PHASE=start, and the variables of that case
 	@eng/profile.sh
-
-bench-start: ## Measure how soon a test control plane serves
-## ROUNDS=5 KUBERNETES=folder SERVER=path
-	@eng/bench-start.sh "$(or $(ROUNDS),5)" $(KUBERNETES)
-
-bench-scheduler: ## Measure scheduling throughput
-## NODES=5000 CASE=name
-	@eng/bench-scheduler.sh "$(or $(NODES),5000)" $(CASE)
-
-bench-network: build ## Measure how soon Services become reachable (needs root)
-## SERVICES=10000 KUBE_PROXY=path
-	@eng/bench-network.sh "$(or $(SERVICES),10000)"
-
-bench-sets: build ## Measure StatefulSets, DaemonSets and idle load on simulated nodes
-## NODES=1000
-	@eng/bench-sets.sh "$(or $(NODES),1000)"
-
-bench-disks: ## Compare with etcd what each fault of a disk costs (needs root)
-## MIB=1024
-	@eng/peers.sh
-	@eng/chaos.sh "" "" "" --measure-disks "$(or $(MIB),1024)"
-	@eng/chaos.sh "" "" .peers/bin/etcd --measure-disks "$(or $(MIB),1024)"
-
-bench-arbiter: ## Measure two masters with a distant arbiter (needs root)
-## ROUNDS=5
-	@eng/masters.sh arbiter --rounds "$(or $(ROUNDS),5)"
-
-bench-masters: ## Measure joining and master failover (needs root)
-## ROUNDS=5 NODES=3
-	@eng/masters.sh failover --rounds "$(or $(ROUNDS),5)" --nodes "$(or $(NODES),3)"
-
-bench-definitions: build ## Measure memory and discovery with many CustomResourceDefinitions
-## COUNT=1000
-	@eng/bench-definitions.sh "$(or $(COUNT),1000)"
-
-bench-history: build ## Measure writes with and without the history, and reads as it grows
-## COUNT=10000
-	@eng/bench-history.sh "$(or $(COUNT),10000)"

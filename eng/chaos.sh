@@ -3,9 +3,8 @@
 # usage: eng/chaos.sh [seconds] [seed] [server: another program with etcd's flags] [more options]
 source "$(dirname "$0")/environment.sh"
 
-[ -n "${3:-}" ] || eng/build.sh
-build_without_analyzers jepsen-like
-arguments=(--seconds "${1:-60}")
-[ -z "${2:-}" ] || arguments+=(--seed "$2")
-[ -z "${3:-}" ] || arguments+=(--server "$3")
-exec dotnet artifacts/bin/Keelson.Chaos/release/Keelson.Chaos.dll "${arguments[@]}" "${@:4}"
+[ -n "${3:-}" ] || find_program
+build_without_analyzers jepsen-like/Verify
+server=${3:-$program store}
+exec dotnet "$(output_folder Keelson.Chaos)/Keelson.Chaos.dll" chaos --server "$(basename "${server%% *}")=$server" \
+    --seconds "${1:-60}" ${2:+--seed "$2"} --report ".state/chaos/$(date +%Y%m%d-%H%M%S)" "${@:4}"

@@ -88,6 +88,13 @@ source_hash() {
 
 is_program_current() { [ -x out/keelson/keelson ] && [ "$(cat out/keelson.sources 2>/dev/null)" = "$(source_hash)" ]; }
 
+# Sets program: the executable that SERVER names, or the native one, which is built unless it is current.
+find_program() {
+    program=${SERVER:-${KEELSON_PROGRAM:-}}
+    [ -n "$program" ] || is_program_current || eng/build.sh
+    program=${program:-out/keelson/keelson}
+}
+
 # Sets program: the native executable if it was built from these sources, otherwise a build for the .NET runtime.
 # $1: a folder for that build, so that later builds do not replace the files of a running program.
 prepare_program() {

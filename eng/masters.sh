@@ -4,6 +4,7 @@
 source "$(dirname "$0")/environment.sh"
 
 [ "$(id -u)" = 0 ] || fail "machines in network namespaces need root"
-eng/build.sh
-build_without_analyzers jepsen-like
-exec dotnet artifacts/bin/Keelson.Chaos/release/Keelson.Chaos.dll "$@"
+find_program
+build_without_analyzers jepsen-like/Masters
+[[ " $*" == *" --program"* ]] || set -- "$@" --program "$program"
+exec dotnet "$(output_folder Keelson.Chaos.Masters)/Keelson.Chaos.Masters.dll" "$@"

@@ -7,6 +7,7 @@
 #   eng/peers.sh           everything; returns at once when it is there already
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
 #   eng/peers.sh --wine    only Wine of Debian 13
+#   eng/peers.sh --etcd-servers   only etcd of Debian 12 and 14, for benchmarks
 #
 # Packages come through apt from the sources that this system already uses; only the suite is another one, read into
 # a private apt root, so that the system's own package lists stay as they are.
@@ -226,6 +227,16 @@ if [ "${1:-}" = --wine ]; then
         fetch_wine
         rm -rf "$work"
     fi
+    exit 0
+fi
+if [ "${1:-}" = --etcd-servers ]; then
+    for release in "$old_suite" "$new_suite"; do
+        if [ ! -d "$peers/etcd-server-$release" ]; then
+            begin_work
+            fetch_packages "$release" "$peers/etcd-server-$release" etcd-server
+            rm -rf "$work"
+        fi
+    done
     exit 0
 fi
 if [ "${1:-}" = --paths ]; then

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Profiles `keelson up` with perf during one run of eng/bench-scale.sh, whose variables and flags it takes.
+# Profiles `keelson up` with perf during one run of bench/cases/scale.sh, whose variables and flags it takes.
 # PHASE=join, idle, start, steady or list in the environment: what is recorded
 # SERVER=PATH in the environment: a native executable with symbols, instead of a new build
 source "$(dirname "$0")/environment.sh"
@@ -29,7 +29,7 @@ export SERVER=${SERVER:-$folder/keelson} NODES=${NODES:-1000} RESULTS=$folder KU
 grep -q Keelson_ <(nm "$SERVER" 2>/dev/null) || warn "$SERVER has no symbols, so its functions will show as addresses"
 
 rm -f "$folder"/{perf.data,self.txt,total.txt}
-eng/bench-scale.sh --perf "$folder/perf.data" --perf-phase "${PHASE:-start}" "$@"
+bench/cases/scale.sh --perf "$folder/perf.data" --perf-phase "${PHASE:-start}" "$@"
 report --no-children --sort dso,symbol >"$folder/self.txt"
 report --children --sort symbol >"$folder/total.txt"
 head -n 25 "$folder/self.txt" | cut -c 1-160

@@ -50,7 +50,7 @@ root.SetAction(line =>
     ResultTable.Show(all, times);
     ResultFile.Append(line.GetRequiredValue(results), "embedded", all);
 });
-Argument<string> server = new("server") { Description = "etcd, keelson or name=path" };
+Argument<string> server = new("server") { Description = "NAME=COMMAND" };
 Command remote = new("remote", "Keelson.Remote beside dotnet-etcd") { server, rounds, dataRoot, results };
 remote.SetAction((line, _) => RemoteClients.CompareAsync(
     line.GetRequiredValue(server),

@@ -1,8 +1,9 @@
 using System.CommandLine;
+using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Applications;
 using Keelson.Chaos.Masters.Machines;
-using Keelson.Chaos.Masters.Reporting;
+using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos.Masters;
@@ -40,8 +41,9 @@ internal static class MastersCommands
         [
             Create("masters", "faults against masters and their nodes", shared, (line, testbed, clock, stopping) =>
             {
-                clock.Log($"seed {read(line).Seed}");
-                return new MastersRun(read(line), testbed, clock).RunAsync(stopping);
+                ChaosOptions options = read(line);
+                clock.Log($"seed {options.Seed}");
+                return new MastersRun(options, testbed, clock).RunAsync(RecordOf(line, options.Seed), stopping);
             },
             static machines => machines with
             {
@@ -87,7 +89,7 @@ internal static class MastersCommands
         else if (File.Exists(report))
         {
             Array.ForEach(Directory.GetDirectories(folder), static data => Directory.Delete(data, recursive: true));
-            print($"all guarantees hold; the report: {report}");
+            print($"no violation was found; the report: {report}");
         }
         else
         {
@@ -95,6 +97,21 @@ internal static class MastersCommands
         }
 
         return code;
+    }
+
+    private static RunRecord RecordOf(ParseResult line, int seed)
+    {
+        IEnumerable<string> words =
+            from given in line.CommandResult.Children.OfType<System.CommandLine.Parsing.OptionResult>()
+            where !given.Implicit && given.Option.Name is not ("--folder" or "--seed")
+            from value in given.Tokens.Select(static token => $" '{token.Value}'").DefaultIfEmpty()
+            select $" {given.Option.Name}{value}";
+        return new RunRecord
+        {
+            Command = $"eng/masters.sh masters{string.Concat(words)} --seed {seed}",
+            Seed = seed,
+            Servers = [ServerRecord.Of(ServerKind.Parse($"keelson={line.GetRequiredValue(Executable)}"))],
+        };
     }
 
     private static Command CreateApplications()

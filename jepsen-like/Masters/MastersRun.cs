@@ -1,9 +1,10 @@
+using Keelson.Chaos.Checking;
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Kubernetes;
 using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Clients;
-using Keelson.Chaos.Masters.History;
 using Keelson.Chaos.Masters.Machines;
-using Keelson.Chaos.Masters.Reporting;
+using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
 
 namespace Keelson.Chaos.Masters;
@@ -34,10 +35,9 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     public static (IReadOnlyList<Fault> OfMasters, IReadOnlyList<Fault> OfNodes) Plan(ChaosOptions options, int nodes)
     {
         IEnumerable<Fault> ofMasters = FaultPlan.Make(
-            options with { Members = Testbed.MasterCount }, canCut: true, static _ => (Wait: 3, Length: 2));
+            options with { Members = Testbed.MasterCount }, static _ => (Wait: 3, Length: 2));
         IEnumerable<Fault> ofNodes = nodes == 0 ? [] : FaultPlan.Make(
             options with { Members = nodes, Seed = options.Seed + 1 },
-            canCut: true,
             static random => (Wait: 4, Length: random.Next(5) == 0 ? 20 : 2),
             areNodes: true);
         return (
@@ -48,31 +48,42 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
             ]);
     }
 
-    /// <summary>Returns whether all guarantees held.</summary>
-    public async Task<bool> RunAsync(CancellationToken stopping)
+    /// <summary>Returns whether the run found no violation.</summary>
+    public async Task<bool> RunAsync(RunRecord run, CancellationToken stopping)
     {
-        RunHistory history = await RecordAsync(stopping);
-        int unknown = history.Calls.Count(static call => call.Outcome == ObjectOutcome.Unknown);
-        clock.Log($"{history.Calls.Count} calls, {unknown} of them without an answer, "
-            + $"{history.Watches.Sum(static session => session.Events.Count)} events, "
-            + $"{history.Containers.Count} containers of the StatefulSet: checking");
-        IReadOnlyList<Anomaly> anomalies = ControlPlaneChecker.Check(history);
-        await File.WriteAllTextAsync(
-            Path.Combine(Sandbox.Folder, ReportPage.FileName),
-            new ReportPage(
-                history, anomalies, [.. testbed.Servers.Select(static process => process.Name)], options.Seed).Render(),
-            CancellationToken.None);
-        foreach (Anomaly first in anomalies.DistinctBy(static anomaly => anomaly.Guarantee))
-        {
-            clock.Log($"ANOMALY {first}");
-        }
+        run.Begin(Sandbox.Folder);
+        await run.TryAsync(async () => run.Add(Check(await RecordAsync(stopping))), stopping);
+        run.End(stopping.IsCancellationRequested);
 
         if (testbed.Runtimes.Count > 0 && _unsettled.Count == 0)
         {
             await WorkloadUser.RemoveAllAsync(testbed.Masters[0].Api);
         }
 
-        return anomalies.Count == 0;
+        return run.Chaos is [{ Violations: [] }];
+    }
+
+    private ChaosRecord Check(RunHistory history)
+    {
+        clock.Log($"checking {history.Calls.Count:N0} calls");
+        Findings findings = ControlPlaneChecker.Judge(history);
+        double slowest = history.Recoveries.DefaultIfEmpty().Max().TotalSeconds;
+        findings.Cover(Guarantee.OnePerOrdinal, null, (history.Containers.Count, 2, "containers"));
+        findings.Cover(Guarantee.Converges, null, (history.Recoveries.Count, 1, $"times, within {slowest:0} s"));
+        IEnumerable<FaultRecord> faults =
+            from span in history.Faults
+            orderby span.Began
+            group span by (span.Kind, span.Began) into fault
+            let names = fault.Select(static span => span.Server).ToArray()
+            let masters = testbed.Masters.Count(master => names.Contains(master.Name))
+            let aim = masters switch { 0 => "node", 1 => "master", _ => "majority" }
+            let end = fault.First().Ended.TotalSeconds
+            select new FaultRecord($"{fault.Key.Kind}", aim, names, fault.Key.Began.TotalSeconds)
+            {
+                To = end,
+                Until = end,
+            };
+        return ChaosRecord.Of("keelson", findings, faults, history.Leaders);
     }
 
     private async Task<RunHistory> RecordAsync(CancellationToken stopping)
@@ -89,7 +100,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         await calls;
         if (_unsettled.Count == 0)
         {
-            await RecordFailureAsync(_objects.WaitForFinalWriteAsync);
+            await RecordFailureAsync(() => _objects.WaitForFinalWriteAsync(CancellationToken.None));
         }
 
         await watching.CancelAsync();

@@ -131,6 +131,8 @@ public sealed partial class DocumentTests
     [TestCase("make fuzz SECONDS=5 TARGET=dns  # a comment", true)]
     [TestCase("make fuzz KIND=cluster", false)]
     [TestCase("make fuz", false)]
+    [TestCase("make bench CASE=sets NODES=5", true)]
+    [TestCase("make bench CASE=set", false)]
     public void MakeCommand_Sample_IsJudged(string line, bool exists) =>
         Assert.That(IsInMakefile(line), Is.EqualTo(exists));
 
@@ -202,6 +204,14 @@ public sealed partial class DocumentTests
         string[] words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         string? rule = Repository.ReadText("Makefile").Split("\n\n")
             .FirstOrDefault(each => each.StartsWith($"{words[1]}:", StringComparison.Ordinal));
+        if (words[1] == "bench")
+        {
+            // A case's script names its variables.
+            string name = Array.Find(words, static word => word.Split('=')[0] == "CASE")?[5..] ?? "store";
+            string script = $"bench/cases/{name}.sh";
+            rule = Repository.Exists(script) ? rule + Repository.ReadText(script) : null;
+        }
+
         return rule is not null && words[2..].All(word => rule.Contains(word.Split('=')[0], StringComparison.Ordinal));
     }
 

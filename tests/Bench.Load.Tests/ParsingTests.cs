@@ -36,16 +36,15 @@ public sealed class ParsingTests
     }
 
     [Test]
-    public void ServerKind_PathWithFlags_GivesBothAndOurCommand()
+    public void ServerKind_Template_GetsEtcdsFlagsUnlessItHasTheClientsAddress()
     {
-        ServerKind fast = ServerKind.Parse("keelson-fast=/bin/true --heartbeat-interval 20", mustExist: true);
-        Assert.Multiple(() =>
-        {
-            Assert.That(fast.Name, Is.EqualTo("keelson-fast"));
-            Assert.That(fast.Program, Is.EqualTo("/bin/true"));
-            Assert.That(fast.Arguments, Is.EqualTo((string[])["store", "--heartbeat-interval", "20"]));
-            Assert.That(ServerKind.Parse("old=/bin/true", mustExist: true).Arguments, Is.Empty);
-        });
+        MemberPlan plan = MemberPlan.Make(1)[0];
+        Assert.That(
+            ServerKind.Parse("a=/bin/true \"x y\" --to={folder}/b").ArgumentsFor(plan, "/f"),
+            Is.EqualTo((string[])["x y", "--to=/f/b", .. plan.Arguments("/f")]));
+        Assert.That(
+            ServerKind.Parse("a=/bin/true --listen={client} {name}").ArgumentsFor(plan, "/f"),
+            Is.EqualTo((string[])[$"--listen={plan.Client}", plan.Name]));
     }
 
     // proc(5): utime and stime are fields 14 and 15; the name may hold anything.

@@ -15,7 +15,7 @@ public sealed class WorkloadTests
         Assert.Multiple(() =>
         {
             Assert.That(keys, Is.Ordered.Using((IComparer<string>)StringComparer.Ordinal));
-            Assert.That(keys, Is.All.StartsWith(Convert.ToHexString(KeySpace.Prefix)).And.All.Length.EqualTo(96));
+            Assert.That(keys, Is.All.StartsWith(Convert.ToHexString(Keys.Prefix)).And.All.Length.EqualTo(96));
             Assert.That(keys.Distinct().Count(), Is.EqualTo(1_000));
         });
     }

@@ -1,5 +1,5 @@
-using System.Globalization;
 using Keelson.Bench.Load.Servers;
+using Keelson.Chaos.Checking;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Overload;
 using Keelson.Chaos.Servers;
@@ -22,57 +22,28 @@ public sealed class ChaosRunTests
     [TearDown]
     public void TearDown() => Directory.Delete(_folder, recursive: true);
 
-    [Test]
-    [Category("Basic")]
-    public async Task Run_WithFaults_KeepsAllPromises()
+    [TestCase("--fault Kill Pause --aim leader", Category = "Basic")]
+    [TestCase("--fault Isolate Mute CutLink --aim leader", Category = "System")]
+    [TestCase("--fault ClockJump Replace", Category = "Native")]
+    [TestCase("--fault FlippedBit TruncatedFile DeletedFile LostDisk StalledDisk SlowDisk", Category = "Native")]
+    public async Task Run_WithFaults_KeepsAllPromises(string faults)
     {
-        ChaosOptions options = Options with { Duration = TimeSpan.FromSeconds(12) };
-        Assert.That(await RunAsync(options), Is.Null);
-    }
+        ToolRun run = await RunAsync(Server, $"{faults} --fault-seconds 2");
 
-    /// <summary>The test above cuts nothing where <c>make test</c> runs without root.</summary>
-    [Test]
-    [Category("System")]
-    public async Task Run_WithCutLinksToo_KeepsAllPromises()
-    {
-        Assume.That(Environment.IsPrivilegedProcess, "network namespaces need Linux and root");
-        await Run_WithFaults_KeepsAllPromises();
-    }
-
-    [Test]
-    [Category("Native")]
-    public async Task Run_WithBadDisks_KeepsAllPromises_AndAllMembers()
-    {
-        Assume.That(MachineDisk.IsSupported, "disks of the members' own need root, loop devices and mkfs.ext4");
-        ChaosOptions options = Options with { Faults = [.. FaultPlan.Damage, .. FaultPlan.Delays] };
-        Assert.That(await RunAsync(options), Is.Null);
+        Assert.That(run.Report!.Errors, Is.Empty);
+        Assert.That(run.Report.Chaos.Single().Violations, Is.Empty);
+        Assume.That(run.Report.Notes, Is.Empty, "this machine cannot cause all of these faults");
+        Assert.That(run.With(GuaranteeState.Held), Is.SupersetOf([Guarantee.Linearizable, Guarantee.Converges]));
     }
 
     [Test]
     [Category("System")]
     public async Task Run_WithAMemberThatStaysAway_IsABrokenPromise()
     {
-        ChaosOptions options =
-            Options with { Server = [.. Program, "--auto-replace=false"], Faults = [FaultKind.LostDisk] };
-        Assert.That(await RunAsync(options), Does.StartWith("after LostDisk").And.Contain("ended by itself"));
-    }
+        ToolRun run = await RunAsync($"{Server} --auto-replace=false", "--fault LostDisk");
 
-    [Test]
-    [Category("System")]
-    public async Task Run_WithStaleReads_IsABrokenPromise()
-    {
-        if (Environment.UserName != "root")
-        {
-            Assert.Ignore("without root no member is cut off, and all are up to date");
-        }
-
-        ChaosOptions options = Options with
-        {
-            Duration = TimeSpan.FromSeconds(9),
-            Faults = [FaultKind.Isolate],
-            HasStaleReads = true,
-        };
-        Assert.That(await RunAsync(options), Does.Contain("is older than what was finished before it began"));
+        Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo([Guarantee.Converges]));
+        Assert.That(run.Files, Does.Contain("after LostDisk").And.Contain("ended by itself"));
     }
 
     /// <summary>Longer with KEELSON_OVERLOAD_SECONDS, or by "make overload".</summary>
@@ -80,28 +51,38 @@ public sealed class ChaosRunTests
     [Category("Native")]
     public async Task Overload_ByThousandsOfClients_LeavesOthersServed_AndLosesNothing()
     {
-        string? seconds = Environment.GetEnvironmentVariable("KEELSON_OVERLOAD_SECONDS");
-        ChaosOptions options = Options with
-        {
-            Clients = 3_072,
-            Duration = TimeSpan.FromSeconds(int.Parse(seconds ?? "10", CultureInfo.InvariantCulture)),
-        };
-        string? fault = await new OverloadRun(options, TestContext.Progress.WriteLine).RunAsync(CancellationToken.None);
-        Assert.That(fault, Is.Null);
+        string seconds = Environment.GetEnvironmentVariable("KEELSON_OVERLOAD_SECONDS") ?? "10";
+
+        Assert.That((await RunAsync(Server, $"--overload --clients 3072 --seconds {seconds}")).Code, Is.Zero);
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task ClockJump_OfOneProcess_ShowsInItsResponses_AndEnds()
+    {
+        Assume.That(ShiftedClock.IsSupported, "this machine cannot cause all of these faults");
+        using Cluster cluster =
+            await Cluster.StartAsync(ServerKind.Parse(Server), Options with { Members = 1, Faults = [] }, default);
+        using var http = new HttpClient { BaseAddress = cluster.Members[0].Calls.Url };
+
+        await ShiftedClock.RunAsync(cluster.Members[0].Process, 3600, () => AwaitOffsetAsync(hours: 1));
+        await AwaitOffsetAsync(hours: 0);
+
+        Task AwaitOffsetAsync(int hours) => Polling.UntilAsync($"it is {hours} h ahead", async timeout =>
+            (await http.GetAsync("/version", timeout)).Headers.Date - DateTimeOffset.UtcNow is { } offset
+            && Math.Round(offset.TotalHours) == hours);
     }
 
     [Test]
     public void Plan_OfASeed_IsTheSameAgain_AndEndsInTime()
     {
-        IReadOnlyList<Fault> plan = FaultPlan.Make(Options, canCut: true);
+        IReadOnlyList<Fault> plan = FaultPlan.Make(Options);
         Assert.Multiple(() =>
         {
-            Assert.That(FaultPlan.Make(Options, canCut: true).Select(static fault => $"{fault}"),
+            Assert.That(FaultPlan.Make(Options).Select(static fault => $"{fault}"),
                 Is.EqualTo(plan.Select(static fault => $"{fault}")).And.Not.Empty);
             Assert.That(plan.Sum(static fault => (fault.Wait + fault.Length).Ticks),
                 Is.LessThanOrEqualTo(Options.Duration.Ticks));
-            Assert.That(FaultPlan.Make(Options, canCut: false).Select(static fault => fault.Kind),
-                Has.All.AnyOf(FaultKind.Kill, FaultKind.Pause));
         });
     }
 
@@ -109,8 +90,8 @@ public sealed class ChaosRunTests
     [Test]
     public void Kill_OfAMemberThatEndedByItself_Fails()
     {
-        string[] server = ["sh", "-c", "printf '{a log line}\nno such flag\nUsage:\n' >&2; exit 3"];
-        using var member = new Member(Options with { Server = server }, MemberPlan.Make(1)[0], prefix: []);
+        ServerKind server = new("sh", "sh", ["-c", "printf '{a log line}\nno such flag\nUsage:\n' >&2; exit 3"]);
+        using var member = new Member(server, Options, MemberPlan.Make(1)[0], prefix: []);
         member.Process.Start();
         Assert.That(WaitUntilReadyAsync, Throws.TypeOf<MemberEndedException>());
         Assert.That(
@@ -126,7 +107,7 @@ public sealed class ChaosRunTests
         }
     }
 
-    private ChaosOptions Options => new() { Server = Program, Folder = _folder, Seed = 1 };
+    private ChaosOptions Options => new() { Folder = _folder, Seed = 1 };
 
     internal static string[] Program => Environment.GetEnvironmentVariable("KEELSON_PROGRAM") switch
     {
@@ -134,6 +115,8 @@ public sealed class ChaosRunTests
         _ => ["dotnet", Path.Combine(TestContext.CurrentContext.TestDirectory, "keelson.dll"), "store"],
     };
 
-    private static Task<string?> RunAsync(ChaosOptions options) =>
-        new ChaosRun(options, TestContext.Progress.WriteLine).RunAsync(CancellationToken.None);
+    internal static string Server => $"keelson={string.Join(' ', Program.Select(static word => $"\"{word}\""))}";
+
+    private static Task<ToolRun> RunAsync(string server, string options) =>
+        ToolRun.OfAsync(["chaos", "--seed=1", "--server", server, .. options.Split(' ')]);
 }

@@ -1,6 +1,6 @@
+using Keelson.Chaos.Kubernetes;
 using Keelson.Chaos.Masters.Checking;
-using Keelson.Chaos.Masters.History;
-using Keelson.Chaos.Masters.Reporting;
+using Keelson.Chaos.Reporting;
 using Keelson.Client;
 using NUnit.Framework;
 
@@ -69,11 +69,11 @@ internal sealed class ControlPlaneCheckerTests
         Check(With(At(5, 6, ObjectVerb.List, First) with { Version = version })),
         Is.EqualTo([$"Linearizable: {summary}"]));
 
-    [TestCase(20, "two changes have the version 20")]
-    [TestCase(21, "a write was carried out although its condition did not hold")]
+    [TestCase(20, "Linearizable: two changes have the version 20")]
+    [TestCase(21, "Transactions: a write was carried out although its condition did not hold")]
     public void TwoUpdatesOfOneVersion_AreNoticed(long version, string summary) => Assert.That(
         Check(new() { Calls = [Create, Update, Update with { Value = "x", Objects = [new("o", version, "x")] }] }),
-        Has.One.EqualTo($"Linearizable: {summary}"));
+        Has.One.EqualTo(summary));
 
     [Test]
     public void AWrite_OrderedBeforeAnEarlierOne_IsNoticed() => Assert.That(
@@ -119,12 +119,12 @@ internal sealed class ControlPlaneCheckerTests
 
     [TestCaseSource(nameof(WrongWatches))]
     public void AWrongWatch_IsNoticed(WatchSession watch, string summary) =>
-        Assert.That(Check(Life with { Watches = [.. Life.Watches, watch] }), Is.EqualTo([$"WatchesExact: {summary}"]));
+        Assert.That(Check(Life with { Watches = [.. Life.Watches, watch] }), Is.EqualTo([summary]));
 
     [Test]
     public void AnEventThatAllWatchesSkip_IsNoticedByItsAnswer() => Assert.That(
         Check(Life with { Watches = [Watch(5, Added, Deleted)] }),
-        Is.EqualTo(["WatchesExact: a watch skipped an event"]));
+        Is.EqualTo(["WatchCompleteness: a watch skipped an event"]));
 
     [TestCase(9, 1)]
     [TestCase(10, 0)]
@@ -137,26 +137,15 @@ internal sealed class ControlPlaneCheckerTests
             Is.EqualTo(Enumerable.Repeat("OnePerOrdinal: db-0 ran twice at once", violations)));
     }
 
-    [Test]
-    public void Report_HasTheEvidenceAsText_AndNeedsNoOtherFile()
-    {
-        RunHistory history = Life with { Unsettled = ["<script> ended"], Ended = TimeSpan.FromSeconds(9) };
-        string page = new ReportPage(history, ControlPlaneChecker.Check(history), ["m1", "m2", "m3"], seed: 7).Render();
-        Assert.That(
-            page,
-            Does.Contain("1 anomaly").And.Contain("<li>&lt;script&gt; ended").And.Contain("id=\"v1\"")
-                .And.Not.Match("<script|<link|src=|NaN"));
-    }
-
     private static IEnumerable<TestCaseData> WrongWatches() =>
     [
-        new(Watch(5, Added, Deleted), "a watch skipped an event"),
-        new(Watch(10, Deleted), "a watch skipped an event"),
-        new(Watch(10, Bookmark(20)), "a watch skipped an event"),
-        new(Watch(5, Added, Deleted, Modified), "a watch reordered events"),
-        new(Watch(5, Added, Added), "a watch repeated what it had passed"),
-        new(Watch(20, Modified, Deleted), "a watch repeated what it had passed"),
-        new(Watch(20, Bookmark(15)), "a watch repeated what it had passed"),
+        new(Watch(5, Added, Deleted), "WatchCompleteness: a watch skipped an event"),
+        new(Watch(10, Deleted), "WatchCompleteness: a watch skipped an event"),
+        new(Watch(10, Bookmark(20)), "Progress: a watch skipped an event"),
+        new(Watch(5, Added, Deleted, Modified), "WatchOrder: a watch reordered events"),
+        new(Watch(5, Added, Added), "WatchOrder: a watch repeated what it had passed"),
+        new(Watch(20, Modified, Deleted), "WatchOrder: a watch repeated what it had passed"),
+        new(Watch(20, Bookmark(15)), "Progress: a watch repeated what it had passed"),
     ];
 
     private static string[] Check(RunHistory history) =>

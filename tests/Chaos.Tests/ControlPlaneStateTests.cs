@@ -1,6 +1,6 @@
+using Keelson.Chaos.Kubernetes;
 using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Clients;
-using Keelson.Chaos.Masters.History;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 using NUnit.Framework;

@@ -1,7 +1,7 @@
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters;
 using Keelson.Chaos.Masters.Machines;
-using Keelson.Chaos.Masters.Reporting;
+using Keelson.Chaos.Reporting;
 using NUnit.Framework;
 
 namespace Keelson.Chaos.Tests;
@@ -12,8 +12,7 @@ namespace Keelson.Chaos.Tests;
 internal sealed class MastersRunTests
 {
     /// <summary>With this seed the first master, which leads, is killed, and then another one is cut off.</summary>
-    private static readonly ChaosOptions Short =
-        new() { Server = [], Folder = "", Seed = 321, Duration = TimeSpan.FromSeconds(11) };
+    private static readonly ChaosOptions Short = new() { Seed = 321, Duration = TimeSpan.FromSeconds(11) };
 
     [Test]
     public async Task Run_WithFaults_KeepsAllPromises_AndLeavesAReport()
@@ -38,7 +37,7 @@ internal sealed class MastersRunTests
         Assert.That(code, Is.Zero, string.Join('\n', lines));
         Assert.That(
             await File.ReadAllTextAsync(Path.Combine(folder, ReportPage.FileName)),
-            Does.Contain("All guarantees hold").And.Contain("class='Kill'").And.Contain("class='Isolate'"));
+            Does.Contain(">held<").And.Contain("<td>Kill").And.Contain("<td>Isolate"));
         Directory.Delete(folder, recursive: true);
     }
 

@@ -17,7 +17,7 @@ internal static class RemoteClients
 
     public static async Task CompareAsync(string server, int rounds, string root, string results)
     {
-        using var process = ServerProcess.StartFresh(ServerKind.Parse(server, mustExist: true), root);
+        using var process = ServerProcess.StartFresh(ServerKind.Parse(server), root);
         string address = $"http://{process.Client}";
         await using var ours = new RemoteStore(new RemoteStoreOptions { Endpoints = [new(address)] });
         using var theirs = new EtcdClient(

@@ -17,17 +17,14 @@ internal static class CatchUpScenario
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put");
         List<Facts> facts = Measure(values, plan);
-        Screen.Show(
+        values.Results.Show(
             $"put p99 at {Rate(values):N0}/s around the return of a follower that missed {Missed(values):N0} puts",
             ["server", "quiet us", "during us", "factor", "caught up after s"], facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "catch-up", facts);
-        Console.WriteLine($"catch-up: put p99 rises {Screen.Number(facts[1].Factor)}x on {values.B.Name}, "
-            + $"{Screen.Number(facts[0].Factor)}x on {values.A.Name}");
-        return 0;
+        values.Results.Add("catch-up", facts);
     }
 
     private static double Rate(Values values) => values.Rate > 0 ? values.Rate : DefaultRate;

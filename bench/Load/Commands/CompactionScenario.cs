@@ -14,7 +14,7 @@ internal static class CompactionScenario
     private const double WindowSecondsMin = 10;
     private static readonly Shape FillShape = new(4, 64);
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put");
         List<Facts> facts = [];
@@ -31,12 +31,10 @@ internal static class CompactionScenario
         }
 
         List<IReadOnlyList<string>> rows = values.Kinds.Select(kind => Row(kind.Name, facts)).ToList();
-        Screen.Show($"put p99 at {Rate(values):N0}/s around a compaction of {Revisions:N0} revisions (medians)",
+        values.Results.Show(
+            $"put p99 at {Rate(values):N0}/s around a compaction of {Revisions:N0} revisions (medians)",
             ["server", "quiet us", "during us", "factor"], rows);
-        ResultFile.Append(values.Results, "compaction", facts);
-        Console.WriteLine(
-            $"compaction: put p99 rises {rows[1][3]}x on {values.B.Name}, {rows[0][3]}x on {values.A.Name}");
-        return 0;
+        values.Results.Add("compaction", facts);
     }
 
     private static double Rate(Values values) => values.Rate > 0 ? values.Rate : DefaultRate;

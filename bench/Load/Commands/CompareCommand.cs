@@ -1,113 +1,110 @@
-using System.CommandLine;
 using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Reports;
-using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Commands;
 
-/// <summary>Two servers, or two clusters, in turns, A B A B, and the ratio of their medians.</summary>
-internal static class CompareCommand
+/// <summary>Loads servers in turns, A B A B, so that a slow minute of the machine hits all of them.</summary>
+internal sealed class CompareCommand(Values values, string workload) : IDisposable
 {
-    public static Command Make()
-    {
-        Option<string> workload = new("--workload") { Required = true };
-        workload.Description = string.Join(", ", WorkloadPlan.Names);
-        Command command = new("compare", "run two servers in turns and print how they relate") { workload };
-        Settings settings = new();
-        settings.AddTo(command);
-        command.SetAction(line => Run(settings.Read(line), line.GetRequiredValue(workload)));
-        return command;
-    }
+    private readonly WorkloadPlan _plan = values.Plan(workload);
+    private readonly LaunchedLoad[] _launched = [.. values.Kinds.Select(kind => new LaunchedLoad(kind, values))];
 
-    private static int Run(Values values, string workload)
+    private IReadOnlyList<ILoadTarget> Servers => values.Attached is { } attached ? new[] { attached } : _launched;
+
+    private string Title => $"{workload} {_plan.Shape}, {_plan.Keys:N0} keys of {_plan.KeyBytes}/{_plan.ValueBytes} B"
+        + (values.Client == ClientKind.Go ? ", as Go's client" : "")
+        + (values.Members > 1 ? $", {values.Members} members, through {values.Through}".ToLowerInvariant() : "");
+
+    /// <summary>Reports the medians of the rounds, and how each server relates to the first.</summary>
+    public async Task CompareAsync()
     {
-        WorkloadPlan plan = values.Plan(workload);
-        bool reuse = !plan.Make().ChangesData;
-        Dictionary<string, ClusterProcess> clusters = [];
-        (List<Measurement> A, List<Measurement> B) rounds = ([], []);
-        try
+        List<Measurement>[] rounds = [.. Servers.Select(static _ => new List<Measurement>())];
+        for (int round = 1; round <= values.Rounds; round++)
         {
-            for (int round = 1; round <= values.Rounds; round++)
+            Screen.Progress($"{Title}, round {round} of {values.Rounds}");
+            foreach ((ILoadTarget server, List<Measurement> own) in Servers.Zip(rounds))
             {
-                Screen.Progress($"{plan.Name} {plan.Shape}, round {round} of {values.Rounds}");
-                rounds.A.Add(Round(values, plan, "A" + values.A.Name, reuse ? clusters : null));
-                rounds.B.Add(Round(values, plan, "B" + values.B.Name, reuse ? clusters : null));
-            }
-        }
-        finally
-        {
-            foreach (ClusterProcess server in clusters.Values)
-            {
-                server.Dispose();
+                own.Add(await MeasureAsync(server, values.Session));
             }
         }
 
-        CompareResult result = CompareResult.Of(plan, values.Rate, (values.A.Name, values.B.Name), rounds) with
+        double?[] syncs = [.. _launched.Select(server => server.CountSyncs(_plan))];
+        CompareResult[] results =
+        [
+            .. Servers.Select((server, index) =>
+                CompareResult.Of(_plan, values.Rate, (Servers[0].Name, server.Name), (rounds[0], rounds[index])) with
+                {
+                    Members = Math.Max(values.Members, 1),
+                    Through = values.Through,
+                    Client = values.Client,
+                    SyncsPerOperationA = syncs.FirstOrDefault(),
+                    SyncsPerOperationB = syncs.ElementAtOrDefault(index),
+                }),
+        ];
+        string title = Title + (values.Rate > 0 ? $", {values.Rate:N0}/s" : ", saturated");
+        values.Results.Show(
+            title, [$"median of {values.Rounds}", .. results.Select(static each => each.B)], RowsOf(results));
+        values.Results.Costs.AddRange(results.Select(each => new CallCost(
+            title, each.B, Comparison.Median(each.RoundsB.Select(static round => round.CpuMicrosPerOperation)))));
+        foreach (CompareResult result in results.Skip(results.Length > 1 ? 1 : 0))
         {
-            Members = Members(values),
-            Through = values.Through,
-            Client = values.Client,
-        };
-        if (!reuse && result.Members == 1 && !values.IsUntraced)
-        {
-            result = result with
-            {
-                SyncsPerOperationA = CountSyncs(values, plan, values.A),
-                SyncsPerOperationB = CountSyncs(values, plan, values.B),
-            };
+            values.Results.Add(values.Members > 1 ? $"cluster-{workload}" : workload, result);
         }
-
-        Screen.Show(result);
-        ResultFile.Append(values.Results, result.Members == 1 ? plan.Name : $"cluster-{plan.Name}", result);
-        return 0;
     }
 
-    private static int Members(Values values) => Math.Max(values.Members, 1);
-
-    // A server whose data is only read keeps running between its rounds; idle it costs the other one nothing.
-    private static Measurement Round(
-        Values values, WorkloadPlan plan, string side, Dictionary<string, ClusterProcess>? clusters)
+    /// <summary>Doubles the offered load until each server has fallen behind it.</summary>
+    public async Task TraceCurveAsync()
     {
-        ServerKind kind = side[0] == 'A' ? values.A : values.B;
-        if (clusters is not null && clusters.TryGetValue(side, out ClusterProcess? running))
+        List<ILoadTarget> left = [.. Servers];
+        double end = values.Rate > 0 ? values.Rate : double.MaxValue;
+        for (double rate = Math.Min(left[0].LowestRate, end); left.Count > 0 && rate <= end; rate *= 2)
         {
-            return Measured(running, values, plan);
-        }
-
-        ClusterProcess server = ClusterProcess.StartFresh(kind, values.DataRoot, Members(values));
-        try
-        {
-            Session.Prepare(server.Target(Route.Leader), plan);
-            Measurement measurement = Measured(server, values, plan);
-            clusters?.Add(side, server);
-            return measurement;
-        }
-        finally
-        {
-            if (clusters?.ContainsKey(side) != true)
+            Screen.Progress($"{Title}, offering {rate:N0}/s");
+            foreach (ILoadTarget server in left.ToArray())
             {
-                server.Dispose();
+                Measurement round = await MeasureAsync(server, values.Session with { Rate = rate, IsPunctual = true });
+                LoadPoint point = new(Title, server.Name, rate, round);
+                values.Results.Points.Add(point);
+                if (!point.IsServed)
+                {
+                    left.Remove(server);
+                }
             }
         }
     }
 
-    private static Measurement Measured(ClusterProcess server, Values values, WorkloadPlan plan)
+    public void Dispose() => Array.ForEach(_launched, static server => server.Dispose());
+
+    private static IEnumerable<IReadOnlyList<string>> RowsOf(CompareResult[] results)
     {
-        Target target = server.Target(values.Through);
-        SessionOptions options = Session.WarmUp(target, plan, values.Session) with
+        foreach (Comparison first in results[0].Comparisons)
         {
-            CountsSystemCalls = !values.IsUntraced,
-        };
-        Measurement measurement = Session.Measure(target, plan.Make(), options);
-        Screen.Round(server.Name, measurement);
-        return measurement;
+            IEnumerable<string> others = results.Skip(1)
+                .Select(result => CellOf(result.Comparisons.FirstOrDefault(each => each.Figure == first.Figure)));
+            yield return [first.Figure, Screen.Number(first.MedianA), .. others];
+        }
+
+        if (results[0].SyncsPerOperationB is not null)
+        {
+            IEnumerable<double> syncs = results.Select(static each => each.SyncsPerOperationB ?? double.NaN);
+            yield return ["durable writes/op, by strace", .. syncs.Select(Screen.Number)];
+        }
     }
 
-    private static double? CountSyncs(Values values, WorkloadPlan plan, ServerKind kind)
+    private static string CellOf(Comparison? item) => item is null ? "" : Screen.Number(item.MedianB) + item switch
     {
-        using ClusterProcess server = ClusterProcess.StartFresh(kind, values.DataRoot, Members(values));
-        Session.Prepare(server.Target(Route.Leader), plan);
-        return Session.CountSyncs(server.Target(Route.Leader), plan.Make(), values.Session);
+        { Verdict: Verdict.Better } => $" ({Screen.Number(item.Ratio)}x better)",
+        { Verdict: Verdict.Worse } => $" ({Screen.Number(1 / item.Ratio)}x worse)",
+        _ => " (no verdict)",
+    };
+
+    private async Task<Measurement> MeasureAsync(ILoadTarget server, SessionOptions options)
+    {
+        Measurement round = await server.MeasureAsync(_plan, options);
+        Screen.Round(server.Name, round);
+        values.Results.Warnings.UnionWith(round.FindWarnings().Select(text => $"In a round of {server.Name}, {text}."));
+        return round;
     }
 }

@@ -8,15 +8,13 @@ namespace Keelson.Bench.Load.Commands;
 /// <summary>From kill -9 of a leader to the first write that the others accept.</summary>
 internal static class FailoverScenario
 {
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, kind)).ToList();
-        Screen.Show($"ms from kill -9 of the leader to the first accepted write, {values.Rounds} kills",
+        values.Results.Show(
+            $"ms from kill -9 of the leader to the first accepted write, {values.Rounds} kills",
             ["server", "p50", "p99", "most", "refused writes"], facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "failover", facts);
-        Console.WriteLine($"failover: p99 {Screen.Number(facts[1].P99)} ms on {values.B.Name}, "
-            + $"{Screen.Number(facts[0].P99)} ms on {values.A.Name}");
-        return 0;
+        values.Results.Add("failover", facts);
     }
 
     private static Facts Measure(Values values, ServerKind kind)

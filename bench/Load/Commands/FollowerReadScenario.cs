@@ -8,18 +8,15 @@ namespace Keelson.Bench.Load.Commands;
 /// <summary>What a linearizable read costs the whole cluster, at the leader and at a follower.</summary>
 internal static class FollowerReadScenario
 {
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("get");
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, plan, kind)).ToList();
-        Screen.Show($"CPU us of all members per linearizable get {plan.Shape} (medians of {values.Rounds})",
+        values.Results.Show(
+            $"CPU us of all members per linearizable get {plan.Shape} (medians of {values.Rounds})",
             ["server", "of the leader", "of a follower", "factor", "leader's part", "of one of its own"],
             facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "follower-reads", facts);
-        Console.WriteLine($"follower-reads: {Screen.Number(facts[1].Factor)}x one of the leader on {values.B.Name}, "
-            + $"{Screen.Number(facts[0].Factor)}x on {values.A.Name}; the leader's part is "
-            + $"{facts[1].LeadersPart:P0} and {facts[0].LeadersPart:P0} of one");
-        return 0;
+        values.Results.Add("follower-reads", facts);
     }
 
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind)

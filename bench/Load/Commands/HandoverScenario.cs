@@ -11,16 +11,14 @@ internal static class HandoverScenario
 {
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, kind)).ToList();
-        Screen.Show($"ms around {values.Rounds} planned changes of the leader",
+        values.Results.Show(
+            $"ms around {values.Rounds} planned changes of the leader",
             ["server", "no write accepted: p50", "p99", "slowest write: p50", "p99", "refused writes"],
             facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "handover", facts);
-        Console.WriteLine($"handover: no write accepted for {Screen.Number(facts[1].P99)} ms (p99) on "
-            + $"{values.B.Name}, {Screen.Number(facts[0].P99)} ms on {values.A.Name}");
-        return 0;
+        values.Results.Add("handover", facts);
     }
 
     private static Facts Measure(Values values, ServerKind kind)

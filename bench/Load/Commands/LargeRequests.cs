@@ -17,7 +17,7 @@ internal static class LargeRequests
     // With a million keys, etcd gives up on the request on a slow machine.
     private static readonly LargeRequest Deletion = new("deletion", "one request deletes", 500_000)
     {
-        Make = static keys => new(RpcMethod.DeleteRange, EtcdRequest.Interval(KeySpace.Prefix, keys.PrefixEnd)),
+        Make = static keys => new(RpcMethod.DeleteRange, EtcdRequest.Interval(keys.Prefix, keys.PrefixEnd)),
         // Of DeleteRangeResponse.
         Count = static reply => EtcdReply.Number(reply, 2),
     };
@@ -32,14 +32,14 @@ internal static class LargeRequests
     private static readonly LargeRequest Transaction = new(
         "long-transaction", "one transaction lists and deletes", 300_000)
     {
-        Make = static keys => new(RpcMethod.Txn, EtcdRequest.ListAndDelete(KeySpace.Prefix, keys.PrefixEnd)),
+        Make = static keys => new(RpcMethod.Txn, EtcdRequest.ListAndDelete(keys.Prefix, keys.PrefixEnd)),
         Count = static reply => EtcdReply.DeletedInside(reply),
     };
 
     private static readonly LargeRequest LongComparison = new(
         "long-comparison", "one transaction compares the values of", 1_000_000)
     {
-        Make = static keys => new(RpcMethod.Txn, EtcdRequest.CompareAndPut(KeySpace.Prefix, keys.PrefixEnd)),
+        Make = static keys => new(RpcMethod.Txn, EtcdRequest.CompareAndPut(keys.Prefix, keys.PrefixEnd)),
         Count = static reply => EtcdReply.TryTxn(reply, out EtcdReply txn) && txn.Succeeded ? int.MaxValue : 0,
     };
 
@@ -48,15 +48,15 @@ internal static class LargeRequests
     // Longer than any of the servers needs for it.
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(15);
 
-    public static int Delete(Values values) => Run(values, Deletion);
+    public static void Delete(Values values) => Run(values, Deletion);
 
-    public static int EndLease(Values values) => Run(values, LeaseEnd);
+    public static void EndLease(Values values) => Run(values, LeaseEnd);
 
-    public static int ListAndDelete(Values values) => Run(values, Transaction);
+    public static void ListAndDelete(Values values) => Run(values, Transaction);
 
-    public static int Compare(Values values) => Run(values, LongComparison);
+    public static void Compare(Values values) => Run(values, LongComparison);
 
-    private static int Run(Values values, LargeRequest request)
+    private static void Run(Values values, LargeRequest request)
     {
         string name = request.Name;
         WorkloadPlan plan = values.Plan("put") with { Keys = values.Keys > 0 ? values.Keys : request.Keys };
@@ -72,12 +72,10 @@ internal static class LargeRequests
         }
 
         List<double> medians = values.Kinds.Select(kind => SlowestOf(kind, facts)).ToList();
-        Screen.Show($"the slowest put at 500/s while {request.Does} {plan.Keys:N0} keys (medians)",
+        values.Results.Show(
+            $"the slowest put at 500/s while {request.Does} {plan.Keys:N0} keys (medians)",
             ["server", "ms"], values.Kinds.Zip(medians, (kind, ms) => new[] { kind.Name, Screen.Number(ms) }));
-        ResultFile.Append(values.Results, name, facts);
-        Console.WriteLine($"{name}: a put waits up to {Screen.Number(medians[1])} ms on {values.B.Name}, "
-            + $"{Screen.Number(medians[0])} ms on {values.A.Name}");
-        return 0;
+        values.Results.Add(name, facts);
     }
 
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind, LargeRequest request)

@@ -13,17 +13,15 @@ internal static class MemoryScenario
     // Garbage collections and checkpoints have finished by then.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(60);
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put") with { Keys = values.Keys > 0 ? values.Keys : DefaultKeys };
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, plan, kind)).ToList();
-        Screen.Show($"memory with {plan.Keys:N0} keys of {plan.KeyBytes}/{plan.ValueBytes} B",
+        values.Results.Show(
+            $"memory with {plan.Keys:N0} keys of {plan.KeyBytes}/{plan.ValueBytes} B",
             ["server", "empty MB", "loaded MB", "bytes a key", "disk MB", "load s"],
             facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "memory", facts);
-        double ratio = facts[0].LoadedMegabytes / facts[1].LoadedMegabytes;
-        Console.WriteLine($"memory: {values.B.Name} needs {Screen.Number(ratio)}x less than {values.A.Name}");
-        return 0;
+        values.Results.Add("memory", facts);
     }
 
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind)

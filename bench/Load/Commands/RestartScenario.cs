@@ -13,7 +13,7 @@ internal static class RestartScenario
     private const int DefaultKeys = 1_000_000;
     private const double DefaultRate = 1_000;
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put") with { Keys = values.Keys > 0 ? values.Keys : DefaultKeys };
         ServerProcess[] servers = values.Kinds.Select(kind => Load(values, plan, kind)).ToArray();
@@ -37,13 +37,10 @@ internal static class RestartScenario
             }
         }
 
-        Screen.Show($"seconds to ready with {plan.Keys:N0} keys (median of {values.Rounds})",
+        values.Results.Show(
+            $"seconds to ready with {plan.Keys:N0} keys (median of {values.Rounds})",
             ["server", "stop", "start after stop", "start after kill -9"], facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "restart", facts);
-        double ratio = Comparison.Median(facts[0].Crashed) / Comparison.Median(facts[1].Crashed);
-        Console.WriteLine(
-            $"restart after kill -9: {values.B.Name} is {Screen.Number(ratio)}x faster than {values.A.Name}");
-        return 0;
+        values.Results.Add("restart", facts);
     }
 
     private static ServerProcess Load(Values values, WorkloadPlan plan, ServerKind kind)

@@ -1,4 +1,5 @@
 using Keelson.Bench.Load.Driving;
+using Keelson.Bench.Load.Reports;
 using Keelson.Bench.Load.Servers;
 using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;
@@ -8,13 +9,18 @@ namespace Keelson.Bench.Load.Commands;
 /// <summary>The values given on the command line.</summary>
 internal sealed record Values
 {
-    public required ServerKind A { get; init; }
+    /// <summary>The servers that are launched; the first is the yardstick.</summary>
+    public required IReadOnlyList<ServerKind> Kinds { get; init; }
 
-    public required ServerKind B { get; init; }
+    /// <summary>A running server, in place of those.</summary>
+    public ILoadTarget? Attached { get; init; }
+
+    /// <inheritdoc cref="WorkloadPlan.IsSubset"/>
+    public bool IsSubset { get; init; }
 
     public required string DataRoot { get; init; }
 
-    public required string Results { get; init; }
+    public required BenchResults Results { get; init; }
 
     public required int KeyBytes { get; init; }
 
@@ -37,7 +43,7 @@ internal sealed record Values
     public required double Rate { get; init; }
 
     /// <summary>0 leaves it to the command.</summary>
-    public required int Members { get; init; }
+    public int Members { get; init; }
 
     public required Route Through { get; init; }
 
@@ -48,8 +54,6 @@ internal sealed record Values
     public required bool IsUntraced { get; init; }
 
     public int MembersOfCluster => Members > 0 ? Members : 3;
-
-    public IReadOnlyList<ServerKind> Kinds => [A, B];
 
     public SessionOptions Session => new()
     {
@@ -64,6 +68,7 @@ internal sealed record Values
     public WorkloadPlan Plan(string workload) => new()
     {
         Name = workload,
+        IsSubset = IsSubset,
         Shape = Shape,
         KeyBytes = KeyBytes,
         ValueBytes = ValueBytes,

@@ -11,18 +11,15 @@ internal static class VersionsScenario
     private const int Versions = 1_000_000;
     private static readonly Shape FillShape = new(4, 64);
 
-    public static int Run(Values values)
+    public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put");
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, plan, kind)).ToList();
-        Screen.Show($"server CPU us/call on one key with {Versions:N0} versions",
+        values.Results.Show(
+            $"server CPU us/call on one key with {Versions:N0} versions",
             ["server", "put: many keys", "one key", "factor", "get: many keys", "one key", "factor"],
             facts.Select(item => item.Row()));
-        ResultFile.Append(values.Results, "versions", facts);
-        Console.WriteLine($"versions: a put costs {Screen.Number(facts[1].Put.Factor)}x on {values.B.Name}, "
-            + $"{Screen.Number(facts[0].Put.Factor)}x on {values.A.Name}; a get "
-            + $"{Screen.Number(facts[1].Get.Factor)}x and {Screen.Number(facts[0].Get.Factor)}x");
-        return 0;
+        values.Results.Add("versions", facts);
     }
 
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind)

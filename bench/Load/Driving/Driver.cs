@@ -215,6 +215,7 @@ internal sealed class Driver : IStreamHandler, IDisposable
             }
 
             Loop();
+            _options.Target.Budget?.ThrowIfOver();
         }
         catch (Exception failure)
         {
@@ -228,7 +229,8 @@ internal sealed class Driver : IStreamHandler, IDisposable
         for (int index = 0; index < _options.Shape.Connections; index++)
         {
             IReadOnlyList<IPEndPoint> servers = _options.Target.EndPoints;
-            GrpcConnection connection = new(servers[index % servers.Count], this, _options.Client);
+            GrpcConnection connection =
+                new(servers[index % servers.Count], this, _options.Client, _options.Target.Credentials);
             _connections.Add(connection);
             _wantsOutput.Add(false);
             _poller.Watch(connection.Socket, index);
@@ -269,7 +271,8 @@ internal sealed class Driver : IStreamHandler, IDisposable
         long doneAt = 0;
         while (true)
         {
-            bool done = _stopping || (_options.Calls > 0 && _issued == _options.Calls);
+            bool done = _stopping || _options.Target.Budget?.IsOver == true
+                || (_options.Calls > 0 && _issued == _options.Calls);
             if (done && _busy == 0)
             {
                 return;
@@ -332,6 +335,11 @@ internal sealed class Driver : IStreamHandler, IDisposable
         }
 
         RpcMethod method = _workload.Next(tag, _message, out int length);
+        if (_options.Target.Budget is { } budget && (method == RpcMethod.Put || method == RpcMethod.Txn))
+        {
+            budget.Spend(length);
+        }
+
         slot.Due = due;
         slot.HasReply = false;
         _busy++;

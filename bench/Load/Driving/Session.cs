@@ -56,7 +56,7 @@ internal static class Session
         }
 
         Measurement own = Summarize(before, after, operations, driver.Latencies);
-        double othersSeconds = machineSeconds - own.CpuSeconds - clientSeconds;
+        double othersSeconds = server.Processes.Any() ? machineSeconds - own.CpuSeconds - clientSeconds : 0;
         return own with
         {
             ClientCpuSeconds = clientSeconds,
@@ -137,11 +137,19 @@ internal static class Session
     /// </summary>
     public static void Prepare(Target server, WorkloadPlan plan, long lease = 0)
     {
+        if (plan.IsSubset)
+        {
+            Complete(
+                server, new TxnWorkload(plan.MakeKeys(), LoadShape.Slots) { IsFilling = true }, LoadShape, plan.Keys);
+            return;
+        }
+
         BatchPutWorkload load = new(plan.MakeKeys()) { Lease = lease };
         Complete(server, load, LoadShape, load.Calls);
-        if (plan.Name is "lease" or "lease-once")
+        if (plan.NeedsLeases)
         {
-            Complete(server, new LeaseWorkload(grant: true), LoadShape, plan.Shape.Slots);
+            LeaseWorkload grants = new(grant: true) { FirstLease = plan.FirstLease };
+            Complete(server, grants, LoadShape, plan.Shape.Slots);
         }
     }
 
@@ -172,7 +180,11 @@ internal static class Session
         return operations == 0 ? null : callsPerSecond * Stopwatch.GetElapsedTime(began).TotalSeconds / operations;
     }
 
-    private static ProcessSample[] Sample(Target server) => [.. server.Processes.Select(ProcessSample.Take)];
+    private static ProcessSample[] Sample(Target server) =>
+    [
+        .. server.Members.Select(member =>
+            member.Process > 0 ? ProcessSample.Take(member.Process) : ProcessSample.Of(server.Scrape(member.EndPoint))),
+    ];
 
     private static void WarmUp(Driver driver, SessionOptions options)
     {
@@ -195,7 +207,7 @@ internal static class Session
             Thread.Sleep(Step);
             ThrowIfOver(driver);
             // Sampling allocates, and the pauses of this process's collector would count as the server's latency.
-            if (Stopwatch.GetElapsedTime(before[0].Timestamp).TotalSeconds < options.Seconds)
+            if (Stopwatch.GetElapsedTime(before[^1].Timestamp).TotalSeconds < options.Seconds)
             {
                 continue;
             }
@@ -205,7 +217,7 @@ internal static class Session
             long completed = driver.Completed;
             bool enough = now.Sum(sample => sample.CpuSeconds) - cpuSecondsBefore >= CpuSecondsMin
                 && completed - start >= OperationsMin;
-            if (enough || seconds >= options.Seconds + ExtensionSecondsMax)
+            if (enough || options.IsPunctual || seconds >= options.Seconds + ExtensionSecondsMax)
             {
                 return (now, completed);
             }

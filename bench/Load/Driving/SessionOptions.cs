@@ -17,6 +17,9 @@ internal sealed record SessionOptions
 
     public double Seconds { get; init; } = 5;
 
+    /// <summary>Whether the window ends on time, even if the CPU time is not yet precise to a percent.</summary>
+    public bool IsPunctual { get; init; }
+
     /// <summary>Warming up ends after so many seconds, or after <see cref="WarmUpOperations"/>.</summary>
     public double WarmUpSeconds { get; init; } = 5;
 

@@ -1,4 +1,6 @@
 using System.Net;
+using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
 
 namespace Keelson.Bench.Load.Driving;
 
@@ -17,7 +19,16 @@ internal sealed record Target(
     /// <summary>What the servers printed last: read when a call failed.</summary>
     public Func<string> LastLines { get; init; } = () => "";
 
+    public Credentials? Credentials { get; init; }
+
+    /// <summary>Null for servers that were started for this run.</summary>
+    public WriteBudget? Budget { get; init; }
+
+    /// <summary>Returns a member's metrics, or an empty text.</summary>
+    public Func<IPEndPoint, string> Scrape { get; init; } =
+        static member => CounterSample.Scrape(new Uri($"http://{member}"), tls: null);
+
     public IPEndPoint EndPoint => EndPoints[0];
 
-    public IEnumerable<int> Processes => Members.Select(member => member.Process);
+    public IEnumerable<int> Processes => Members.Select(member => member.Process).Where(static id => id > 0);
 }

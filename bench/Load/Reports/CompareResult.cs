@@ -1,3 +1,4 @@
+using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Servers;
 using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;
@@ -52,13 +53,13 @@ internal sealed record CompareResult
 
         List<Comparison> comparisons =
         [
-            Compare("server CPU us/op", item => item.CpuMicrosPerOperation),
             Compare("operations/s", item => item.OperationsPerSecond, lowerIsBetter: false),
             Compare("p50 us", item => item.P50Micros),
             Compare("p99 us", item => item.P99Micros),
             Compare("p99.9 us", item => item.P999Micros),
-            Compare("anonymous memory MB", item => item.AnonymousMegabytes),
         ];
+        AddWhereKnown("server CPU us/op", item => item.CpuMicrosPerOperation);
+        AddWhereKnown("anonymous memory MB", item => item.AnonymousMegabytes);
         AddWhereKnown("system calls/op", item => item.SystemCallsPerOperation);
         AddWhereKnown("wake-ups/op", item => item.WakeUpsPerOperation);
         AddWhereKnown("context switches/op", item => item.SwitchesPerOperation);

@@ -3,16 +3,19 @@ namespace Keelson.Bench.Load.Reports;
 /// <summary>One timed window on one server.</summary>
 internal sealed record Measurement
 {
+    // An idle machine's kernel threads stay below it.
+    private const double OthersShareMax = 0.05;
+
     public required double Seconds { get; init; }
 
     public required long Operations { get; init; }
 
     public required double CpuSeconds { get; init; }
 
-    public required double SystemSeconds { get; init; }
+    public double SystemSeconds { get; init; }
 
     /// <summary>The CPU time of each member, in the target's order.</summary>
-    public required IReadOnlyList<double> CpuSecondsOfMembers { get; init; }
+    public IReadOnlyList<double> CpuSecondsOfMembers { get; init; } = [];
 
     public required double P50Micros { get; init; }
 
@@ -23,7 +26,7 @@ internal sealed record Measurement
     public required double MaxMicros { get; init; }
 
     /// <summary>Bytes that the kernel charged the process with: whole pages of the cache.</summary>
-    public required double WrittenBytesPerOperation { get; init; }
+    public double WrittenBytesPerOperation { get; init; }
 
     /// <summary>Bytes that the data's device wrote, for all processes; null if unknown.</summary>
     public double? DeviceBytesPerOperation { get; init; }
@@ -56,10 +59,10 @@ internal sealed record Measurement
     /// figures are those of a busy machine.</summary>
     public double OthersShare { get; init; }
 
-    public required double AnonymousMegabytes { get; init; }
+    public double AnonymousMegabytes { get; init; }
 
     /// <summary>What the load itself cost, in this process.</summary>
-    public required double ClientCpuSeconds { get; init; }
+    public double ClientCpuSeconds { get; init; }
 
     public double ClientCpuMicrosPerOperation => ClientCpuSeconds * 1e6 / Operations;
 
@@ -71,4 +74,23 @@ internal sealed record Measurement
 
     /// <summary>How much of the CPU time was the kernel's.</summary>
     public double SystemShare => CpuSeconds == 0 ? 0 : SystemSeconds / CpuSeconds;
+
+    /// <summary>The reasons to doubt these figures.</summary>
+    public IEnumerable<string> FindWarnings()
+    {
+        if (FailedCalls > 0)
+        {
+            yield return $"{FailedCalls} calls failed, the first so: {FirstFailure}";
+        }
+
+        if (OthersShare > OthersShareMax)
+        {
+            yield return $"other programs used more than {OthersShareMax:P0} of the machine";
+        }
+
+        if (LeaderChanges > 0)
+        {
+            yield return "the leader changed, though nothing was done to any member";
+        }
+    }
 }

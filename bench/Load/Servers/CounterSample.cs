@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Security;
 using Keelson.Bench.Load.Driving;
 
 namespace Keelson.Bench.Load.Servers;
@@ -17,7 +18,7 @@ internal readonly record struct CounterSample(
 
     public static CounterSample Take(Target server)
     {
-        string[] metrics = [.. server.Members.Select(Scrape)];
+        string[] metrics = [.. server.Members.Select(member => server.Scrape(member.EndPoint))];
         string? counters = server.Members[0].Folder is { } folder ? BlockDevice.FindCounters(folder) : null;
         return new CounterSample(
             Sum(metrics, LogSyncsName),
@@ -30,18 +31,29 @@ internal readonly record struct CounterSample(
     public static double? ParseMetric(string text, string name)
     {
         string? line = text.Split('\n').FirstOrDefault(line => line.StartsWith(name + " ", StringComparison.Ordinal));
-        return line is null ? null : double.Parse(line[(name.Length + 1)..], CultureInfo.InvariantCulture);
+        return double.TryParse(line?[name.Length..], CultureInfo.InvariantCulture, out double value)
+            && double.IsFinite(value) ? value : null;
+    }
+
+    /// <summary>A server's metrics; empty if it does not serve them.</summary>
+    public static string Scrape(Uri server, SslClientAuthenticationOptions? tls)
+    {
+        SocketsHttpHandler handler = new() { SslOptions = tls ?? new(), UseProxy = false, AllowAutoRedirect = false };
+        using HttpClient http = new(handler) { Timeout = TimeSpan.FromSeconds(3) };
+        http.MaxResponseContentBufferSize = 16 << 20;
+        using HttpRequestMessage request = new(HttpMethod.Get, new Uri(server, "/metrics"));
+        try
+        {
+            using HttpResponseMessage response = http.Send(request);
+            using StreamReader reader = new(response.Content.ReadAsStream());
+            return reader.ReadToEnd();
+        }
+        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
+        {
+            return "";
+        }
     }
 
     private static double? Sum(IEnumerable<string> metrics, string name) => metrics.Aggregate(
         (double?)0, (sum, text) => sum + ParseMetric(text, name));
-
-    private static string Scrape(TargetMember server)
-    {
-        using HttpClient http = new();
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri($"http://{server.EndPoint}/metrics"));
-        using HttpResponseMessage response = http.Send(request);
-        using StreamReader reader = new(response.Content.ReadAsStream());
-        return reader.ReadToEnd();
-    }
 }

@@ -33,7 +33,10 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
         ];
     }
 
-    public string PeerScheme { get; private init; } = "http";
+    public string PeerScheme { get; init; } = "http";
+
+    /// <summary>"new", or "existing" for a member that was added to a running cluster.</summary>
+    public string State { get; init; } = "new";
 
     /// <summary>Readiness is polled on /readyz.</summary>
     public string? ReadyLine => null;
@@ -48,6 +51,7 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
         "--listen-peer-urls", $"{PeerScheme}://{Peer}",
         "--initial-advertise-peer-urls", $"{PeerScheme}://{Peer}",
         "--initial-cluster", InitialCluster,
+        "--initial-cluster-state", State,
         "--quota-backend-bytes", $"{QuotaBytes}",
         "--log-level", "warn",
     ];

@@ -41,10 +41,17 @@ internal readonly record struct ProcessSample
         };
     }
 
+    /// <summary>The CPU time that a server reports itself; not a number if it reports none.</summary>
+    public static ProcessSample Of(string metrics) => new()
+    {
+        Timestamp = Stopwatch.GetTimestamp(),
+        UserSeconds = CounterSample.ParseMetric(metrics, "process_cpu_seconds_total") ?? double.NaN,
+    };
+
     /// <summary>What several processes cost together, sampled one after the other.</summary>
     public static ProcessSample Sum(IReadOnlyList<ProcessSample> samples) => new()
     {
-        Timestamp = samples[0].Timestamp,
+        Timestamp = samples[^1].Timestamp,
         UserSeconds = samples.Sum(sample => sample.UserSeconds),
         SystemSeconds = samples.Sum(sample => sample.SystemSeconds),
         WrittenBytes = samples.Sum(sample => sample.WrittenBytes),

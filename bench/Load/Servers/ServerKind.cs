@@ -1,32 +1,56 @@
+using System.CommandLine.Parsing;
+using System.Diagnostics;
+using Keelson.Processes;
+
 namespace Keelson.Bench.Load.Servers;
 
-/// <summary>Which program to run and how to call it; both take etcd's flags.</summary>
+/// <summary>The template of the command that starts a server.</summary>
 /// <param name="Name">As in reports.</param>
-/// <param name="Arguments">The arguments that come before the common flags.</param>
+/// <param name="Arguments">They may have placeholders: see <see cref="ArgumentsFor"/>.</param>
 internal sealed record ServerKind(string Name, string Program, IReadOnlyList<string> Arguments)
 {
     /// <summary>The scheme of peer URLs: https if the flags name peer certificates.</summary>
     public string PeerScheme =>
-        Arguments.Any(flag => flag is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";
+        Arguments.Any(flag => flag.Split('=')[0] is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";
 
-    /// <summary>
-    /// "etcd", "keelson", or "name=path" for another build of either; flags may follow the path. A name that begins
-    /// with "keelson" is one of ours and gets its command.
-    /// </summary>
-    public static ServerKind Parse(string text, bool mustExist)
+    /// <summary>Reads NAME=COMMAND. No shell is involved, but double quotes keep a word together.</summary>
+    public static ServerKind Parse(string text)
     {
-        string[] parts = text.Split('=', 2);
-        string name = parts[0];
-        bool ours = name.StartsWith("keelson", StringComparison.Ordinal);
-        string[] words = parts[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        string program = parts.Length == 2 ? words[0] : ours ? "out/keelson/keelson" : ".peers/bin/etcd";
-        if (mustExist && !File.Exists(program))
+        if (text.Split('=', 2) is not [{ Length: > 0 } name, var command]
+            || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')
+            || CommandLineParser.SplitCommandLine(command).Select(Anchor).ToArray() is not [var program, .. var rest])
         {
-            string how = ours ? "make build" : "eng/peers.sh";
-            throw new FileNotFoundException($"{program} does not exist; `{how}` makes it", program);
+            throw new ArgumentException("expected a server as NAME=COMMAND, such as \"new=keelson store\"");
         }
 
-        IEnumerable<string> command = ours ? ["store"] : [];
-        return new ServerKind(name, Path.GetFullPath(program), [.. command, .. words.Skip(1)]);
+        return new ServerKind(name, program, rest);
     }
+
+    /// <summary>Fills in a member's placeholders. A template without {client} also gets etcd's flags.</summary>
+    public IEnumerable<string> ArgumentsFor(IServerPlan plan, string folder)
+    {
+        (string Name, string Value)[] values = plan is not MemberPlan member ? [] :
+        [
+            ("{name}", member.Name), ("{client}", $"{member.Client}"), ("{peer}", $"{member.Peer}"),
+            ("{cluster}", member.InitialCluster), ("{state}", member.State), ("{folder}", folder),
+            ("{data}", Path.Combine(folder, "data")),
+        ];
+        bool isWhole = Arguments.Any(static word => word.Contains("{client}", StringComparison.Ordinal));
+        return Arguments.Select(word => values.Aggregate(
+                word, static (text, each) => text.Replace(each.Name, each.Value, StringComparison.Ordinal)))
+            .Concat(isWhole ? [] : plan.Arguments(folder));
+    }
+
+    /// <summary>What the program prints for a flag such as --help; empty if it refuses the flag.</summary>
+    public string Ask(string flag)
+    {
+        IEnumerable<string> command = Arguments.TakeWhile(static word => word is not ['-' or '{', ..]);
+        ProcessResult answer =
+            Subprocess.Run(new ProcessStartInfo("timeout", ["-s", "KILL", "20", Program, .. command, flag]));
+        return answer.Succeeded ? answer.Text : "";
+    }
+
+    /// <summary>Servers run in folders of their own, where a relative path would lead nowhere.</summary>
+    private static string Anchor(string word) =>
+        word.Contains('/', StringComparison.Ordinal) && File.Exists(word) ? Path.GetFullPath(word) : word;
 }

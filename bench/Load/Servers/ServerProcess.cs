@@ -2,6 +2,8 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Bench.Load.Driving;
+using Keelson.Bench.Load.Transport;
+using Keelson.Bench.Load.Workloads;
 using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Servers;
@@ -19,7 +21,7 @@ internal sealed class ServerProcess : IDisposable
 
     private readonly ServerKind _kind;
     private readonly IServerPlan _plan;
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly List<string> _lastLines = [];
     private ChildProcess? _process;
 
@@ -84,7 +86,7 @@ internal sealed class ServerProcess : IDisposable
     /// </summary>
     public void Launch()
     {
-        ProcessStartInfo start = new(_kind.Program, [.. _kind.Arguments, .. _plan.Arguments(Folder)])
+        ProcessStartInfo start = new(_kind.Program, _kind.ArgumentsFor(_plan, Folder))
         {
             WorkingDirectory = Folder,
         };
@@ -150,7 +152,7 @@ internal sealed class ServerProcess : IDisposable
         new DirectoryInfo(Folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
 
     /// <summary>A counter of /metrics; null when the server has none of this name.</summary>
-    public double? Metric(string name) => CounterSample.ParseMetric(Get("/metrics", out _), name);
+    public double? Metric(string name) => CounterSample.ParseMetric(Target.Scrape(Client), name);
 
     public void Dispose()
     {
@@ -187,22 +189,28 @@ internal sealed class ServerProcess : IDisposable
         try
         {
             probe.Connect(Client);
-            Get("/readyz", out HttpStatusCode status);
-            return status == HttpStatusCode.OK;
+            using HttpRequestMessage request = new(HttpMethod.Get, new Uri($"http://{Client}/readyz"));
+            using HttpResponseMessage response = _http.Send(request);
+            return response.IsSuccessStatusCode || (response.StatusCode == HttpStatusCode.NotFound && AnswersRead());
         }
         catch (Exception failure) when (failure is SocketException or HttpRequestException or TaskCanceledException)
         {
-            return false;
+            return failure is HttpRequestException && AnswersRead();
         }
     }
 
-    private string Get(string path, out HttpStatusCode status)
+    /// <summary>etcd 3.4 has no /readyz, and other stores speak nothing but gRPC.</summary>
+    private bool AnswersRead()
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, new Uri($"http://{Client}{path}"));
-        using HttpResponseMessage response = _http.Send(request);
-        using StreamReader reader = new(response.Content.ReadAsStream());
-        status = response.StatusCode;
-        return reader.ReadToEnd();
+        try
+        {
+            return _plan is MemberPlan
+                && Session.Call(Target, RpcMethod.Range, EtcdRequest.Interval("/ready"u8, [])).Length > 0;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private void Keep(string line)

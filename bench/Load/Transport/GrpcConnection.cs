@@ -36,6 +36,7 @@ internal sealed class GrpcConnection : IDisposable
     private readonly Dictionary<int, StreamState> _streams = [];
     private readonly Stack<StreamState> _unused = [];
     private readonly MessageRemainder _remainder = new();
+    private readonly TlsLink? _tls;
     private byte[] _input = new byte[256 << 10];
     private int _inputStart;
     private int _inputEnd;
@@ -46,25 +47,31 @@ internal sealed class GrpcConnection : IDisposable
     private int _unflushedBytes;
     private bool _isPinging;
 
-    public GrpcConnection(IPEndPoint server, IStreamHandler handler, ClientKind client = ClientKind.Lean)
+    public GrpcConnection(
+        IPEndPoint server, IStreamHandler handler, ClientKind client = default, Credentials? credentials = null)
     {
         _client = client;
         _handler = handler;
-        _headers = new HeaderEncoder(server.ToString(), client);
-        Socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        _headers = new HeaderEncoder(server.ToString(), client, credentials);
+        Socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         Socket.Connect(server);
+        _tls = credentials?.Tls is { } tls ? new TlsLink(Socket, tls(server)) : null;
         Socket.Blocking = false;
         SendPreface();
     }
 
     public Socket Socket { get; }
 
-    public bool HasOutput => !_output.IsEmpty;
+    public bool HasOutput => !_output.IsEmpty || _tls?.HasOutput == true;
 
     /// <summary>Calls that have not ended.</summary>
     public int OpenCalls => _streams.Count;
 
-    public void Dispose() => Socket.Dispose();
+    public void Dispose()
+    {
+        _tls?.Dispose();
+        Socket.Dispose();
+    }
 
     /// <summary>False while the end of a message waits for the peer's windows: no other one may begin.</summary>
     public bool CanSend => _remainder.IsEmpty;
@@ -116,12 +123,18 @@ internal sealed class GrpcConnection : IDisposable
     public bool Flush()
     {
         _unflushedBytes = 0;
-        return _output.Flush(Socket);
+        return _tls?.Send(_output) ?? _output.Flush(Socket);
     }
 
     /// <summary>Reads once and reports what arrived.</summary>
     public void Receive()
     {
+        if (_tls is not null)
+        {
+            ReceiveDecrypted(_tls);
+            return;
+        }
+
         if (_inputEnd == _input.Length)
         {
             CompactOrGrow();
@@ -140,6 +153,22 @@ internal sealed class GrpcConnection : IDisposable
 
         _inputEnd += count;
         Parse();
+    }
+
+    /// <summary>The poller does not know of what TLS has buffered, so this reads until nothing is left.</summary>
+    private void ReceiveDecrypted(TlsLink tls)
+    {
+        while (tls.Receive() is { IsEmpty: false } bytes)
+        {
+            if (_inputEnd + bytes.Length > _input.Length)
+            {
+                CompactOrGrow();
+            }
+
+            bytes.CopyTo(_input.AsSpan(_inputEnd));
+            _inputEnd += bytes.Length;
+            Parse();
+        }
     }
 
     private void SendPreface()

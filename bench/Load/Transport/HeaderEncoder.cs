@@ -14,17 +14,16 @@ internal sealed class HeaderEncoder
     private const int TableBytesMax = 4096;
     private const int EntryOverheadBytes = 32;
 
-    // Static table indexes: ":method: POST", ":scheme: http" (RFC 7541, appendix A).
-    private static readonly byte[] Fixed = [0x80 | 3, 0x80 | 6];
-
     private readonly List<(string Name, string Value)> _table = [];
     private readonly Dictionary<string, byte[]> _blocks = new(StringComparer.Ordinal);
     private readonly string _authority;
     private readonly ClientKind _client;
+    private readonly Credentials? _credentials;
     private int _tableBytes;
 
-    public HeaderEncoder(string authority, ClientKind client = ClientKind.Lean)
+    public HeaderEncoder(string authority, ClientKind client = ClientKind.Lean, Credentials? credentials = null)
     {
+        _credentials = credentials;
         _client = client;
         _authority = authority;
     }
@@ -38,11 +37,17 @@ internal sealed class HeaderEncoder
         }
 
         int before = _table.Count;
-        List<byte> block = [.. Fixed];
+        // Static table indexes: ":method: POST", and ":scheme" with http or https (RFC 7541, appendix A).
+        List<byte> block = [0x80 | 3, (byte)(0x80 | (_credentials?.Tls is null ? 6 : 7))];
         Field(block, ":path", path);
         Field(block, ":authority", _authority);
         Field(block, "content-type", "application/grpc");
         Field(block, "te", "trailers");
+        if (_credentials?.Token is { } token)
+        {
+            Field(block, "token", token);
+        }
+
         if (_client == ClientKind.Go)
         {
             Field(block, "user-agent", "grpc-go/1.64.0");

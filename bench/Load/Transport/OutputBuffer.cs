@@ -27,6 +27,12 @@ internal sealed class OutputBuffer
         return destination;
     }
 
+    public void MoveTo(Stream stream)
+    {
+        stream.Write(_bytes.AsSpan(_start, _end - _start));
+        _start = _end = 0;
+    }
+
     /// <summary>Sends what the socket takes; true when nothing is left.</summary>
     public bool Flush(Socket socket)
     {

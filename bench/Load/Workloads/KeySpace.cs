@@ -12,13 +12,14 @@ internal sealed class KeySpace
 
     private readonly byte[] _key;
 
-    public KeySpace(int keyBytes, int valueBytes, int count)
+    public KeySpace(int keyBytes, int valueBytes, int count, string prefix = DefaultPrefix)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(keyBytes, KeyBytesMin);
         Count = count;
-        string filler = new('p', keyBytes - DefaultPrefix.Length - DigitsMax);
-        _key = Encoding.ASCII.GetBytes(DefaultPrefix + filler + new string('0', DigitsMax));
-        PrefixEnd = Encoding.ASCII.GetBytes(DefaultPrefix[..^1] + (char)(DefaultPrefix[^1] + 1));
+        string filler = new('p', Math.Max(0, keyBytes - prefix.Length - DigitsMax));
+        _key = Encoding.ASCII.GetBytes(prefix + filler + new string('0', DigitsMax));
+        Prefix = Encoding.ASCII.GetBytes(prefix);
+        PrefixEnd = Encoding.ASCII.GetBytes(prefix[..^1] + (char)(prefix[^1] + 1));
         Value = new byte[valueBytes];
         // Not zeros: a server that compresses or recognises them would look better than it is.
         new Random(1).NextBytes(Value);
@@ -30,7 +31,7 @@ internal sealed class KeySpace
 
     public byte[] Value { get; }
 
-    public static ReadOnlySpan<byte> Prefix => "/registry/pods/default/"u8;
+    public byte[] Prefix { get; }
 
     /// <summary>The first key after all keys with the prefix.</summary>
     public byte[] PrefixEnd { get; }

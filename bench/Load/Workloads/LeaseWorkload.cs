@@ -5,8 +5,6 @@ namespace Keelson.Bench.Load.Workloads;
 /// <summary>Each slot keeps one lease alive, over a stream of its own or a new one each time.</summary>
 internal sealed class LeaseWorkload : IWorkload
 {
-    /// <summary>The client chooses the ids, so that the grant and keep-alive workloads need no shared state.</summary>
-    private const long FirstLease = 0x4b65656c;
     private const int TimeToLiveSeconds = 3_600;
 
     private readonly bool _grant;
@@ -23,6 +21,8 @@ internal sealed class LeaseWorkload : IWorkload
     public bool ChangesData => true;
 
     public bool CancelsStreams { get; init; }
+
+    public required long FirstLease { get; init; }
 
     public int RequestBytesMax => EtcdRequest.OverheadBytesMax;
 

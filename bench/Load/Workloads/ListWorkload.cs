@@ -41,7 +41,7 @@ internal sealed class ListWorkload : IWorkload
     {
         ref Cursor cursor = ref _cursors[slot];
         Page page = new(_pageKeys, cursor.Revision, _pageKeys == 0);
-        ReadOnlySpan<byte> from = _pageKeys == 0 || cursor.Next == 0 ? KeySpace.Prefix : KeyAfter(cursor.Next - 1);
+        ReadOnlySpan<byte> from = _pageKeys == 0 || cursor.Next == 0 ? _keys.Prefix : KeyAfter(cursor.Next - 1);
         length = EtcdRequest.List(message, from, _keys.PrefixEnd, page);
         return RpcMethod.Range;
     }

@@ -12,6 +12,7 @@ internal sealed class TxnWorkload : IWorkload
     private readonly Random _random = new(4);
     private readonly long[] _modRevisions;
     private readonly int[] _keyOfSlot;
+    private int _next;
 
     public TxnWorkload(KeySpace keys, int slots)
     {
@@ -19,6 +20,9 @@ internal sealed class TxnWorkload : IWorkload
         _modRevisions = new long[keys.Count];
         _keyOfSlot = new int[slots];
     }
+
+    /// <summary>Whether it creates each key in turn.</summary>
+    public bool IsFilling { get; init; }
 
     public string Name => "txn";
 
@@ -28,7 +32,7 @@ internal sealed class TxnWorkload : IWorkload
 
     public RpcMethod Next(int slot, Span<byte> message, out int length)
     {
-        int number = _random.Next(_keys.Count);
+        int number = IsFilling ? _next++ : _random.Next(_keys.Count);
         _keyOfSlot[slot] = number;
         length = EtcdRequest.GuardedPut(message, _keys.Key(number), _keys.Value, _modRevisions[number]);
         return RpcMethod.Txn;

@@ -51,7 +51,7 @@ internal sealed class WatchWorkload : IWorkload
     public bool Accept(int slot, ReadOnlySpan<byte> reply) => EtcdReply.TryHeader(reply, out _);
 
     public int OpenWatch(int index, Span<byte> message) =>
-        EtcdRequest.Watch(message, KeySpace.Prefix, _keys.PrefixEnd);
+        EtcdRequest.Watch(message, _keys.Prefix, _keys.PrefixEnd);
 
     public int AcceptWatch(ReadOnlySpan<byte> message, out long started)
     {

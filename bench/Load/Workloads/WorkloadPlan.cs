@@ -22,10 +22,20 @@ internal sealed record WorkloadPlan
 
     public int WatchStreams { get; init; } = 100;
 
+    public string Prefix { get; init; } = KeySpace.DefaultPrefix;
+
+    /// <summary>The client chooses the ids, so that the grant and keep-alive workloads need no shared state.</summary>
+    public long FirstLease { get; init; } = 0x4b65656c;
+
+    /// <summary>Whether the server may take no other writes than those of Kubernetes.</summary>
+    public bool IsSubset { get; init; }
+
+    public bool NeedsLeases => Name is "lease" or "lease-once";
+
     /// <summary>The default number of keys, which is higher for lists and counts.</summary>
     public static int DefaultKeys(string name) => name is "list" or "count" ? 1_000_000 : 10_000;
 
-    public KeySpace MakeKeys() => new(KeyBytes, ValueBytes, Keys);
+    public KeySpace MakeKeys() => new(KeyBytes, ValueBytes, Keys, Prefix);
 
     public IWorkload Make()
     {
@@ -39,8 +49,8 @@ internal sealed record WorkloadPlan
             "list" => new ListWorkload(keys, ListPageKeys, Shape.Slots),
             "count" => new ListWorkload(keys, 0, Shape.Slots),
             "watch" => new WatchWorkload(keys, WatchStreams),
-            "lease" => new LeaseWorkload(grant: false),
-            "lease-once" => new LeaseWorkload(grant: false) { CancelsStreams = true },
+            "lease" => new LeaseWorkload(grant: false) { FirstLease = FirstLease },
+            "lease-once" => new LeaseWorkload(grant: false) { FirstLease = FirstLease, CancelsStreams = true },
             "mixed" => new MixedWorkload(keys, Shape.Slots),
             _ => throw new ArgumentException($"there is no workload \"{Name}\"; there are {string.Join(", ", Names)}"),
         };

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Servers;
 

@@ -1,4 +1,4 @@
-using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Kubernetes;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;

@@ -1,5 +1,5 @@
 using Keelson.Chaos.Faults;
-using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Kubernetes;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.NodeAgent.Runtime;
 
@@ -29,7 +29,8 @@ internal sealed class RuntimeObserver(IReadOnlyList<NodeRuntime> runtimes, RunCl
             List<ContainerSpan> running = [];
             foreach (NodeRuntime runtime in runtimes)
             {
-                running.AddRange(await Polling.TryAsync(cancellation => PollAsync(runtime, cancellation)) ?? []);
+                running.AddRange(
+                    await Polling.TryAsync(timeout => NodeRuntime.AskAsync(() => PollAsync(runtime, timeout))) ?? []);
             }
 
             _running = running;

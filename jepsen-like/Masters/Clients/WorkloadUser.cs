@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Client;

@@ -1,5 +1,5 @@
 using Keelson.Chaos.Faults;
-using Keelson.Chaos.Masters.History;
+using Keelson.Chaos.Reporting;
 using Keelson.Etcd;
 using Keelson.Objects.CoordinationV1;
 

@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Kubernetes;
 using Keelson.Chaos.Servers;
 using Keelson.Client;
 using Keelson.Client.Connections;
@@ -12,7 +14,7 @@ using Keelson.Rpc;
 namespace Keelson.Chaos.Masters.Machines;
 
 /// <summary>A master and the clients that call it.</summary>
-internal sealed class MasterMachine : IDisposable
+internal sealed class MasterMachine : IApiServer, IDisposable
 {
     private static readonly EtcdCallOptions NoRetry =
         new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(2) };

@@ -1,3 +1,4 @@
+using Keelson.Chaos.Faults;
 using Keelson.Chaos.Servers;
 using Keelson.NodeAgent.Cri;
 
@@ -96,13 +97,26 @@ internal sealed class NodeRuntime : IDisposable
     /// <summary>Its containers go on.</summary>
     public void KillDaemon() => _daemon.Kill();
 
+    /// <summary>Reports a runtime's failure as one that <see cref="Polling"/> expects.</summary>
+    public static async Task<T> AskAsync<T>(Func<Task<T>> call)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (Keelson.NodeAgent.Runtime.RuntimeException failure)
+        {
+            throw new IOException(failure.Message, failure);
+        }
+    }
+
     public Task StartDaemonAsync()
     {
         _daemon.Start();
         return Polling.UntilAsync($"{_daemon.Name} answers", async cancellation =>
         {
             _daemon.RequireRunning();
-            return await Cri.StatusAsync(cancellation) is not null;
+            return await AskAsync(async () => await Cri.StatusAsync(cancellation) is not null);
         });
     }
 

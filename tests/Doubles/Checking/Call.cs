@@ -16,6 +16,12 @@ internal sealed record Call(long Number, int Client, Operation Request, long Inv
 
     public long EndedAt { get; set; } = Never;
 
+    /// <summary>The real server that was called. The call's times are then ticks since the start of the run.</summary>
+    public string? Server { get; init; }
+
+    /// <summary>Why that server gave no result.</summary>
+    public string Error { get; set; } = "";
+
     public CallOutcome Outcome { get; set; }
 
     /// <summary>Set if the call was answered.</summary>
@@ -37,7 +43,10 @@ internal sealed record Call(long Number, int Client, Operation Request, long Inv
     {
         string end = Returned == Never ? "…" : $"{Returned}";
         object? result = Outcome == CallOutcome.Answered ? Result : Outcome;
-        return $"#{Number} client {Client} [{Invoked}, {end}] {Request} -> {result}"
+        string head = Server is null
+            ? $"#{Number} client {Client} [{Invoked}, {end}]"
+            : $"{Invoked / 1e7:0.000} to {(Returned == Never ? end : $"{Returned / 1e7:0.000}")} s at {Server}:";
+        return $"{head} {Request} -> {result}"
             + (PlacedRevision == 0 ? "" : $" placed @{PlacedRevision}");
     }
 }

@@ -12,8 +12,10 @@ internal static class CompactionOrder
     private const long Nothing = -1;
 
     /// <summary>Describes a contradiction; null if there is none.</summary>
-    public static string? Check(IReadOnlyList<Call> calls) =>
-        CheckRealTime(calls) ?? CheckRevisionOrder(calls) ?? CheckCeiling(calls) ?? CheckOnce(calls);
+    /// <param name="isShared">Whether others may have compacted too.</param>
+    public static string? Check(IReadOnlyList<Call> calls, bool isShared = false) =>
+        CheckRealTime(calls) ?? CheckRevisionOrder(calls) ?? (isShared ? null : CheckCeiling(calls))
+        ?? CheckOnce(calls);
 
     /// <summary>A proven revision or compact revision must be visible to all calls that begin later.</summary>
     private static string? CheckRealTime(IReadOnlyList<Call> calls)

@@ -29,14 +29,16 @@ internal static class RevisionOrder
             return $"{nowhere}\nhas no revision";
         }
 
-        return CheckRealTime(placed) ?? Replay(placed) ?? CompactionOrder.Check(calls);
+        return FindStale(placed) is var (stale, newer)
+            ? $"{stale}\nis older than what was finished before it began:\n{newer}"
+            : Replay(placed) ?? CompactionOrder.Check(calls);
     }
 
     /// <summary>
     /// A call must see all calls that ended before it began, and a write must have a higher revision than them. It
     /// follows that nothing is seen before its write began.
     /// </summary>
-    private static string? CheckRealTime(List<Call> placed)
+    internal static (Call Stale, Call? Newer)? FindStale(List<Call> placed)
     {
         List<Call> ends = [.. placed.Where(call => call.Returned != Call.Never).OrderBy(call => call.Returned)];
         Call? newest = null;
@@ -55,7 +57,7 @@ internal static class RevisionOrder
             long least = (newest?.Revision ?? 0) + (IsKnownChange(call) ? 1 : 0);
             if (call.Revision < least && (!mayBeOld || IsKnownChange(call)))
             {
-                return $"{call}\nis older than what was finished before it began:\n{newest}";
+                return (call, newest);
             }
         }
 

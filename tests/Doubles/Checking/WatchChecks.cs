@@ -205,7 +205,7 @@ internal static class WatchChecks
     /// <summary>
     /// The events that a watch wants. A long run has many short watches, so this bisects for the start revision.
     /// </summary>
-    private static IEnumerable<WatchEvent> Owed(WatchLog log, IReadOnlyList<WatchEvent> all)
+    internal static IEnumerable<WatchEvent> Owed(WatchLog log, IReadOnlyList<WatchEvent> all)
     {
         int first = 0;
         for (int end = all.Count; first < end;)
@@ -224,7 +224,7 @@ internal static class WatchChecks
         return Enumerable.Range(first, all.Count - first).Select(index => all[index]).Where(log.Wants);
     }
 
-    private static string? NeedlesslyCompacted(WatchLog log, List<WatchEvent> came)
+    internal static string? NeedlesslyCompacted(WatchLog log, List<WatchEvent> came)
     {
         long next = came.Count == 0 ? log.Start : came[^1].KeyValue.ModRevision + 1;
         return log.Items.OfType<WatchItem.Compacted>().Any(item => next >= item.CompactRevision)

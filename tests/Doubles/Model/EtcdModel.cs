@@ -45,6 +45,9 @@ public sealed partial class EtcdModel
     /// <summary>Begins a batch at this cluster time.</summary>
     public void BeginBatch(long time) => Time = Math.Max(Time, time);
 
+    /// <summary>Passes over revisions that changed only keys which the model does not know.</summary>
+    public void SkipTo(long revision) => Revision = Math.Max(Revision, revision);
+
     /// <summary>Expires leases after a batch's requests.</summary>
     public void EndBatch() => Expire();
 

@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# The store without and with some flags, in which {folder} is a member's own
+# FLAGS='--peer-auto-tls' MEMBERS=1 ROUNDS=5 SECONDS=3 ONLY=word
+source "$(dirname "$0")/../lib.sh"
+
+[ -n "${FLAGS:-}" ] || fail "expected the flags to compare, as in FLAGS='--peer-auto-tls'"
+find_program
+servers=("without=$program store" "with=$program store $FLAGS")
+compare put get --members "${MEMBERS:-1}"
+paced --members "${MEMBERS:-1}"
+finish

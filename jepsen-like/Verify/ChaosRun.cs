@@ -1,0 +1,191 @@
+using Keelson.Chaos.Checking;
+using Keelson.Chaos.Clients;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Reporting;
+using Keelson.Chaos.Servers;
+using Keelson.Chaos.Targets;
+
+namespace Keelson.Chaos;
+
+/// <summary>Runs clients and faults against a target, and checks the history however the run ends.</summary>
+internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord run)
+{
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WithoutFaults = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LeaderInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
+
+    private readonly RunClock _clock = new(Console.WriteLine);
+    private readonly Random _random = new(options.Seed);
+    private readonly List<FaultRecord> _faults = [];
+    private readonly List<LeaderSample> _leaders = [];
+    private bool _hasFaults;
+    private bool _hasRoles;
+    private int _survived;
+
+    private bool IsTimed => options.Duration > TimeSpan.Zero;
+
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var watching = new CancellationTokenSource();
+        IChaosWorkload workload = target.CreateWorkload(options, _clock);
+        (Task calls, Task watches) = await workload.StartAsync(calling.Token, watching.Token);
+        Task following = FollowAsync(workload, calling.Token);
+        List<Anomaly> anomalies = [];
+        await run.TryAsync(DriveAsync, stopping);
+        await calling.CancelAsync();
+        await watching.CancelAsync();
+        await Task.WhenAll(calls, watches, following);
+
+        _clock.Log($"checking {workload.CallCount:N0} calls");
+        Findings findings = workload.Check();
+        findings.Anomalies.AddRange(anomalies);
+        if (_hasFaults)
+        {
+            findings.Cover(Guarantee.Converges, null, (_survived, 1, _survived == 1 ? "fault" : "faults"));
+        }
+
+        run.Add(ChaosRecord.Of(target.Name, findings, _faults, _leaders));
+        if (findings.Shortfall is { } shortfall && !stopping.IsCancellationRequested)
+        {
+            throw new InvalidOperationException($"{target.Name}: {shortfall}");
+        }
+
+        async Task DriveAsync()
+        {
+            try
+            {
+                await CauseFaultsAsync(stopping);
+                await WaitUntilWholeAsync(stopping);
+                await calling.CancelAsync();
+                await calls;
+                await workload.WaitForFinalWriteAsync(stopping);
+                await target.ExamineAsync();
+            }
+            catch (Exception failure) when (failure is MemberEndedException or TimeoutException)
+            {
+                string after = _faults.Count > 0 ? $" after {_faults[^1].Kind}" : "";
+                anomalies.Add(new(Guarantee.Converges, _clock.Now, $"no recovery{after}", [failure.Message]));
+            }
+        }
+    }
+
+    /// <summary>A round has each fault once at each aim, in an order that the seed determines.</summary>
+    private async Task CauseFaultsAsync(CancellationToken stopping)
+    {
+        await Task.Delay(2 * Rest, stopping);
+        _hasRoles = target.Members.Count > 1 && (_leaders.Count > 0 || await target.FindLeaderAsync() is not null);
+        (FaultRecipe Recipe, Aim Aim)[] round =
+        [
+            .. from recipe in target.ListFaults(options, _clock)
+               from aim in target.Members.Count > 1 ? options.Aims : [Aim.Leader]
+               where aim != Aim.Majority || recipe.MayOverlap
+               select (recipe, aim),
+        ];
+        _hasFaults = round.Length > 0;
+        if (!_hasFaults)
+        {
+            run.Note($"{target.Name} gets no faults, so the guarantees are checked only in calm.");
+            TimeSpan left = (IsTimed ? options.Duration : WithoutFaults) - _clock.Now;
+            await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, stopping);
+            return;
+        }
+
+        int total = options.Rounds * round.Length;
+        for (int done = 0; IsTimed ? _clock.Now < options.Duration : done < total; done++)
+        {
+            if (done % round.Length == 0)
+            {
+                _random.Shuffle(round);
+            }
+
+            (FaultRecipe recipe, Aim aim) = round[done % round.Length];
+            await StrikeAsync(recipe, aim, IsTimed ? $"{done + 1}" : $"{done + 1} of {total}", stopping);
+        }
+    }
+
+    private async Task StrikeAsync(FaultRecipe recipe, Aim aim, string number, CancellationToken stopping)
+    {
+        // A timed run also hits members that are still recovering, but never those of somebody else.
+        var random = new Random(_random.Next());
+        bool isHasty = IsTimed && recipe.MayOverlap && target is LaunchedStore;
+        if (!isHasty)
+        {
+            await WaitUntilWholeAsync(stopping);
+        }
+
+        await recipe.PrepareAsync();
+        Strike strike = await AimAsync(aim, random, stopping);
+        stopping.ThrowIfCancellationRequested();
+        string role = _hasRoles || aim == Aim.Majority ? $"{aim}".ToLowerInvariant() : "member";
+        var fault = new FaultRecord(
+            recipe.Name, role, [.. strike.Members.Select(at => target.Members[at])], _clock.Now.TotalSeconds);
+        _faults.Add(fault);
+        _clock.Log($"fault {number}: {fault.Kind} at the {role} {string.Join(", ", fault.Members)}");
+        fault.Remark = await recipe.RunAsync(strike, stopping);
+        fault.To = _clock.Now.TotalSeconds;
+        if (fault.Remark.Length > 0)
+        {
+            _clock.Log($"  {fault.Remark}");
+        }
+
+        if (!isHasty)
+        {
+            await WaitUntilWholeAsync(stopping);
+        }
+
+        await Task.Delay(isHasty ? 3 * random.NextDouble() * Rest : Rest, stopping);
+        fault.Until = _clock.Now.TotalSeconds;
+    }
+
+    private async Task<Strike> AimAsync(Aim aim, Random random, CancellationToken stopping)
+    {
+        int[] order = [.. Enumerable.Range(0, target.Members.Count)];
+        random.Shuffle(order);
+        int? leader = null;
+        if (_hasRoles && aim != Aim.Majority)
+        {
+            await Polling.UntilAsync(
+                "one of the members leads",
+                async _ => (leader = await target.FindLeaderAsync()) is not null,
+                options.Patience,
+                stopping);
+        }
+
+        order = [.. order.OrderBy(member => (member == leader) != (aim == Aim.Leader))];
+        int count = aim == Aim.Majority ? random.Next((order.Length / 2) + 1, order.Length + 1) : 1;
+        TimeSpan length = options.FaultLength * (IsTimed ? random.NextDouble() : 1);
+        return new Strike(order[..count], order[count % order.Length], length, random);
+    }
+
+    private async Task WaitUntilWholeAsync(CancellationToken stopping)
+    {
+        foreach ((int member, string name) in target.Members.Index())
+        {
+            await Polling.UntilAsync($"{name} serves", _ => target.ServesAsync(member), options.Patience, stopping);
+        }
+
+        _survived = _faults.Count;
+    }
+
+    /// <summary>Notes who leads, and shows that the run is alive.</summary>
+    private async Task FollowAsync(IChaosWorkload workload, CancellationToken stopping)
+    {
+        for (TimeSpan next = ProgressInterval; await Polling.SleepAsync(LeaderInterval, stopping);)
+        {
+            TimeSpan now = _clock.Now;
+            string leader = await target.FindLeaderAsync() is { } at ? target.Members[at] : "";
+            if (leader != (_leaders.LastOrDefault()?.Master ?? ""))
+            {
+                _leaders.Add(new LeaderSample("store", leader, now));
+            }
+
+            if (now > next)
+            {
+                next += ProgressInterval;
+                _clock.Log($"{workload.CallCount:N0} calls to {target.Name}");
+            }
+        }
+    }
+}

@@ -1,0 +1,189 @@
+using Keelson.Chaos.Clients;
+using Keelson.Simulation.Model;
+
+namespace Keelson.Chaos.Checking;
+
+/// <summary>
+/// Replays calls on the model of etcd in the order of their revisions, and compares that order with real time. Others
+/// may write to the store, so revisions have gaps; but nobody else writes the run's keys.
+/// </summary>
+/// <param name="first">The store's revision before the run.</param>
+/// <param name="isSubset">Whether only the fields that Kubernetes reads are compared.</param>
+internal sealed class StoreChecker(
+    IReadOnlyList<Call> calls, IReadOnlyList<RecordedWatch> watches, long first, bool isSubset)
+{
+    private readonly Dictionary<long, Call> _causes = [];
+
+    public EtcdModel Model { get; } = new();
+
+    /// <summary>The model has all changes up to this revision. Nothing after it is judged.</summary>
+    public long Horizon { get; private set; } = long.MaxValue;
+
+    public static string? FindRefusal(IEnumerable<Call> calls) =>
+        calls.FirstOrDefault(static call => call.Outcome == CallOutcome.Refused)?.Error;
+
+    public Call? CauseOf(long revision) => _causes.GetValueOrDefault(revision);
+
+    public KeyValue? Relevant(KeyValue? found) => isSubset && found is not null ? found with { Version = 0 } : found;
+
+    public void Check(Findings findings)
+    {
+        PlaceUnanswered();
+        FindHorizon(findings);
+        List<Call> placed = [.. calls.Where(static call => call.Succeeded || call.Revision > 0)];
+        if (RevisionOrder.FindStale(placed) is var (stale, newer))
+        {
+            findings.Anomalies.Add(Anomaly.Of(
+                Guarantee.Linearizable, "a call is older than one that finished before it began", newer, stale));
+        }
+        else if (CompactionOrder.Check(calls, isShared: true) is { } text)
+        {
+            findings.Anomalies.Add(
+                new Anomaly(Guarantee.Linearizable, null, "a call contradicts the revisions kept", text.Split('\n')));
+        }
+
+        findings.Anomalies.AddRange(placed
+            .OrderBy(static call => (call.Revision, !RevisionOrder.IsKnownChange(call)))
+            .TakeWhile(call => call.Revision <= Horizon).Select(Replay).OfType<Anomaly>());
+        Call[] judged = [.. placed.Where(call => call.Succeeded && call.Revision <= Horizon)];
+        Call[] conditional = [.. judged.Where(static call => call.Request is Operation.Txn { Compares.Count: > 0 })];
+        findings.Cover(
+            Guarantee.Linearizable,
+            FindRefusal(calls.Where(static call => call.Request is Operation.Range or Operation.Put)),
+            (judged.Count(static call => call.Request is Operation.Range { Serializable: false }), 50, "reads"),
+            (judged.Count(RevisionOrder.IsKnownChange), 50, "writes"));
+        findings.Cover(
+            Guarantee.Transactions,
+            FindRefusal(calls.Where(static call => call.Request is Operation.Txn)),
+            [
+                (conditional.Count(static call => call.Result!.Succeeded), 10, "conditions met"),
+                (conditional.Count(static call => !call.Result!.Succeeded), 10, "unmet"),
+                .. isSubset ? [] : new[]
+                {
+                    (judged.Count(static call => call.Request is Operation.Txn { Success.Count: > 1 }), 10, "of two keys"),
+                },
+            ]);
+    }
+
+    private static IEnumerable<KeyValue> KeysIn(OperationResult? result) =>
+        result is null ? [] : result.KeyValues.Concat(result.Responses.SelectMany(KeysIn));
+
+    private static IEnumerable<string> ValuesOf(Operation request) => request switch
+    {
+        Operation.Put put => [put.Value],
+        Operation.Txn txn => txn.Success.SelectMany(ValuesOf),
+        _ => [],
+    };
+
+    private IEnumerable<Call> FindUnplaced() => calls.Where(static call =>
+        call is { Outcome: CallOutcome.Unknown, PlacedRevision: 0, Request: Operation.Put or Operation.Txn });
+
+    /// <summary>Each value is written once, so any event or read of it shows when its write took effect.</summary>
+    private void PlaceUnanswered()
+    {
+        IEnumerable<WatchEvent> events = watches.SelectMany(static watch => watch.Log.Changes);
+        KeyValue[] written =
+        [
+            .. events.Where(static change => !change.Deleted).Select(static change => change.KeyValue)
+                .Concat(calls.SelectMany(static call => KeysIn(call.Result))).DistinctBy(static found => found.Value),
+        ];
+        var revisions = written.ToDictionary(static found => found.Value, static found => found.ModRevision);
+        foreach (Call call in FindUnplaced())
+        {
+            call.PlacedRevision = ValuesOf(call.Request).Max(value => (long?)revisions.GetValueOrDefault(value)) ?? 0;
+        }
+
+        // Kubernetes' deletion has no value, but names the revision that it ends. The earliest fits the most orders.
+        HashSet<long> explained = [.. calls.Where(RevisionOrder.IsKnownChange).Select(static call => call.Revision)];
+        foreach (KeyValue gone in events.Where(change => isSubset && change.Deleted)
+            .Select(static change => change.KeyValue).Where(gone => explained.Add(gone.ModRevision)))
+        {
+            long? ended = written.Where(found => found.Key == gone.Key && found.ModRevision < gone.ModRevision)
+                .Max(static found => (long?)found.ModRevision);
+            Call? cause = FindUnplaced().FirstOrDefault(call =>
+                call.Request is Operation.Txn { Compares: [var wanted], Success: [Operation.DeleteRange] }
+                && wanted.Key == gone.Key && wanted.Number == ended);
+            cause?.PlacedRevision = gone.ModRevision;
+        }
+    }
+
+    /// <summary>A write without an answer may hide in revisions that no watch of all keys has covered.</summary>
+    private void FindHorizon(Findings findings)
+    {
+        if (FindUnplaced().FirstOrDefault() is not { } doubtful)
+        {
+            return;
+        }
+
+        Horizon = calls.Where(call => call.Returned < doubtful.Invoked).Select(static call => call.Revision)
+            .Append(first).Max();
+        foreach (WatchLog log in watches.Select(static watch => watch.Log).Where(static log => log.Key.Length == 0)
+            .OrderBy(static log => log.Start).TakeWhile(log => log.Start <= Horizon + 1))
+        {
+            Horizon = Math.Max(Horizon, log.Changes.LastOrDefault()?.KeyValue.ModRevision ?? 0);
+        }
+
+        if (calls.Count(call => call.Revision > Horizon && RevisionOrder.IsKnownChange(call)) is > 0 and var left)
+        {
+            findings.Shortfall = $"the last {left:N0} writes were not replayed: no watch covered revision "
+                + $"{Horizon + 1}, in which a write without an answer may have happened";
+        }
+    }
+
+    private Anomaly? Replay(Call call)
+    {
+        bool isChange = RevisionOrder.IsKnownChange(call);
+        if (isChange && !_causes.TryAdd(call.Revision, call))
+        {
+            Horizon = call.Revision - 1;
+            return Anomaly.Of(Guarantee.Linearizable, "two writes have one revision", _causes[call.Revision], call);
+        }
+
+        if (call.Request is Operation.Compact)
+        {
+            return null;
+        }
+
+        Model.SkipTo(call.Revision - (isChange ? 1 : 0));
+        OperationResult expected = Model.Apply(call.Request);
+        if (expected.Revision == call.Revision && (call.Result is null || Relevant(expected) == Relevant(call.Result)))
+        {
+            return null;
+        }
+
+        // From here on the model and the server have different states, and every call would look wrong.
+        Horizon = call.Revision - 1;
+        KeyValue[] due = [.. KeysIn(Relevant(expected))];
+        KeyValue[] came = [.. KeysIn(Relevant(call.Result ?? new()))];
+        string? key = due.Except(came).Concat(came.Except(due)).FirstOrDefault()?.Key;
+        long at = call.Request is Operation.Range { Revision: > 0 } past ? past.Revision : call.Revision;
+        Call? last = Model.Changes.Where(change => change.KeyValue.Key == key && change.Revision <= at)
+            .Select(change => CauseOf(change.Revision)).LastOrDefault(cause => !ReferenceEquals(cause, call));
+        (Guarantee broken, string summary) = call.Request is Operation.Txn
+            && expected.Succeeded != (call.Result?.Succeeded ?? true)
+                ? (Guarantee.Transactions, "a transaction took the wrong branch")
+                : last is { Request: Operation.Txn { Success.Count: > 1 } } && WasSeenInPart(last, key)
+                    ? (Guarantee.Transactions, "a transaction was applied in part")
+                    : (Guarantee.Linearizable, "a response is not the state at its revision");
+        return Anomaly.Of(broken, summary, last, call, $"expected: {expected}");
+    }
+
+    /// <summary>Whether watches have had events of a transaction, but none for this key.</summary>
+    private bool WasSeenInPart(Call transaction, string? key)
+    {
+        string[] seen =
+        [
+            .. from watch in watches
+               from change in watch.Log.Changes
+               where change.KeyValue.ModRevision == transaction.Revision
+               select change.KeyValue.Key,
+        ];
+        return seen.Length > 0 && !seen.Contains(key);
+    }
+
+    private OperationResult Relevant(OperationResult result) => !isSubset ? result : result with
+    {
+        KeyValues = [.. result.KeyValues.Select(found => Relevant(found)!)],
+        Responses = [.. result.Responses.Select(inner => new OperationResult { KeyValues = Relevant(inner).KeyValues })],
+    };
+}

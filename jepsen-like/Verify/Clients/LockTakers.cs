@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using Keelson.Chaos.Checking;
+using Keelson.Chaos.Faults;
+using Keelson.Etcd;
+using Keelson.Rpc;
+using Keelson.Simulation.Model;
+
+namespace Keelson.Chaos.Clients;
+
+/// <summary>Clients that want one lock. A lock excludes others only while its lease lives, so no more is asked.</summary>
+internal sealed class LockTakers(
+    IReadOnlyList<MemberCalls> members, Recorder recorder, OwnLeases leases, RunClock clock)
+{
+    public const string KeyPrefix = "lock/";
+
+    private const string Service = "v3lockpb.Lock";
+    private const int Takers = 3;
+    private const int TtlSeconds = 10;
+
+    private static readonly TimeSpan HoldingTime = TimeSpan.FromMilliseconds(60);
+
+    private readonly ConcurrentQueue<Turn> _turns = [];
+    private string? _refusal;
+
+    public Task RunAsync(CancellationToken stopping) =>
+        Task.WhenAll(Enumerable.Range(0, Takers).Select(number => TakeTurnsAsync(number, stopping)));
+
+    public void Check(Findings findings)
+    {
+        Turn[] turns = [.. _turns.OrderBy(static turn => turn.From)];
+        (Turn First, Turn Second)[] pairs = [.. turns.Zip(turns.Skip(1))];
+        findings.Anomalies.AddRange(pairs.Where(static pair => pair.Second.From < pair.First.To).Select(static pair =>
+            new Anomaly(
+                Guarantee.Locks, pair.Second.From, "two clients held one lock", [$"{pair.First}", $"{pair.Second}"])));
+        int contended = pairs.Count(static pair => pair.Second.Asked < pair.First.To);
+        findings.Cover(Guarantee.Locks, _refusal, (contended, 10, "contended turns"));
+    }
+
+    private async Task TakeTurnsAsync(int number, CancellationToken stopping)
+    {
+        for (; await Polling.SleepAsync(HoldingTime / 2, stopping); number++)
+        {
+            long lease = leases.Take();
+            MemberCalls member = members[number % members.Count];
+            Call grant = await recorder.CallAsync(member, new Operation.LeaseGrant(lease, TtlSeconds));
+            if (grant.Succeeded)
+            {
+                await TakeAsync(member, lease, TimeSpan.FromTicks(grant.Invoked));
+            }
+            else if (grant.Outcome == CallOutcome.Refused)
+            {
+                _refusal = grant.Error;
+            }
+
+            // A call without a response may have left a key, which would block the others until the lease expires.
+            foreach (MemberCalls any in members.Prepend(member))
+            {
+                if ((await recorder.CallAsync(any, new Operation.LeaseRevoke(lease))).Outcome != CallOutcome.Unknown)
+                {
+                    leases.Forget(lease);
+                    break;
+                }
+            }
+        }
+    }
+
+    private async Task TakeAsync(MemberCalls member, long lease, TimeSpan granted)
+    {
+        string prefix = member.Access.Prefix + KeyPrefix;
+        var request = new LockRequest { Name = ByteString.CopyFromUtf8(prefix[..^1]), Lease = lease };
+        TimeSpan asked = clock.Now;
+        RpcResult<LockResponse> taken = await member.CallAsync<LockResponse>(Service, request, 2 * Recorder.Timeout);
+        if (MemberCalls.IsRefusal(taken.Status))
+        {
+            _refusal = $"{taken.Status.Code} {taken.Status.Message}";
+        }
+
+        // Unlocking deletes the key that the server has named, so that must be one of this run.
+        if (taken.IsOK && taken.Value.Key.ToStringUtf8().StartsWith(prefix, StringComparison.Ordinal))
+        {
+            TimeSpan from = clock.Now;
+            await Task.Delay(HoldingTime);
+            var turn = new Turn(member.Name, lease, asked, from, clock.Now);
+            if ((turn.To - granted).TotalSeconds < TtlSeconds - 1)
+            {
+                _turns.Enqueue(turn);
+            }
+
+            var unlock = new UnlockRequest { Key = taken.Value.Key };
+            await member.CallAsync<UnlockResponse>(Service, unlock, Recorder.Timeout);
+        }
+    }
+
+    private sealed record Turn(string Member, long Lease, TimeSpan Asked, TimeSpan From, TimeSpan To)
+    {
+        public override string ToString() => $"{Asked.TotalSeconds:0.000} to {From.TotalSeconds:0.000} s at {Member}: "
+            + $"Lock with the new lease {Lease} of {TtlSeconds} s -> held; Unlock was sent at {To.TotalSeconds:0.000} s";
+    }
+}

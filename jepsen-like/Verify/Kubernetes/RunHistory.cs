@@ -1,0 +1,33 @@
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Reporting;
+
+namespace Keelson.Chaos.Kubernetes;
+
+/// <summary>All that was done and seen in a run.</summary>
+internal sealed record RunHistory
+{
+    public IReadOnlyList<ObjectCall> Calls { get; init; } = [];
+
+    public IReadOnlyList<WatchSession> Watches { get; init; } = [];
+
+    /// <summary>Creations of objects that nobody changes or deletes.</summary>
+    public IReadOnlyList<ObjectCall> Inserts { get; init; } = [];
+
+    /// <summary>The final lists of those objects, one from each master.</summary>
+    public IReadOnlyList<ObjectCall> FinalReads { get; init; } = [];
+
+    /// <summary>The containers of the StatefulSet's pods.</summary>
+    public IReadOnlyList<ContainerSpan> Containers { get; init; } = [];
+
+    public IReadOnlyList<FaultSpan> Faults { get; init; } = [];
+
+    public IReadOnlyList<LeaderSample> Leaders { get; init; } = [];
+
+    /// <summary>What was still wrong when the time to recover was over.</summary>
+    public IReadOnlyList<string> Unsettled { get; init; } = [];
+
+    /// <summary>How long the cluster took to be healthy again, each time.</summary>
+    public IReadOnlyList<TimeSpan> Recoveries { get; init; } = [];
+
+    public TimeSpan Ended { get; init; }
+}

@@ -1,0 +1,166 @@
+using System.Net;
+using System.Net.Security;
+using Keelson.Bench.Load.Driving;
+using Keelson.Bench.Load.Reports;
+using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Load.Transport;
+using Keelson.Bench.Load.Workloads;
+using Keelson.Chaos.Clients;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Reporting;
+using Keelson.Rpc;
+using Keelson.Simulation.Model;
+
+namespace Keelson.Chaos.Targets;
+
+/// <summary>A running store. Only the named endpoints are called, and only about the run's keys and leases.</summary>
+internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access) : IAttachedTarget
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
+    private static readonly Operation.Range Page = new("", KeyInterval.ToEnd) { Limit = 500 };
+
+    private readonly MemberCalls[] _members = [.. urls.Select(url => new MemberCalls(url.Authority, url, access))];
+    private readonly OwnLeases _leases = new();
+    private bool _ownsPrefix;
+    private bool _isFilled;
+
+    public string Name => urls[0].Authority;
+
+    public IReadOnlyList<string> Members => [.. _members.Select(static member => member.Name)];
+
+    public int DefaultKeys => 10_000;
+
+    public WriteBudget? Budget { get; set; }
+
+    public async Task OpenAsync(RunRecord run, CancellationToken stopping)
+    {
+        HashSet<ulong> clusters = [];
+        foreach (MemberCalls member in _members)
+        {
+            stopping.ThrowIfCancellationRequested();
+            await member.RequireSignInAsync();
+            if ((await member.RequireAsync(Page, Timeout)).KeyValues.Count > 0)
+            {
+                throw new IOException($"expected no keys under the new prefix {access.Prefix}, but {Name} has some");
+            }
+
+            Etcd.StatusResponse? status = await member.FindStatusAsync(Timeout);
+            run.Servers.Add(new ServerRecord(member.Name, status?.Version ?? "unknown"));
+            if (status?.Header is { } header && clusters.Add(header.ClusterId) && clusters.Count > 1)
+            {
+                throw new IOException($"expected the members of one cluster, but {member.Name} is in another");
+            }
+
+            RequireRoom(member);
+        }
+
+        // A user who may only read is refused here, and has nothing to clean up.
+        _ownsPrefix = true;
+        run.Note($"The run's keys are under {access.Prefix}");
+        RpcResult<OperationResult> first = await _members[0].CallAsync(Traffic.Create("began", "began"), Timeout);
+        _ownsPrefix = first.Status.Code != StatusCode.PermissionDenied;
+        await _members[0].RequireAsync(Traffic.DeleteAt("began", _members[0].Require(first).Revision), Timeout);
+    }
+
+    public async Task CloseAsync(RunRecord run)
+    {
+        try
+        {
+            if (_ownsPrefix)
+            {
+                int turn = 0;
+                await Polling.UntilAsync(
+                    "they are gone", _ => RemoveAsync(_members[turn++ % _members.Length]), IAttachedTarget.CleanupTime);
+                run.Note("Its keys and leases were removed. Their revisions stay until the store is next compacted.");
+            }
+        }
+        catch (TimeoutException failure)
+        {
+            throw new IOException(
+                $"keys may be left under {access.Prefix} ({failure.Message}). Remove them with: etcdctl del --prefix "
+                + $"'{access.Prefix}'. Up to {_leases.Open.Count} leases are left, and expire within an hour",
+                failure);
+        }
+        finally
+        {
+            Array.ForEach(_members, static member => member.Dispose());
+        }
+    }
+
+    public Task<bool> ServesAsync(int member) => _members[member].ServesAsync();
+
+    public Task<int?> FindLeaderAsync() => MemberCalls.FindLeaderAsync(_members);
+
+    public IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock) =>
+        options.Commands.Select(fault => fault.RecipeFor(urls));
+
+    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) =>
+        new StoreWorkload(options, _members, _leases, clock);
+
+    public async Task<Measurement> MeasureAsync(WorkloadPlan plan, SessionOptions options)
+    {
+        await _members[0].RequireSignInAsync();
+        Dictionary<IPEndPoint, MemberCalls> members = [];
+        foreach (MemberCalls member in _members)
+        {
+            IPAddress[] addresses = await Dns.GetHostAddressesAsync(member.Url.IdnHost);
+            members[new IPEndPoint(addresses.MinBy(static each => each.AddressFamily)!, member.Url.Port)] = member;
+        }
+
+        Target target = new(Name, [.. members.Keys], [.. members.Keys.Select(static at => new TargetMember(at, 0))])
+        {
+            Credentials = new Credentials(access.Tls is null ? null : TlsOf, _members[0].Token),
+            Budget = Budget,
+            Scrape = at => members[at].Scrape(),
+        };
+        plan = plan with { Prefix = access.Prefix, FirstLease = _leases.Take(plan.NeedsLeases ? plan.Shape.Slots : 0) };
+        if (!_isFilled || plan.NeedsLeases)
+        {
+            Session.Prepare(target, plan);
+            _isFilled = true;
+        }
+
+        return Session.Measure(target, plan.Make(), options with { IsPunctual = true });
+
+        SslClientAuthenticationOptions TlsOf(IPEndPoint member)
+        {
+            SslClientAuthenticationOptions tls = access.Tls();
+            tls.TargetHost = members[member].Url.IdnHost;
+            return tls;
+        }
+    }
+
+    /// <summary>Pages are not full, so a store grows by more than what is written to it.</summary>
+    private void RequireRoom(MemberCalls member)
+    {
+        string metrics = Budget is null ? "" : member.Scrape();
+        double? quota = CounterSample.ParseMetric(metrics, "etcd_server_quota_backend_bytes");
+        double? room = quota - CounterSample.ParseMetric(metrics, "etcd_mvcc_db_total_size_in_bytes");
+        if (quota > 0 && room < 3 * Budget?.Bytes)
+        {
+            throw new IOException(
+                $"{member.Name} is {room / (1 << 20):N0} MiB from its quota: lower --write-mib to a third of that");
+        }
+    }
+
+    /// <summary>Returns whether nothing is left.</summary>
+    private async Task<bool> RemoveAsync(MemberCalls member)
+    {
+        // A store with only the calls of Kubernetes refuses this, and then gets one for each key.
+        await member.CallAsync(new Operation.DeleteRange("", KeyInterval.ToEnd), Timeout);
+        await Parallel.ForEachAsync((await member.RequireAsync(Page, Timeout)).KeyValues, async (left, _) =>
+            await member.RequireAsync(Traffic.DeleteAt(left.Key, left.ModRevision), Timeout));
+        foreach (long lease in _leases.Open)
+        {
+            RpcResult<OperationResult> revoked = await member.CallAsync(new Operation.LeaseRevoke(lease), Timeout);
+            if (!revoked.IsOK && !MemberCalls.IsRefusal(revoked.Status))
+            {
+                return false;
+            }
+
+            _leases.Forget(lease);
+        }
+
+        return (await member.RequireAsync(Page, Timeout)).KeyValues.Count == 0;
+    }
+}

@@ -1,0 +1,194 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Bench.Load.Servers;
+using Keelson.Chaos.Checking;
+using Keelson.Chaos.Clients;
+using Keelson.Chaos.Faults;
+using Keelson.Chaos.Reporting;
+using Keelson.Etcd;
+using Keelson.Simulation.Model;
+using NUnit.Framework;
+
+namespace Keelson.Chaos.Tests;
+
+/// <summary>
+/// Goal: each check notices its error, none blames a sound store, and the tool leaves nothing behind. The tests share
+/// one store and run at once, so each sees the gaps that the others leave among the revisions.
+/// </summary>
+[Parallelizable(ParallelScope.Children)]
+internal sealed class AttachedTests
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+    private static readonly Dictionary<string, Action<LyingProxy>> Lies = new()
+    {
+        ["cached reads"] = static proxy =>
+        {
+            RangeResponse? first = null;
+            proxy.Replace<RangeResponse>(list => [list.Kvs.Count > 3 && IsTraffic(list) ? first ??= list : list]);
+        },
+        ["wrong values"] = static proxy =>
+            proxy.Edit<RangeResponse>(IsTraffic, static read => read.Kvs[0].Value = ByteString.Empty),
+        ["ignored conditions"] = static proxy =>
+            proxy.Edit<TxnRequest>(static _ => true, static txn => txn.Compare.Clear()),
+        ["half transactions"] = static proxy => proxy.Edit<TxnRequest>(
+            static txn => txn.Success is [{ RequestPut: not null }, _],
+            static txn => txn.Success[0].RequestPut.Key = ByteString.CopyFromUtf8("elsewhere")),
+        ["repeated events"] = static proxy =>
+            proxy.Replace<WatchResponse>(static each => each.Events.Count > 0 ? [each, each] : [each]),
+        ["reversed events"] = static proxy => proxy.Replace<WatchResponse>(static each =>
+            [each.Events.Count > 2 ? new() { Header = each.Header, Events = { each.Events.Reverse() } } : each]),
+        ["dropped events"] = static proxy => proxy.Replace<WatchResponse>(
+            static each => each.Events is [{ Type: Event.Types.EventType.Delete }, ..] ? [] : [each]),
+        ["silent watches"] = static proxy => proxy.Replace<WatchResponse>(static each => each.Created ? [each] : []),
+        ["foreign events"] = static proxy => proxy.Edit<WatchResponse>(
+            static each => each.Events.Count > 0,
+            static each => each.Events[0].Kv.Key = each.Events[0].Kv.Value = ByteString.CopyFromUtf8("private")),
+        ["early progress"] = static proxy => proxy.Edit<WatchResponse>(
+            static each => each is { Created: false, Events.Count: 0 }, static each => each.Header.Revision += 20),
+        ["short leases"] = static proxy =>
+            proxy.Edit<LeaseGrantResponse>(static _ => true, static grant => grant.TTL = 60),
+        ["ignored renewals"] = static proxy =>
+        {
+            proxy.Edit<LeaseKeepAliveRequest>(static _ => true, static renewal => renewal.ID = 1);
+            proxy.Edit<LeaseKeepAliveResponse>(static _ => true, static renewal => renewal.TTL = 2);
+        },
+        ["endless leases"] = static proxy => proxy.Edit<PutRequest>(static _ => true, static put => put.Lease = 0),
+        ["a lock for each"] = static proxy => proxy.Edit<LockRequest>(
+            static _ => true,
+            static wish => wish.Name = ByteString.CopyFromUtf8($"{wish.Name.ToStringUtf8()}/{wish.Lease}")),
+    };
+
+    private ServerProcess _store = null!;
+
+    [OneTimeSetUp]
+    public async Task StartStoreAsync()
+    {
+        _store = ServerProcess.StartFresh(ServerKind.Parse(ChaosRunTests.Server), Path.GetTempPath());
+
+        // The first run is mostly compilation, and makes too few calls.
+        await RunAsync(static _ => { }, ["chaos", "--seconds=2", "--profile=kubernetes"]);
+    }
+
+    [OneTimeTearDown]
+    public void StopStore() => _store.Dispose();
+
+    [TestCase("cached reads", Guarantee.Linearizable, "older than", Category = "Long")]
+    [TestCase("wrong values", Guarantee.Linearizable, "not the state", Category = "Native")]
+    [TestCase("ignored conditions", Guarantee.Transactions, "wrong branch", Category = "Long")]
+    [TestCase("half transactions", Guarantee.Transactions, "in part", Category = "Native")]
+    [TestCase("repeated events", Guarantee.WatchOrder, "went back", Category = "Long")]
+    [TestCase("reversed events", Guarantee.WatchOrder, "went back", Category = "Native")]
+    [TestCase("dropped events", Guarantee.WatchCompleteness, "skipped", Category = "Long")]
+    [TestCase("silent watches", Guarantee.WatchCompleteness, "did not deliver", Category = "Native")]
+    [TestCase("foreign events", Guarantee.WatchCompleteness, "an event", Category = "Native")]
+    [TestCase("early progress", Guarantee.Progress, "overtook", Category = "Long")]
+    [TestCase("short leases", Guarantee.Leases, "ended within", Category = "Long")]
+    [TestCase("ignored renewals", Guarantee.Leases, "ended within", Category = "Native")]
+    [TestCase("endless leases", Guarantee.Leases, "lives after", Category = "Native")]
+    [TestCase("a lock for each", Guarantee.Locks, "two clients", Category = "Long")]
+    public async Task Error_Planted_ViolatesItsGuarantee_WithFewCalls(string lie, Guarantee broken, string summary)
+    {
+        ToolRun run = await RunAsync(Lies[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]);
+
+        Anomaly? first = run.Report!.Chaos.Single().Violations.FirstOrDefault(each => each.Guarantee == broken);
+        Assert.That(first?.Summary, Does.Contain(summary));
+        Assert.That(first!.Evidence, Has.Count.InRange(2, 4));
+        Assert.That(run.Code, Is.EqualTo(1));
+        Assert.That(run.Files, Does.Not.Contain("private"));
+    }
+
+    [TestCase("etcd", 7)]
+    [TestCase("kubernetes", 5)]
+    [Category("Native")]
+    public async Task Store_ThatLosesRequestsAndResponses_HoldsEverything(string profile, int guarantees)
+    {
+        int calls = 0;
+        LyingProxy? used = null;
+        ToolRun run = await RunAsync(Lose, ["chaos", "--seconds=6", $"--profile={profile}"]);
+
+        Assert.That(run.With(GuaranteeState.Held).Count(), Is.EqualTo(guarantees));
+        Assert.That(run.Code, Is.Zero);
+        Assert.That(used!.Methods.Keys, Has.No.Member("Compact"));
+        Assert.That(used.Methods.ContainsKey("Put"), Is.EqualTo(profile == "etcd"));
+
+        void Lose(LyingProxy proxy)
+        {
+            used = proxy;
+            proxy.Fail<TxnRequest>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 11 == 0);
+            proxy.Fail<TxnResponse>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 7 == 0);
+        }
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Guarantees_RefusedOrHardlyTried_AreNotHeld_AndTheServersWordsStayText()
+    {
+        ToolRun run = await RunAsync(
+            static proxy =>
+            {
+                proxy.Fail<LockRequest>(StatusCode.Unimplemented);
+                proxy.Fail<LeaseKeepAliveRequest>(StatusCode.Unavailable);
+                proxy.Fail<DeleteRangeRequest>(StatusCode.Unimplemented);
+            },
+            ["chaos", "--seconds=2"]);
+
+        Assert.That(run.With(GuaranteeState.NotServed), Is.EqualTo([Guarantee.Locks]));
+        Assert.That(run.With(GuaranteeState.NotExercised), Has.Member(Guarantee.Leases));
+        Assert.That(run.Code, Is.EqualTo(2));
+        Assert.That(run.Files, Does.Contain("&lt;script&gt;no").And.Not.Match("<script|<link|src=|'NaN"));
+    }
+
+    [TestCase("true", RunEnding.Interrupted)]
+    [TestCase("false", RunEnding.Failed)]
+    [Category("Native")]
+    public async Task Fault_InterruptedOrFailed_IsUndone_AndItsCommandsStayPrivate(string end, RunEnding ending)
+    {
+        string file = Path.Combine(_store.Folder, $"private-{end}");
+        using var stopping = new CancellationTokenSource();
+        string[] fault = ["--inject", "mark", $"echo do >{file}; {end}", $"echo undo $MEMBER_HOST >>{file}"];
+        Task<ToolRun> running = RunAsync(static _ => { }, ["chaos", "--fault-seconds=600", .. fault], stopping.Token);
+        if (ending == RunEnding.Interrupted)
+        {
+            await Polling.UntilAsync("the fault begins", _ => Task.FromResult(File.Exists(file)));
+            await stopping.CancelAsync();
+        }
+
+        ToolRun run = await running;
+        Assert.That(File.ReadAllText(file), Is.EqualTo("do\nundo 127.0.0.1\n"));
+        Assert.That((run.Code, run.Report!.Ending), Is.EqualTo((2, ending)));
+        Assert.That(run.Files, Does.Contain("UNDO_1").And.Not.Contain("private"));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Bench_AtTheEndOfItsBudget_Stops_AndReportsWhatItHas()
+    {
+        ToolRun run = await RunAsync(
+            static _ => { },
+            ["bench", "get", "put", "--keys=9", "--value-bytes=50000", "--write-mib=1", "--seconds=1", "--shape=1x2"]);
+
+        Assert.That(run.Report!.Errors.Single(), Does.Contain("--write-mib"));
+        Assert.That(run.Report.Bench.Tables.Single().Title, Does.StartWith("get"));
+    }
+
+    private static bool IsTraffic(RangeResponse read) =>
+        read.Kvs.Count > 0 && read.Kvs.All(static each => each.Key.Span.IndexOf("/k/"u8) > 0);
+
+    /// <summary>Also requires that of all keys under the test's prefix only a neighbour is left, unchanged.</summary>
+    private async Task<ToolRun> RunAsync(Action<LyingProxy> plant, string[] words, CancellationToken stopping = default)
+    {
+        string prefix = $"{Guid.NewGuid():N}/";
+        var all = new Operation.Range("", KeyInterval.ToEnd);
+        using var direct = new MemberCalls("store", new Uri($"http://{_store.Client}"), new StoreAccess(prefix));
+        await direct.RequireAsync(new Operation.Put("neighbour", "stays"), Timeout);
+        OperationResult before = await direct.RequireAsync(all, Timeout);
+        await using var proxy = new LyingProxy(_store.Client);
+        plant(proxy);
+
+        ToolRun run =
+            await ToolRun.OfAsync([.. words, "--endpoints", await proxy.StartAsync(), "--prefix", prefix], stopping);
+
+        Assert.That((await direct.RequireAsync(all, Timeout)).KeyValues, Is.EqualTo(before.KeyValues));
+        return run;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Buffers.Binary;
+using System.Collections.Concurrent;
+using System.Net;
+using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Etcd.Client;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+
+namespace Keelson.Chaos.Tests;
+
+/// <summary>Forwards gRPC calls to a sound store, and alters their messages as a faulty one would.</summary>
+internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
+{
+    private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
+
+    private readonly EtcdChannel _store = new(new() { Endpoints = [new Uri($"http://{store}")] });
+    private readonly Dictionary<string, Func<byte[], IEnumerable<byte[]>>> _lies = [];
+    private WebApplication? _server;
+
+    /// <summary>The names of the methods that were called.</summary>
+    public ConcurrentDictionary<string, bool> Methods { get; } = [];
+
+    /// <summary>Replaces each message of a type by any number of them. It may throw the call's status.</summary>
+    public void Replace<T>(Func<T, T[]> lie)
+        where T : IMessage<T>, new() =>
+        _lies[typeof(T).Name] = bytes =>
+            lie(new MessageParser<T>(static () => new T()).ParseFrom(bytes)).Select(static each => each.ToByteArray());
+
+    public void Edit<T>(Func<T, bool> when, Action<T> edit)
+        where T : IMessage<T>, new() => Replace<T>(message =>
+        {
+            if (when(message))
+            {
+                edit(message);
+            }
+
+            return [message];
+        });
+
+    public void Fail<T>(StatusCode code, Func<T, bool>? when = null)
+        where T : IMessage<T>, new() =>
+        Edit(when ?? (static _ => true), _ => throw new RpcException(new Status(code, "<script>no</script>")));
+
+    /// <summary>Returns its URL.</summary>
+    public async Task<string> StartAsync()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(static kestrel =>
+        {
+            kestrel.Limits.MinRequestBodyDataRate = null;
+            kestrel.Listen(IPAddress.Loopback, 0, static port => port.Protocols = HttpProtocols.Http2);
+        });
+        _server = builder.Build();
+        _server.Run(ForwardAsync);
+        await _server.StartAsync();
+        return _server.Urls.Single();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _store.Dispose();
+        await _server!.DisposeAsync();
+    }
+
+    private IEnumerable<byte[]> Alter(string type, byte[] message) =>
+        _lies.TryGetValue(type, out var lie) ? lie(message) : [message];
+
+    private async Task ForwardAsync(HttpContext context)
+    {
+        string[] path = context.Request.Path.Value!.Split('/');
+        Methods[path[2]] = true;
+        context.Response.ContentType = "application/grpc";
+        using AsyncDuplexStreamingCall<byte[], byte[]> call = _store.AsyncDuplexStreamingCall(
+            new Method<byte[], byte[]>(MethodType.DuplexStreaming, path[1], path[2], Bytes, Bytes),
+            null,
+            new CallOptions(cancellationToken: context.RequestAborted));
+        Status status = Status.DefaultSuccess;
+        try
+        {
+            Task responding = RespondAsync();
+            await await Task.WhenAny(SendAsync(context.Request.Body), responding);
+            await responding;
+        }
+        catch (RpcException failure)
+        {
+            status = failure.Status;
+        }
+
+        context.Response.AppendTrailer("grpc-status", $"{(int)status.StatusCode}");
+        context.Response.AppendTrailer("grpc-message", Uri.EscapeDataString(status.Detail));
+
+        async Task SendAsync(Stream body)
+        {
+            var head = new byte[5];
+            while (await body.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false) == head.Length)
+            {
+                var request = new byte[BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1))];
+                await body.ReadExactlyAsync(request);
+                foreach (byte[] altered in Alter($"{path[2]}Request", request))
+                {
+                    await call.RequestStream.WriteAsync(altered);
+                }
+            }
+
+            await call.RequestStream.CompleteAsync();
+        }
+
+        async Task RespondAsync()
+        {
+            while (await call.ResponseStream.MoveNext())
+            {
+                foreach (byte[] altered in Alter($"{path[2]}Response", call.ResponseStream.Current))
+                {
+                    byte[] frame = [0, 0, 0, 0, 0, .. altered];
+                    BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), altered.Length);
+                    await context.Response.Body.WriteAsync(frame);
+                }
+            }
+        }
+    }
+}
