@@ -104,7 +104,7 @@ test-connections: ## Test a store with thousands of watch connections
 ##@ Benchmarks
 
 bench: ## Compare the store with etcd and write a report (ten minutes), or run another case
-## CASE=name (list shows all, with their variables) SERVER=path
+## CASE=name (list shows all, with their variables) SERVER=path ETCD=path
 	@test -f "bench/cases/$(or $(CASE),store).sh" || { echo "there is no case $(CASE), only:"; bench/cases/list.sh; exit 1; }
 	@ROUND_SECONDS="$(SECONDS)" exec "bench/cases/$(or $(CASE),store).sh"
 

@@ -9,17 +9,16 @@ report=${REPORT:-.state/bench/$(basename "$0" .sh)-$(date +%Y%m%d-%H%M%S)}
 fast_timers="--heartbeat-interval 20 --election-timeout 200"
 failed=()
 
-# $1: a suite of Debian. Prints its etcd as NAME=COMMAND.
-etcd_of() {
-    local path=.peers/etcd-server-$1/usr/bin/etcd
-    echo "etcd-$("$path" --version | sed -n 's/^etcd Version: //p')=$path"
-}
+# $1: the path of an etcd. Prints it as NAME=COMMAND.
+etcd_at() { echo "etcd-$("$1" --version | sed -n 's/^etcd Version: //p')=$1"; }
 
 # Sets servers, the array of NAME=COMMAND that the functions below run. The first is the yardstick.
 beside_etcd() {
     eng/peers.sh --etcd-servers
     find_program
-    etcd=$(etcd_of forky) old_etcd=$(etcd_of bookworm) keelson="keelson=$program store"
+    etcd=$(etcd_at "${ETCD:-.peers/etcd-server-forky/usr/bin/etcd}")
+    old_etcd=$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)
+    keelson="keelson=$program store"
     servers=("$etcd" "$keelson")
 }
 

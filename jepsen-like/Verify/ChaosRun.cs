@@ -12,7 +12,7 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WithoutFaults = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan LeaderInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
     private readonly RunClock _clock = new(Console.WriteLine);
@@ -20,10 +20,12 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
     private readonly List<FaultRecord> _faults = [];
     private readonly List<LeaderSample> _leaders = [];
     private bool _hasFaults;
-    private bool _hasRoles;
     private int _survived;
 
     private bool IsTimed => options.Duration > TimeSpan.Zero;
+
+    /// <summary>An attached member may tell its role only among all its metrics, which are costly.</summary>
+    private TimeSpan LeaderInterval => TimeSpan.FromSeconds(target is LaunchedStore ? 0.25 : 1.5);
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -75,7 +77,6 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
     private async Task CauseFaultsAsync(CancellationToken stopping)
     {
         await Task.Delay(2 * Rest, stopping);
-        _hasRoles = target.Members.Count > 1 && (_leaders.Count > 0 || await target.FindLeaderAsync() is not null);
         (FaultRecipe Recipe, Aim Aim)[] round =
         [
             .. from recipe in target.ListFaults(options, _clock)
@@ -116,9 +117,10 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         }
 
         await recipe.PrepareAsync();
-        Strike strike = await AimAsync(aim, random, stopping);
+        int? leader = aim == Aim.Majority ? null : await AwaitLeaderAsync(stopping);
+        Strike strike = Choose(aim, leader, random);
         stopping.ThrowIfCancellationRequested();
-        string role = _hasRoles || aim == Aim.Majority ? $"{aim}".ToLowerInvariant() : "member";
+        string role = leader is not null || aim == Aim.Majority ? $"{aim}".ToLowerInvariant() : "member";
         var fault = new FaultRecord(
             recipe.Name, role, [.. strike.Members.Select(at => target.Members[at])], _clock.Now.TotalSeconds);
         _faults.Add(fault);
@@ -139,20 +141,23 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         fault.Until = _clock.Now.TotalSeconds;
     }
 
-    private async Task<Strike> AimAsync(Aim aim, Random random, CancellationToken stopping)
+    /// <summary>Null if the server has no roles, or the leader is not among the endpoints.</summary>
+    private async Task<int?> AwaitLeaderAsync(CancellationToken stopping)
+    {
+        TimeSpan end = _clock.Now + (_leaders.Count > 0 ? ElectionMax : TimeSpan.Zero);
+        int? leader;
+        while ((leader = await target.FindLeaderAsync()) is null && _clock.Now < end)
+        {
+            await Task.Delay(LeaderInterval, stopping);
+        }
+
+        return leader;
+    }
+
+    private Strike Choose(Aim aim, int? leader, Random random)
     {
         int[] order = [.. Enumerable.Range(0, target.Members.Count)];
         random.Shuffle(order);
-        int? leader = null;
-        if (_hasRoles && aim != Aim.Majority)
-        {
-            await Polling.UntilAsync(
-                "one of the members leads",
-                async _ => (leader = await target.FindLeaderAsync()) is not null,
-                options.Patience,
-                stopping);
-        }
-
         order = [.. order.OrderBy(member => (member == leader) != (aim == Aim.Leader))];
         int count = aim == Aim.Majority ? random.Next((order.Length / 2) + 1, order.Length + 1) : 1;
         TimeSpan length = options.FaultLength * (IsTimed ? random.NextDouble() : 1);

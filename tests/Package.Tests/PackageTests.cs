@@ -40,6 +40,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Remote", "lib/net10.0/Keelson.Remote.dll")]
     [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
     [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
+    [TestCase("keelson-verify", "tools/net10.0/any/Keelson.Chaos.dll")]
     public void Package_Opened_HasWhatAStrangerLooksFor(string name, string file)
     {
         using ZipArchive package = ZipFile.OpenRead(Path.Combine(Feed, $"{name}.{Version}.nupkg"));
@@ -161,14 +162,17 @@ public sealed class PackageTests
         Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo("under way, revision 3\n"));
     }
 
-    [Test]
-    public async Task Tool_Installed_Runs()
+    [TestCase("keelson")]
+    [TestCase("keelson-verify")]
+    public async Task Tool_Installed_Runs(string name)
     {
         await Shell.RunAsync(
-            _directory,
-            "dotnet", "tool", "install", "keelson", "--version", Version, "--source", Feed, "--tool-path", "tools");
-        string help = await Shell.RunAsync(_directory, Path.Combine(_directory, "tools", "keelson"), "--help");
-        Assert.That(help, Does.Contain("keelson [command]"));
+            _directory, "dotnet", "tool", "install", name, "--version", Version, "--source", Feed,
+            "--tool-path", "tools");
+
+        string help = await Shell.RunAsync(_directory, Path.Combine(_directory, "tools", name), "--help");
+
+        Assert.That(help, Does.Contain($"{name} [command]"));
     }
 
     private IEnumerable<Stream> Open(string name, string folder, string extension)

@@ -58,8 +58,9 @@ public sealed partial record ManualPage(string Name, string Text)
         .Where(block => block.Groups["language"].Value == language)
         .Select(static block => block.Groups["code"].Value);
 
-    /// <summary>Whether this is the README.md of a tool whose code has that flag.</summary>
-    public bool IsOfToolWith(string flag) => Tools.Any(tool => Name == $"{tool}/README.md"
+    /// <summary>Whether this is the page of a tool whose code has that flag.</summary>
+    public bool IsOfToolWith(string flag) => Tools.Any(tool =>
+        (Name == "docs/verify.md" || Tools.Any(any => Name == $"{any}/README.md"))
         && Directory.EnumerateFiles(Path.Combine(Root, tool), "*.cs", SearchOption.AllDirectories)
             .Any(path => File.ReadAllText(path).Contains($"\"{flag}\"", StringComparison.Ordinal)));
 

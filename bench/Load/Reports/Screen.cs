@@ -42,7 +42,8 @@ internal static class Screen
     /// <summary>A small table of facts: one row a server.</summary>
     public static void Show(string title, IReadOnlyList<string> columns, IEnumerable<IReadOnlyList<string>> rows)
     {
-        Table table = new Table().Title(Markup.Escape(title));
+        Console.WriteLine(title);
+        Table table = new();
         table.AddColumns(columns.Select(Markup.Escape).ToArray());
         foreach (IReadOnlyList<string> row in rows)
         {

@@ -47,6 +47,7 @@ internal sealed class StoreChecker(
             .TakeWhile(call => call.Revision <= Horizon).Select(Replay).OfType<Anomaly>());
         Call[] judged = [.. placed.Where(call => call.Succeeded && call.Revision <= Horizon)];
         Call[] conditional = [.. judged.Where(static call => call.Request is Operation.Txn { Compares.Count: > 0 })];
+        int wide = judged.Count(static call => call.Request is Operation.Txn { Success.Count: > 1 });
         findings.Cover(
             Guarantee.Linearizable,
             FindRefusal(calls.Where(static call => call.Request is Operation.Range or Operation.Put)),
@@ -58,10 +59,7 @@ internal sealed class StoreChecker(
             [
                 (conditional.Count(static call => call.Result!.Succeeded), 10, "conditions met"),
                 (conditional.Count(static call => !call.Result!.Succeeded), 10, "unmet"),
-                .. isSubset ? [] : new[]
-                {
-                    (judged.Count(static call => call.Request is Operation.Txn { Success.Count: > 1 }), 10, "of two keys"),
-                },
+                .. isSubset ? [] : new[] { (wide, 10, "with two writes") },
             ]);
     }
 
@@ -184,6 +182,7 @@ internal sealed class StoreChecker(
     private OperationResult Relevant(OperationResult result) => !isSubset ? result : result with
     {
         KeyValues = [.. result.KeyValues.Select(found => Relevant(found)!)],
-        Responses = [.. result.Responses.Select(inner => new OperationResult { KeyValues = Relevant(inner).KeyValues })],
+        Responses =
+            [.. result.Responses.Select(inner => new OperationResult { KeyValues = Relevant(inner).KeyValues })],
     };
 }

@@ -31,7 +31,8 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
         }
 
         int events = watches.Sum(static watch => watch.Log.Changes.Count());
-        bool isIgnored = requests >= 50 && !watches.Any(static each => each.Log.Items.OfType<WatchItem.Progress>().Any());
+        bool isIgnored = requests >= 50
+            && !watches.Any(static each => each.Log.Items.OfType<WatchItem.Progress>().Any());
         findings.Cover(Guarantee.WatchOrder, refusal, (events, 100, "events"), (watches.Count, 1, "watches"));
         findings.Cover(Guarantee.WatchCompleteness, refusal, (_events, 100, "events"));
         findings.Cover(
@@ -44,7 +45,8 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
     {
         HashSet<KeyValue> came = [];
         string? fault = WatchChecks.CreatedFirst(watch.Log) ?? WatchChecks.Ordered(watch.Log) ?? watch.Log.Changes
-            .Where(change => !came.Add(change.KeyValue)).Select(static again => $"{again} comes twice").FirstOrDefault();
+            .Where(change => !came.Add(change.KeyValue)).Select(static again => $"{again} comes twice")
+            .FirstOrDefault();
         return fault is null ? null : Anomaly.Of(Guarantee.WatchOrder, "a watch went back", watch, fault);
     }
 
@@ -59,7 +61,8 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
                     && !(came.Previous is null && mayBeCompacted)))
             {
                 bool isSkipped = owed?.KeyValue.ModRevision < came.KeyValue.ModRevision
-                    || (owed?.KeyValue.ModRevision == came.KeyValue.ModRevision && owed.KeyValue.Key != came.KeyValue.Key);
+                    || (owed?.KeyValue.ModRevision == came.KeyValue.ModRevision
+                        && owed.KeyValue.Key != came.KeyValue.Key);
                 return Anomaly.Of(
                     Guarantee.WatchCompleteness,
                     isSkipped ? "a watch skipped an event" : "a watch sent an event that did not happen so",
@@ -72,7 +75,8 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             _events++;
         }
 
-        string? fault = WatchChecks.Atomic(watch.Log) ?? WatchChecks.NeedlesslyCompacted(watch.Log, [.. watch.Log.Changes]);
+        string? fault = WatchChecks.Atomic(watch.Log)
+            ?? WatchChecks.NeedlesslyCompacted(watch.Log, [.. watch.Log.Changes]);
         return fault is null ? null : Anomaly.Of(Guarantee.WatchCompleteness, "a watch broke off", watch, fault);
     }
 

@@ -8,7 +8,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Clients that want one lock. A lock excludes others only while its lease lives, so no more is asked.</summary>
+/// <summary>Clients that want one lock. A lock excludes others only while its lease lives.</summary>
 internal sealed class LockTakers(
     IReadOnlyList<MemberCalls> members, Recorder recorder, OwnLeases leases, RunClock clock)
 {
@@ -95,6 +95,6 @@ internal sealed class LockTakers(
     private sealed record Turn(string Member, long Lease, TimeSpan Asked, TimeSpan From, TimeSpan To)
     {
         public override string ToString() => $"{Asked.TotalSeconds:0.000} to {From.TotalSeconds:0.000} s at {Member}: "
-            + $"Lock with the new lease {Lease} of {TtlSeconds} s -> held; Unlock was sent at {To.TotalSeconds:0.000} s";
+            + $"Lock with the new lease {Lease} of {TtlSeconds} s -> held; Unlock sent at {To.TotalSeconds:0.000} s";
     }
 }

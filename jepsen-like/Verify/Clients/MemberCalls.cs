@@ -41,7 +41,7 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
         return Array.IndexOf(all, (all.Max(static role => role.Term), true)) is >= 0 and var leader ? leader : null;
     }
 
-    /// <summary>Errors that the model knows count as results. After others, the request may still take effect.</summary>
+    /// <summary>Errors that the model knows are results. After others, the request may still take effect.</summary>
     public async Task<RpcResult<OperationResult>> CallAsync(Operation request, TimeSpan timeout)
     {
         // The model's operations have the names of their methods. A stream of one message looks like a unary call.
@@ -87,7 +87,13 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
     public async Task<bool> ServesAsync() =>
         (await CallAsync(new Operation.Range("ready", ""), ProbeTimeout)).Value?.Error == EtcdError.None;
 
-    public async Task<StatusResponse?> FindStatusAsync(TimeSpan timeout) => (await AskStatusAsync(timeout)).Value;
+    /// <summary>Newer releases of etcd tell their status only to root, but their metrics have the version.</summary>
+    public async Task<string> FindVersionAsync() => (await AskStatusAsync(SignInTimeout)).Value?.Version
+        ?? Scrape().Split("\netcd_server_version{server_version=\"").ElementAtOrDefault(1)?.Split('"')[0] ?? "unknown";
+
+    public async Task<ulong?> FindClusterAsync() => (await CallAsync<RangeResponse>(
+        "etcdserverpb.KV", new RangeRequest { Key = ByteString.CopyFromUtf8(access.Prefix) }, SignInTimeout))
+        .Value?.Header?.ClusterId;
 
     public string Scrape() => CounterSample.Scrape(url, access.Tls?.Invoke());
 

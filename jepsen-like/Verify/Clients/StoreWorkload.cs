@@ -105,12 +105,13 @@ internal sealed class StoreWorkload : IChaosWorkload
         if (_locks is not null)
         {
             _findings.Anomalies.AddRange(_holders.SelectMany(static holder => holder.Anomalies));
+            int renewals =
+                _leaseRecorder.Calls.Count(static call => call.Succeeded && call.Request is Operation.LeaseKeepAlive);
             _findings.Cover(
                 Guarantee.Leases,
                 StoreChecker.FindRefusal(_leaseRecorder.Calls),
                 (_holders.Sum(static holder => holder.Expiries), LeaseHolders, "expiries"),
-                (_leaseRecorder.Calls.Count(static call => call is { Succeeded: true, Request: Operation.LeaseKeepAlive }),
-                    LeaseHolders, "renewals"));
+                (renewals, LeaseHolders, "renewals"));
             _locks.Check(_findings);
         }
 

@@ -116,7 +116,8 @@ internal abstract class TargetCommand : Command
 
         Require(line, kinds.DistinctBy(static kind => kind.Name).Count() == kinds.Length, "distinct names", _servers);
         Require(line, kinds.Length > 0, "--server", Members);
-        Require(line, endpoints is not null, "--endpoints", _authorities, _certificate, _key, _user, _password, _prefix);
+        Require(
+            line, endpoints is not null, "--endpoints", _authorities, _certificate, _key, _user, _password, _prefix);
         Require(line, kubeconfig is not null, "--kubeconfig", _context);
         Require(line, kubeconfig is null, "a store", _profile);
         IAttachedTarget? attached = endpoints is not null ? ReadStore(line, endpoints)

@@ -5,7 +5,7 @@ using Keelson.Chaos.Servers;
 namespace Keelson.Chaos.Disks;
 
 /// <summary>One kind of disk fault, in any of a member's files.</summary>
-/// <param name="isVaried">Whether lengths are random. Stalls then last longer, to outlast a server's timers too.</param>
+/// <param name="isVaried">Whether lengths are random. Stalls then last longer, to outlast a server's timers.</param>
 internal sealed class RandomDiskFaults(Cluster cluster, FaultKind kind, bool isVaried)
 {
     public const string Scrubbing = $"{ScrubFlag}=1s";

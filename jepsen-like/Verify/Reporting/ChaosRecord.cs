@@ -26,7 +26,8 @@ internal sealed record ChaosRecord(string Server, double Seconds)
         string server, Findings findings, IEnumerable<FaultRecord> faults, IReadOnlyList<LeaderSample> leaders)
     {
         double end = findings.Calls.Select(static call => call.Ended.TotalSeconds).Append(1).Max();
-        CallSpan[] writes = [.. findings.Calls.Where(static call => call.HasWritten).OrderBy(static call => call.Ended)];
+        CallSpan[] writes =
+            [.. findings.Calls.Where(static call => call.HasWritten).OrderBy(static call => call.Ended)];
         var members = findings.Calls.GroupBy(static call => call.Member)
             .OrderBy(static calls => calls.Key, StringComparer.Ordinal).ToArray();
         return new ChaosRecord(server, end)
@@ -95,8 +96,10 @@ internal sealed record MemberRecord(
             let first = (int)(call.Began.TotalSeconds / step)
             from index in Enumerable.Range(first, (int)(call.Ended.TotalSeconds / step) - first + 1)
             select (index, call)).ToLookup(static each => each.index, static each => each.call);
-        IEnumerable<string> errors = calls.Where(static call => call.Error.Length > 0).CountBy(static call => call.Error)
-            .OrderByDescending(static pair => pair.Value).Take(4).Select(static pair => $"{pair.Key} ({pair.Value:N0})");
+        IEnumerable<string> errors = calls.Where(static call => call.Error.Length > 0)
+            .CountBy(static call => call.Error)
+            .OrderByDescending(static pair => pair.Value).Take(4)
+            .Select(static pair => $"{pair.Key} ({pair.Value:N0})");
         return new MemberRecord(
             name,
             Latencies.Of(calls),

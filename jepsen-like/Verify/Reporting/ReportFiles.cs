@@ -46,7 +46,8 @@ internal sealed partial class ReportFiles(string folder)
 
     /// <summary>The password in a URL, and the value of a flag or variable whose name says that it is secret.</summary>
     [GeneratedRegex(
-        """(?<=://[^\s/:@]*:)\S+(?=@)|(?<=(password|secret|token)=|--[\w-]*(password|secret|token) )("[^"]*"|[^\s']+)""",
+        """(?<=://[^\s/:@]*:)\S+(?=@)|"""
+            + """(?<=(password|secret|token)=|--[\w-]*(password|secret|token) )("[^"]*"|[^\s']+)""",
         RegexOptions.IgnoreCase)]
     private static partial Regex Secret();
 
@@ -65,6 +66,7 @@ internal sealed partial class ReportFiles(string folder)
             reader.GetString();
 
         public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) =>
-            writer.WriteStringValue(Secret().Replace(value.Length > LengthMax ? $"{value[..LengthMax]}…" : value, "***"));
+            writer.WriteStringValue(
+                Secret().Replace(value.Length > LengthMax ? $"{value[..LengthMax]}…" : value, "***"));
     }
 }

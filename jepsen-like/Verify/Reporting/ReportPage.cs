@@ -36,7 +36,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
         _page.Add($"<title>{HeadingOf(runs)}</title><main><h1>{HeadingOf(runs)}</h1><p class='legend'>");
         _page.AddEach(_servers, name => $"<span><i class='{ColourOf(name)}'></i>{name}</span> ");
         _page.Add($"<span>{runs[0].Began:yyyy-MM-dd}</span> <a href='#runs'>How to repeat this</a></p>");
-        foreach ((int index, RunRecord run) in runs.Index().Where(static each => each.Item.Ending != RunEnding.Complete))
+        foreach (var (index, run) in runs.Index().Where(static each => each.Item.Ending != RunEnding.Complete))
         {
             _page.Add($"<section><h3>Run {index + 1}: {run.Ending}</h3><p>The report has what was known by then.<ul>");
             _page.AddEach(run.Errors, static error => $"<li>{error}");
@@ -173,7 +173,8 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
     {
         foreach (var points in runs.SelectMany(static run => run.Bench.Points).GroupBy(static point => point.Workload))
         {
-            _page.Add($"<h2>Latency against offered load</h2><p>{points.Key}. Latency counts from when a call was due. ");
+            _page.Add($"<h2>Latency against offered load</h2><p>{points.Key}. ");
+            _page.Add($"Latency counts from when a call was due. ");
             _page.Add($"At a hollow point, the server fell behind the load.<div class='plots'>");
             var chart = new LoadChart(_page, [.. points], ColourOf);
             chart.Add("median latency, ms", static round => round.P50Micros / 1000);
@@ -278,8 +279,8 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             _page.Add($"\n<h3>Run {index + 1}</h3><pre>{run.Command}</pre><dl>");
             _page.AddEach(run.Servers, static server => $"<dt>{server.Name}<dd>{server.Version}");
             _page.Add($"<dt>tool<dd>{run.ToolVersion}{(run.Seed is { } seed ? $", seed {seed}" : "")}");
-            _page.Add($"<dt>its machine<dd>{machine.Processor}, {machine.Cores} cores, {machine.MemoryMegabytes:N0} MB, ");
-            _page.Add($"{machine.Kernel}; load before the run {machine.Load}");
+            _page.Add($"<dt>its machine<dd>{machine.Processor}, {machine.Cores} cores, ");
+            _page.Add($"{machine.MemoryMegabytes:N0} MB, {machine.Kernel}; load before the run {machine.Load}");
             _page.Add($"<dt>time<dd>{run.Began:yyyy-MM-dd HH:mm} UTC, for {run.Seconds:N0} s");
             _page.AddEach(run.Notes, static note => $"<dt>note<dd>{note}");
             _page.Add($"</dl>");

@@ -80,7 +80,7 @@ internal sealed class RunRecord
         Console.WriteLine(Screen.Plain(string.Join('\n', lines)));
     }
 
-    /// <summary>Runs a step, and records its failure in place of throwing, so that the steps after it run too.</summary>
+    /// <summary>Runs a step, and records its failure in place of throwing, so that later steps run too.</summary>
     public async Task TryAsync(Func<Task> step, CancellationToken stopping)
     {
         try

@@ -44,9 +44,8 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
                 throw new IOException($"expected no keys under the new prefix {access.Prefix}, but {Name} has some");
             }
 
-            Etcd.StatusResponse? status = await member.FindStatusAsync(Timeout);
-            run.Servers.Add(new ServerRecord(member.Name, status?.Version ?? "unknown"));
-            if (status?.Header is { } header && clusters.Add(header.ClusterId) && clusters.Count > 1)
+            run.Servers.Add(new ServerRecord(member.Name, await member.FindVersionAsync()));
+            if (await member.FindClusterAsync() is { } cluster && clusters.Add(cluster) && clusters.Count > 1)
             {
                 throw new IOException($"expected the members of one cluster, but {member.Name} is in another");
             }
@@ -148,8 +147,13 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
     {
         // A store with only the calls of Kubernetes refuses this, and then gets one for each key.
         await member.CallAsync(new Operation.DeleteRange("", KeyInterval.ToEnd), Timeout);
-        await Parallel.ForEachAsync((await member.RequireAsync(Page, Timeout)).KeyValues, async (left, _) =>
-            await member.RequireAsync(Traffic.DeleteAt(left.Key, left.ModRevision), Timeout));
+        for (string passed = ""; (await member.RequireAsync(Page, Timeout)).KeyValues is [var next, ..] page
+            && string.CompareOrdinal(next.Key, passed) > 0; passed = next.Key)
+        {
+            await Parallel.ForEachAsync(page, async (left, _) =>
+                await member.RequireAsync(Traffic.DeleteAt(left.Key, left.ModRevision), Timeout));
+        }
+
         foreach (long lease in _leases.Open)
         {
             RpcResult<OperationResult> revoked = await member.CallAsync(new Operation.LeaseRevoke(lease), Timeout);
