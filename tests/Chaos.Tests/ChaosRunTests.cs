@@ -1,7 +1,6 @@
 using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Checking;
 using Keelson.Chaos.Faults;
-using Keelson.Chaos.Overload;
 using Keelson.Chaos.Servers;
 using NUnit.Framework;
 

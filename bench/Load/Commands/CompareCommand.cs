@@ -97,7 +97,7 @@ internal sealed class CompareCommand(Values values, string workload) : IDisposab
     {
         { Verdict: Verdict.Better } => $" ({Screen.Number(item.Ratio)}x better)",
         { Verdict: Verdict.Worse } => $" ({Screen.Number(1 / item.Ratio)}x worse)",
-        _ => " (no verdict)",
+        _ => "",
     };
 
     private async Task<Measurement> MeasureAsync(ILoadTarget server, SessionOptions options)

@@ -45,6 +45,9 @@ internal sealed record CallCost(string Workload, string Server, double CpuMicros
 /// <param name="Offered">Calls per second.</param>
 internal sealed record LoadPoint(string Workload, string Server, double Offered, Measurement Round)
 {
-    /// <summary>Otherwise calls pile up, and their latency only tells how long the round was.</summary>
-    public bool IsServed => Round.OperationsPerSecond >= 0.9 * Offered;
+    /// <summary>
+    /// Otherwise calls pile up, and their latency only tells how long the round was. One stall at the end of a round
+    /// lowers its rate too, but not its median.
+    /// </summary>
+    public bool IsServed => Round.OperationsPerSecond >= 0.9 * Offered || Round.P50Micros < 50_000;
 }

@@ -1,4 +1,3 @@
-using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Servers;
 using Keelson.Bench.Load.Transport;
 using Keelson.Bench.Load.Workloads;

@@ -1,5 +1,4 @@
 using Keelson.Chaos.Faults;
-using Keelson.Chaos.Masters.Machines;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 

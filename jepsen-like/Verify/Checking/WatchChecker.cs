@@ -26,7 +26,7 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             Anomaly? anomaly = CheckOrder(watch) ?? CheckCompleteness(watch, all) ?? CheckProgress(watch, all);
             if (anomaly is not null)
             {
-                findings.Anomalies.Add(anomaly with { At = anomaly.At ?? watch.Began });
+                findings.Anomalies.Add(anomaly.At > watch.Began ? anomaly : anomaly with { At = watch.Began });
             }
         }
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Keelson.Bench.Load.Driving;
-using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
 using Keelson.Etcd.Client;
 

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Diagnostics;
 using Keelson.Base.Identity;
 using Keelson.Bench.Load.Driving;
-using Keelson.Chaos.Reporting;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;

@@ -1,6 +1,5 @@
 using Keelson.Bench.Load.Reports;
 using Keelson.Chaos.Checking;
-using Keelson.Chaos.Faults;
 
 namespace Keelson.Chaos.Reporting;
 

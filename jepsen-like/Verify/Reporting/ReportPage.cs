@@ -43,12 +43,14 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             _page.Add($"</ul></section>");
         }
 
+        _page.AddEach(
+            runs.SelectMany(static run => run.Bench.Warnings).Distinct(), static text => $"<p class='doubt'>{text}");
         AddGuarantees();
+        AddViolations();
         AddPauses();
         AddCosts();
         AddCurves();
         AddTables();
-        AddViolations();
         foreach ((int index, ChaosRecord server) in _chaos.Index().Where(static each => each.Item.Members.Count > 0))
         {
             AddTimeline(server, index);
@@ -128,13 +130,18 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             _page.Add($"\n<tr><td>{kind} <span class='quiet'>{aim}</span>");
             foreach (ChaosRecord server in _chaos)
             {
-                double[] pauses =
-                    [.. from fault in server.Faults where fault.Kind == kind && fault.Aim == aim select fault.Pause];
+                FaultRecord[] own = [.. server.Faults.Where(fault => fault.Kind == kind && fault.Aim == aim)];
+                double[] pauses = [.. own.Select(static fault => fault.Pause)];
                 double worst = pauses.DefaultIfEmpty().Max();
                 AddBar(server.Server, worst / longest, pauses.Length == 0 ? "–" : $"{worst:0.00}");
                 if (pauses.Length > 1)
                 {
                     _page.Add($"<small>worst of {pauses.Length}, median {Comparison.Median(pauses):0.00}</small>");
+                }
+
+                if (own.Max(static fault => fault.PauseOfOthers) is { } local && local > worst + 0.5)
+                {
+                    _page.Add($"<small>{local:0.00} at one of the other members</small>");
                 }
             }
         }
@@ -153,7 +160,8 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             return;
         }
 
-        _page.Add($"<h2>CPU per call</h2><p>User and system time of all members. Less is better.");
+        _page.Add($"<h2>CPU per call</h2><p>User and system time of all members. Less is better. ");
+        _page.Add($"A shape such as 4x16 means four connections with sixteen calls in flight on each.");
         BeginMatrix("workload", servers);
         foreach (IGrouping<string, CallCost> row in rows)
         {
@@ -204,7 +212,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
         if (tables.Length > 0)
         {
             _page.Add($"<h2>Measurements</h2><p>Ratios are to the first server. ");
-            _page.Add($"There is no verdict if two ranges overlap, or with fewer than five rounds.");
+            _page.Add($"None is given if two ranges overlap, or with fewer than five rounds.");
         }
 
         foreach (BenchTable table in tables)
@@ -212,9 +220,6 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             _page.Add($"<h3>{table.Title}</h3>");
             _page.AddTable(table.Columns, table.Rows);
         }
-
-        _page.AddEach(
-            runs.SelectMany(static run => run.Bench.Warnings).Distinct(), static text => $"<p class='doubt'>{text}");
     }
 
     private void AddViolations()
