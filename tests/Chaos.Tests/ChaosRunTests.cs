@@ -24,7 +24,8 @@ public sealed class ChaosRunTests
     [TestCase("--fault Kill Pause --aim leader", Category = "Basic")]
     [TestCase("--fault Isolate Mute CutLink --aim leader", Category = "System")]
     [TestCase("--fault ClockJump Replace", Category = "Native")]
-    [TestCase("--fault FlippedBit TruncatedFile DeletedFile LostDisk StalledDisk SlowDisk", Category = "Native")]
+    [TestCase(
+        "--seconds 60 --fault FlippedBit TruncatedFile DeletedFile LostDisk StalledDisk SlowDisk", Category = "Native")]
     public async Task Run_WithFaults_KeepsAllPromises(string faults)
     {
         ToolRun run = await RunAsync(Server, $"{faults} --fault-seconds 2");
