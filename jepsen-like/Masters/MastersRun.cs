@@ -83,7 +83,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
                 To = end,
                 Until = end,
             };
-        return ChaosRecord.Of("keelson", findings, faults, history.Leaders);
+        return ChaosRecord.Of("keelson", findings, [.. faults], history.Leaders);
     }
 
     private async Task<RunHistory> RecordAsync(CancellationToken stopping)

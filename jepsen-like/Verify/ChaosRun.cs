@@ -67,8 +67,9 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
             }
             catch (Exception failure) when (failure is MemberEndedException or TimeoutException)
             {
-                string after = _faults.Count > 0 ? $" after {_faults[^1].Kind}" : "";
-                anomalies.Add(new(Guarantee.Converges, _clock.Now, $"no recovery{after}", [failure.Message]));
+                string after = _faults.Count > _survived ? $" after {_faults[^1].Kind}" : "";
+                anomalies.Add(new(
+                    Guarantee.Converges, _clock.Now, $"a member did not recover{after}", failure.Message.Split('\n')));
             }
         }
     }

@@ -40,14 +40,15 @@ internal sealed class ReportTests
     }
 
     [Test]
-    public void Pause_ThatBeginsDuringAFault_CountsToItsEnd()
+    public void Pause_ThatBeginsDuringAFault_CountsToItsEnd_OrToTheNextFault()
     {
         var findings = new Findings();
         findings.Calls.AddRange(new (string At, int Time)[] { ("a", 1), ("a", 11), ("a", 15), ("b", 17), ("a", 40) }
             .Select(static write => new CallSpan(write.At, default, TimeSpan.FromSeconds(write.Time), true, "")));
 
-        FaultRecord fault = ChaosRecord.Of("", findings, [new("Kill", "", ["a"], 10) { Until = 13 }], []).Faults[0];
+        FaultRecord[] faults = [new("Kill", "", ["a"], 10) { To = 12, Until = 13 }, new("Kill", "", ["b"], 16)];
+        FaultRecord fault = ChaosRecord.Of("", findings, faults, []).Faults[0];
 
-        Assert.That((fault.Pause, fault.PauseOfOthers), Is.EqualTo((4.0, 7.0)));
+        Assert.That((fault.Pause, fault.PauseOfOthers), Is.EqualTo((4.0, 6.0)));
     }
 }

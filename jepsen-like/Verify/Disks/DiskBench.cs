@@ -31,6 +31,7 @@ internal sealed class DiskBench(Cluster cluster, ChaosOptions options, bool repa
     ];
 
     private readonly Ballast _ballast = new(options.DataMebibytes);
+    private readonly List<string> _replaced = [];
 
     public Task FillAsync(CancellationToken stopping)
     {
@@ -51,6 +52,11 @@ internal sealed class DiskBench(Cluster cluster, ChaosOptions options, bool repa
         if (areWhole.Contains(false))
         {
             throw new TimeoutException("a member does not serve all of the data");
+        }
+
+        if (_replaced.Count > 0)
+        {
+            throw new MemberEndedException(string.Join('\n', _replaced));
         }
     }
 
@@ -80,6 +86,8 @@ internal sealed class DiskBench(Cluster cluster, ChaosOptions options, bool repa
             throw new MemberEndedException(outcome.Failure);
         }
 
+        // The run goes on to the other faults, and reports this one at its end.
+        _replaced.Add($"after {measured.Name}, {member.Plan.Name} had to be replaced: {outcome}");
         member.Process.Dispose();
         await ManualReplacement.RunAsync(cluster, member, stopping);
         return $"had to be replaced: {outcome}";

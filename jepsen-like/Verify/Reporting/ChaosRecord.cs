@@ -22,13 +22,14 @@ internal sealed record ChaosRecord(string Server, double Seconds)
     public required IReadOnlyList<MemberRecord> Members { get; init; }
 
     public static ChaosRecord Of(
-        string server, Findings findings, IEnumerable<FaultRecord> faults, IReadOnlyList<LeaderSample> leaders)
+        string server, Findings findings, IReadOnlyList<FaultRecord> faults, IReadOnlyList<LeaderSample> leaders)
     {
         double end = findings.Calls.Select(static call => call.Ended.TotalSeconds).Append(1).Max();
         CallSpan[] writes =
             [.. findings.Calls.Where(static call => call.HasWritten).OrderBy(static call => call.Ended)];
         var members = findings.Calls.GroupBy(static call => call.Member)
             .OrderBy(static calls => calls.Key, StringComparer.Ordinal).ToArray();
+        double LimitOf(FaultRecord fault) => faults.FirstOrDefault(next => next.From >= fault.Until)?.From ?? end;
         return new ChaosRecord(server, end)
         {
             Guarantees = [.. findings.Results],
@@ -41,9 +42,9 @@ internal sealed record ChaosRecord(string Server, double Seconds)
             [
                 .. faults.Select(fault => fault with
                 {
-                    Pause = LongestPause(writes, fault, end),
-                    PauseOfOthers = members.Where(each => !fault.Members.Contains(each.Key)).Max(
-                        each => (double?)LongestPause(writes.Where(call => call.Member == each.Key), fault, end)),
+                    Pause = LongestPause(writes, fault, LimitOf(fault)),
+                    PauseOfOthers = members.Where(each => !fault.Members.Contains(each.Key)).Max(each =>
+                        (double?)LongestPause(writes.Where(call => call.Member == each.Key), fault, LimitOf(fault))),
                 }),
             ],
             Leaders = leaders,
@@ -51,14 +52,15 @@ internal sealed record ChaosRecord(string Server, double Seconds)
         };
     }
 
-    /// <summary>A pause that begins during a fault counts to its end, or to that of the run.</summary>
+    /// <summary>A pause that begins during a fault counts to its end, but not into the next fault.</summary>
     private static double LongestPause(IEnumerable<CallSpan> writes, FaultRecord fault, double end)
     {
         (double last, double longest) = (fault.From, 0);
         foreach (double next in writes.Select(static call => call.Ended.TotalSeconds).Append(end)
             .SkipWhile(time => time < fault.From).TakeWhile(_ => last < (fault.Until ?? end)))
         {
-            (last, longest) = (next, Math.Max(longest, next - last));
+            double limit = last > fault.To ? fault.Until ?? end : end;
+            (last, longest) = (next, Math.Max(longest, Math.Min(next, limit) - last));
         }
 
         return longest;
