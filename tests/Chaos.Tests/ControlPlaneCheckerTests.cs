@@ -1,5 +1,4 @@
 using Keelson.Chaos.Kubernetes;
-using Keelson.Chaos.Reporting;
 using Keelson.Client;
 using NUnit.Framework;
 
