@@ -12,5 +12,6 @@ internal sealed record Anomaly(Guarantee Guarantee, TimeSpan? At, string Summary
         summary,
         [.. evidence.OfType<object>().Select(static line => $"{line}")]);
 
-    public override string ToString() => string.Join("\n    ", Evidence.Prepend($"{Guarantee}: {Summary}"));
+    public override string ToString() =>
+        string.Join("\n    ", Evidence.Prepend($"{GuaranteeText.Of(Guarantee).Name}: {Summary}"));
 }

@@ -66,9 +66,8 @@ internal sealed class BenchCommand : TargetCommand
         Require(line, targets.Attached is not null, "an attached server", _budget);
         Require(line, targets.Attached is null, "--server", _settings.OfLaunched);
         run.Bench = new BenchResults { Folder = line.GetValue(_results) };
-        Values values = _settings.Read(line, targets.Kinds, targets.Folder, run.Bench)
-            with
-        { Members = line.GetValue(Members), IsSubset = targets.IsSubset };
+        Values values = _settings.Read(line, targets.Kinds, targets.Folder, run.Bench);
+        values = values with { Members = line.GetValue(Members), IsSubset = targets.IsSubset };
         if (targets.Attached is { } attached)
         {
             values = values with { Attached = attached, Keys = values.Keys > 0 ? values.Keys : attached.DefaultKeys };
