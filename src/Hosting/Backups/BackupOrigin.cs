@@ -27,6 +27,8 @@ internal sealed class BackupOrigin : IDisposable
 
     public required long SimulatedNodes { get; init; }
 
+    public required SkippedRevisions[] Skipped { get; init; }
+
     /// <summary>
     /// A member with a quorum has every acknowledged write. Without a quorum, what one member has is all that is left,
     /// and still worth saving.
@@ -53,6 +55,7 @@ internal sealed class BackupOrigin : IDisposable
                         Cluster = ClusterIdentity.Of(directory, await FindIdAsync(best.First)),
                         Revision = best.Second.Value!.Header.Revision,
                         SimulatedNodes = best.Second.Value!.Count,
+                        Skipped = await ListSkippedAsync(best.First),
                     };
                 }
             }
@@ -68,18 +71,22 @@ internal sealed class BackupOrigin : IDisposable
 
     public void Dispose() => Array.ForEach(_contacts, static contact => contact.Dispose());
 
-    private static async Task<Guid?> FindIdAsync(StoreConnection member)
-    {
-        RpcResult<RangeResponse> response =
-            await member.ListKeysAsync(ClusterIdentity.NamespaceKey, needsMajority: false, hasValues: true);
-        if (!response.IsOK)
-        {
-            throw SilenceOf([member], response.Status);
-        }
-
-        return response.Value!.Kvs is [var first, ..] && first.Key.ToStringUtf8() == ClusterIdentity.NamespaceKey
+    private static async Task<Guid?> FindIdAsync(StoreConnection member) =>
+        (await ListAsync(member, ClusterIdentity.NamespaceKey)).Kvs is [var first, ..]
+        && first.Key.ToStringUtf8() == ClusterIdentity.NamespaceKey
             ? ClusterIdentity.FindId(first.Value.Span)
             : null;
+
+    private static async Task<SkippedRevisions[]> ListSkippedAsync(StoreConnection member) =>
+    [
+        .. (await ListAsync(member, SkippedRevisions.Prefix)).Kvs
+            .Select(static each => SkippedRevisions.Parse(each.Key.ToStringUtf8())).OfType<SkippedRevisions>(),
+    ];
+
+    private static async Task<RangeResponse> ListAsync(StoreConnection member, string prefix)
+    {
+        RpcResult<RangeResponse> response = await member.ListKeysAsync(prefix, needsMajority: false, hasValues: true);
+        return response.IsOK ? response.Value! : throw SilenceOf([member], response.Status);
     }
 
     private static IOException SilenceOf(StoreConnection[] contacts, RpcStatus status) => new(

@@ -118,27 +118,34 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     private async Task<RestoreResult> RestoreStoreAsync(
         BackupManifest manifest, long laterRevisions, string work, CancellationToken stop)
     {
+        long bump = Math.Min(
+            laterRevisions + RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
+            RestoreOptions.RevisionBumpMax);
         var options = new RestoreOptions
         {
-            RevisionBump = Math.Min(
-                laterRevisions + RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
-                RestoreOptions.RevisionBumpMax),
+            RevisionBump = bump,
             Progress = progress,
-            Replay = static state =>
-            {
-                foreach (KeyRange keys in RestorePlan.OfOldMasters)
-                {
-                    var request = new ProtoBuffer();
-                    RequestEncoder.DeleteRange(request, keys);
-                    state.Apply(RequestKind.DeleteRange, request.Written);
-                    request.Release();
-                }
-            },
+            Replay = state => Amend(state, new SkippedRevisions(manifest.Revision, manifest.Revision + bump)),
         };
         // The cluster gets an id that no other has, so its member refuses the old masters wherever it runs.
         var member = new StoreServerOptions { InitialClusterToken = $"{Guid.NewGuid()}" };
         return await MemberRestore.RunAsync(
             Path.Combine(work, BackupArchive.StoreName), Path.Combine(work, "store"), options, member, stop);
+    }
+
+    private static void Amend(IRestoredState state, SkippedRevisions skipped)
+    {
+        var request = new ProtoBuffer();
+        foreach (KeyRange keys in RestorePlan.OfOldMasters)
+        {
+            RequestEncoder.DeleteRange(request, keys);
+            state.Apply(RequestKind.DeleteRange, request.Written);
+            request.Clear();
+        }
+
+        RequestEncoder.Put(request, skipped.Key, "", options: null);
+        state.Apply(RequestKind.Put, request.Written);
+        request.Release();
     }
 
     private static void Remove(string folder)

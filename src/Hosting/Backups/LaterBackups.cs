@@ -15,11 +15,14 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     public bool Has(SavedBackup backup) => _known.Contains(NameOf(backup));
 
     /// <summary>Remembers those of a cluster's backups that its lineage lacks.</summary>
-    public void Examine(SavedBackup[] backups, BackupLineage lineage)
+    public void Examine(SavedBackup[] backups, BackupLineage lineage) =>
+        Add(backups.Where(backup => !lineage.Includes(backup)));
+
+    public void Add(IEnumerable<SavedBackup> later)
     {
-        foreach (SavedBackup backup in backups)
+        foreach (SavedBackup backup in later)
         {
-            if (!lineage.Includes(backup) && _known.Add(NameOf(backup)))
+            if (_known.Add(NameOf(backup)))
             {
                 HintFile.LaterBackups.TryWrite(directory, _known, warn);
             }
@@ -34,7 +37,8 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     {
         if (BackupLineage.Find(directory)?.For(restored.Cluster) is { } lineage)
         {
-            HintFile.BackupLineage.Write(directory, lineage.WithBackup(restored.Revision).ToLines());
+            HintFile.BackupLineage.Write(
+                directory, lineage.UpTo(restored.Revision).WithBackup(restored.Revision).ToLines());
         }
 
         if (HintFile.LaterBackups.Read(directory) is [_, ..] known)
@@ -57,8 +61,8 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
             Key,
             new Trouble(
                 "backups",
-                "these are not in this master's past, as after a disk was set back, so they may have writes that the "
-                + $"cluster has lost. They are kept: {string.Join(", ", places)}",
+                "these are not in this master's past, as after a restore or a disk that was set back, so they may "
+                + $"have writes that the cluster has lost. They are kept: {string.Join(", ", places)}",
                 "if writes are missing, restore the newest of them. Move the others away"));
     }
 

@@ -32,6 +32,8 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     /// <summary>The same for their copies.</summary>
     private SavedBackup[] _copies = [];
 
+    private SkippedRevisions[] _skipped = [];
+
     /// <summary>The backups in the folder that count, and are pruned.</summary>
     private SavedBackup[] Own => Array.FindAll(_files, backup => !_later.Has(backup));
 
@@ -162,6 +164,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
                 ?? new BackupLineage(source.Cluster.Id, source.Revision, Made: []));
         }
 
+        _skipped = source.Skipped;
         _files = Examine(BackupHead.ListIn(_folder), source.Cluster);
     }
 
@@ -180,6 +183,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
     private SavedBackup[] Examine(IEnumerable<SavedBackup> all, ClusterIdentity cluster)
     {
         SavedBackup[] own = BackupChoice.Own(all, cluster, Now);
+        _later.Add(own.Where(backup => _skipped.Any(skipped => skipped.Includes(backup))));
         if (FindLineage(cluster) is { } lineage)
         {
             _later.Examine(own, lineage);

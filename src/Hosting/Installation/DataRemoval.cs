@@ -63,12 +63,15 @@ internal sealed class DataRemoval(string directory)
         return Array.Exists(paths[^2..], Path.Exists) ? paths : [];
     }
 
-    /// <summary>The timelines from before a restore stay, since they may have writes that this store lacks.</summary>
+    /// <summary>
+    /// Timelines stay if they may have writes that this store lacks: those from before a restore, and that of a store
+    /// on another disk, which can be set back alone.
+    /// </summary>
     private void DeleteTimeline()
     {
-        string backups = Path.Combine(directory, "backups");
+        (string backups, string store) = (Path.Combine(directory, "backups"), Path.Combine(directory, "store"));
         if (Directory.Exists(backups) && !OwnFiles.IsElsewhere(backups)
-            && new TimelineNote(Path.Combine(directory, "store")).FindTimeline() is { } own)
+            && new TimelineNote(store).FindTimeline() is { } own && !OwnFiles.IsElsewhere(store))
         {
             string folder = Path.Combine(backups, $"{own}");
             if (Directory.Exists(folder) && !OwnFiles.IsElsewhere(folder))

@@ -133,6 +133,26 @@ internal sealed class ScheduledBackupsTests : HostFixture
         Assert.That(HintFile.LaterBackups.Read(Root), Is.EqualTo([OfAnotherLoss]));
     }
 
+    [Test]
+    public async Task Backup_AfterTheOneThatIsRestored_Stays_AlsoOnAMasterWithoutRecords()
+    {
+        await using (ControlPlaneHost before = await StartAsync(Options))
+        {
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 1);
+            await WriteAsync(before, "lost");
+            await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 2);
+        }
+
+        (DateTimeOffset precious, DateTimeOffset restored) = (Saved[0], Saved[1]);
+        await new ClusterRestore(Clock).RunAsync(Folder.PathOf(restored), Root, default);
+        File.Delete(HintFile.BackupLineage.PathIn(Root));
+        await using ControlPlaneHost after = await StartAsync(Options);
+        await RunUntilAsync(freeBytesMin: 0, () => Saved[1] > precious);
+
+        Assert.That(Saved, Has.Length.EqualTo(3).And.Contain(precious).And.Not.Contain(restored));
+        Assert.That(Troubles.ReadAll(Root).Single().Text, Does.EndWith($": {Folder.PathOf(precious)}"));
+    }
+
     /// <summary>Other masters may run for long before this one sees a majority, or reaches its copies.</summary>
     [Test]
     public async Task Copy_WithLostWrites_StaysAndIsNamed_AlsoIfTheClusterIsAheadAtTheFirstLook()
