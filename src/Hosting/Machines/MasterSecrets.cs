@@ -1,8 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using Keelson.ApiServer.Certificates;
 using Keelson.Hosting.Flags;
-using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Machines;
 
@@ -28,13 +26,7 @@ internal sealed record MasterSecrets(
     public static MasterSecrets Read(
         SharedFlags shared, string directory, MachineFile machine, IReadOnlyList<string> members)
     {
-        var files = CertificateFiles.SharedFiles.ToDictionary(
-            static name => name, name => File.ReadAllText(Path.Combine(directory, "pki", name)));
-        if (File.Exists(SecretsKeyFile.PathIn(directory)))
-        {
-            files[SecretsKeyFile.Name] = File.ReadAllText(SecretsKeyFile.PathIn(directory));
-        }
-
+        Dictionary<string, string> files = SharedKeys.Read(directory);
         foreach (string flag in shared.CopiedFiles)
         {
             if (machine.Cluster.Flags.Find(flag) is { } path)
@@ -81,16 +73,7 @@ internal sealed record MasterSecrets(
     public IReadOnlyList<string> Install(SharedFlags shared, string directory)
     {
         string folder = Path.Combine(directory, "pki");
-        PrivateFiles.CreateDirectory(folder);
-        foreach (string name in
-            CertificateFiles.SharedFiles.Concat(shared.CopiedFiles.Select(FileOf)).Append(SecretsKeyFile.Name))
-        {
-            if (Files.TryGetValue(name, out string? text))
-            {
-                PrivateFiles.Write(Path.Combine(folder, name), text);
-            }
-        }
-
+        SharedKeys.Write(directory, Files, shared.CopiedFiles.Select(FileOf));
         return
         [
             .. from flag in Flags
