@@ -22,4 +22,8 @@ internal sealed record BackupContext(
     public Func<byte[]> ReadAttachment { get; init; } = static () => [];
 
     public Action<string> Warn { get; init; } = static _ => { };
+
+    /// <summary>The monotonic time that is some intervals from now.</summary>
+    public long After(int intervals) =>
+        Clock.MonotonicMilliseconds + (intervals * (long)Options.Interval.TotalMilliseconds);
 }

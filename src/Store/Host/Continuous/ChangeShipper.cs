@@ -3,6 +3,14 @@ namespace Keelson.Store.Host.Continuous;
 /// <summary>The loop of a continuous backup that writes the changes. No base or listing holds it up.</summary>
 internal sealed class ChangeShipper(BackupContext context)
 {
+    /// <summary>With the usual interval, these span several listings of the timeline.</summary>
+    private const int RememberedMax = 1024;
+
+    private readonly Lock _lock = new();
+
+    /// <summary>The last pieces that this run has tried to write, the oldest first.</summary>
+    private readonly List<PieceName> _offered = [];
+
     private volatile PieceFiles? _files;
     private long _shipped;
     private long _newestBase;
@@ -16,10 +24,26 @@ internal sealed class ChangeShipper(BackupContext context)
     /// <summary>The last entry that was written. Any thread.</summary>
     public long Shipped => Volatile.Read(ref _shipped);
 
+    /// <summary>Any thread. A piece that is being written still goes to the former timeline.</summary>
     public void Begin(PieceFiles files, long shipped)
     {
-        _shipped = shipped;
-        _files = files;
+        lock (_lock)
+        {
+            Volatile.Write(ref _shipped, shipped);
+            _files = files;
+        }
+    }
+
+    /// <summary>Whether some of these changes, which are all later than this run's start, are not its own.</summary>
+    public bool HasForeign(IEnumerable<PieceName> listed)
+    {
+        lock (_lock)
+        {
+            long first = _offered.Count < RememberedMax ? 0 : _offered[0].Index;
+            HashSet<string> own = [.. _offered.Select(static piece => $"{piece}")];
+            return listed.Any(
+                piece => piece.Kind == PieceKind.Changes && piece.Index >= first && !own.Contains($"{piece}"));
+        }
     }
 
     /// <summary>
@@ -39,12 +63,17 @@ internal sealed class ChangeShipper(BackupContext context)
         }
 
         Attach();
-        if (_files is { } files)
+        if (_files is not null)
         {
-            _files = files = files with { Cipher = context.ReadKey() };
+            PieceCipher cipher = context.ReadKey();
+            lock (_lock)
+            {
+                _files = _files with { Cipher = cipher };
+            }
+
             if (context.Feed.Take() is { } changes)
             {
-                Ship(files, changes);
+                Ship(_files, changes);
                 context.Feed.Release();
                 return TimeSpan.Zero;
             }
@@ -78,6 +107,7 @@ internal sealed class ChangeShipper(BackupContext context)
             return;
         }
 
+        Remember(changes.Name);
         int length = changes.Records.Length;
         bool attaches = changes.Attachment != _attached.Bytes || _attached.Index <= Volatile.Read(ref _newestBase);
         try
@@ -94,6 +124,18 @@ internal sealed class ChangeShipper(BackupContext context)
         if (attaches)
         {
             _attached = (changes.Attachment, _shipped);
+        }
+    }
+
+    private void Remember(PieceName piece)
+    {
+        lock (_lock)
+        {
+            if (_offered.LastOrDefault() != piece)
+            {
+                _offered.Add(piece);
+                _offered.RemoveRange(0, Math.Max(0, _offered.Count - RememberedMax));
+            }
         }
     }
 }

@@ -53,7 +53,7 @@ internal sealed class ContinuousBackup
             _context with { Source = source, ReadAttachment = readAttachment ?? _context.ReadAttachment };
         var shipper = new ChangeShipper(context);
         var keeper = new TimelineKeeper(context, shipper);
-        _bases.Start(_ => keeper.Step(), () => !keeper.HasFailedBase, keeper);
+        _bases.Start(_ => keeper.Step(), () => !keeper.HasFailed, keeper);
         _changes.Start(shipper.Step, static () => true, resources: null);
     }
 

@@ -6,8 +6,8 @@ using Keelson.Store.Host.Snapshots;
 namespace Keelson.Store.Host.Continuous;
 
 /// <summary>
-/// The loop of a continuous backup that chooses the timeline, writes its bases, checks that nothing is missing from it,
-/// and prunes it. It touches no other timeline.
+/// The loop of a continuous backup that chooses the timeline, writes its bases, and checks that nothing is missing
+/// from it. It touches no other timeline.
 /// </summary>
 internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shipper) : IDisposable
 {
@@ -25,19 +25,22 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     /// <summary>With the usual interval, a base that found no room is tried again after five minutes.</summary>
     private const int IntervalsWithoutRoom = 60;
 
-    private Queue<PieceName> _unneeded = new();
+    private readonly TimelinePruner _pruner = new(context);
     private BaseUpload? _upload;
     private (PieceName? Name, ulong KeyId, long FeedBytes) _base;
+
+    /// <summary>The last entry that the timeline had when this run took it up.</summary>
+    private long _inherited;
+
     private long _listAt;
     private long _uploadAt;
     private int _attempts;
     private int _losses;
     private long _lackingBytes;
-    private bool _wantsBase;
-    private bool _hasMadeRoom;
+    private bool _hasSoughtRoom;
 
-    /// <summary>Whether the last base has failed, and no other has been written since.</summary>
-    public bool HasFailedBase => _uploadAt != 0;
+    /// <summary>Whether a base or a removal has failed, and is still to be done.</summary>
+    public bool HasFailed => _uploadAt != 0 || _pruner.HasFailed;
 
     private long Now => context.Clock.MonotonicMilliseconds;
 
@@ -57,7 +60,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             _base = default;
         }
 
-        if (!_hasMadeRoom)
+        if (!_hasSoughtRoom)
         {
             _lackingBytes = Math.Max(_lackingBytes, context.Target.LackingBytes);
         }
@@ -70,7 +73,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         {
             Review(files);
         }
-        else if (!TryBeginBase(files) && !TryRemove(files))
+        else if (!TryBeginBase(files) && !_pruner.TryRemove(files))
         {
             return context.Options.Interval;
         }
@@ -84,12 +87,12 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         _upload = null;
     }
 
-    private long After(int intervals) => Now + (intervals * (long)context.Options.Interval.TotalMilliseconds);
+    private string CreateSource() => $"{context.Random.Next():x16}";
 
     private void Begin()
     {
         PieceCipher cipher = context.ReadKey();
-        string source = context.Source ?? context.Note.FindSource() ?? $"{context.Random.Next():x16}";
+        string source = context.Source ?? context.Note.FindSource() ?? CreateSource();
         if (context.Note.FindTimeline() is { } own && own.Source == source)
         {
             var timeline = TimelineListing.Read(context.Target, own);
@@ -104,14 +107,22 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
                 + "timeline stays until you delete it, and a new one begins");
         }
 
+        BeginNew(source, cipher);
+    }
+
+    private void BeginNew(string source, PieceCipher cipher)
+    {
         var name = new TimelineName(source, context.Clock.Now, $"{context.Random.Next() >> 32:x8}");
         context.Note.Write($"{name}");
+        (_base, _inherited) = (default, 0);
+        context.Feed.ReportGap(0, TimeSpan.Zero);
         shipper.Begin(new PieceFiles(context.Target, name, cipher), shipped: 0);
     }
 
     /// <summary>The last run may have had another key, or ended before it had read its last pieces back.</summary>
     private void Resume(TimelineListing timeline, PieceFiles files)
     {
+        _inherited = timeline.Moments.LastOrDefault()?.Index ?? 0;
         if (timeline.Bases is not [.., var start])
         {
             shipper.Begin(files, shipped: 0);
@@ -140,6 +151,16 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         int losses = context.Target.Losses;
         var timeline = TimelineListing.Read(context.Target, files.Name);
         _losses = losses;
+        if (shipper.HasForeign(timeline.Moments.Where(piece => piece.Index > _inherited)))
+        {
+            context.Warn(
+                $"a copy of this store also writes to {context.Target.Place}/{files.Name}. That timeline stays until "
+                + "you delete it, and a new one begins. Give the copy a folder of its own");
+            _listAt = 0;
+            BeginNew(context.Source ?? CreateSource(), files.Cipher);
+            return;
+        }
+
         PieceName? newest = timeline.Bases.LastOrDefault();
         PieceName? end = newest is null ? null : timeline.Follow(newest)[^1];
         if (context.Feed.GapEnd is null && (end is null || end.Index < shipped))
@@ -148,48 +169,21 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             context.Feed.ReportGap(shipped, context.Clock.Now - (end?.Time ?? files.Name.Begun));
         }
 
-        DateTimeOffset now = context.Clock.Now;
-        TimeSpan retention = TimeSpan.FromTicks(Math.Min(context.Options.Retention.Ticks, now.UtcTicks));
-        PieceName? oldest = timeline.FindOldestNeeded(now - retention);
-        _hasMadeRoom = _lackingBytes > 0;
-        if (_hasMadeRoom && FindStartWithRoom(timeline) is { } start && start.Index > (oldest?.Index ?? -1))
-        {
-            context.Warn($"{context.Target.Place} is full, so the moments before {start.Time:u} are removed early");
-            oldest = start;
-        }
-
-        _unneeded = new Queue<PieceName>(timeline.ListUnneeded(oldest));
-        (_listAt, _lackingBytes) = (After(_hasMadeRoom ? IntervalsWithoutRoom : IntervalsPerListing), 0);
-    }
-
-    /// <summary>
-    /// The oldest base before which there is enough to remove; null if none has, as when others have filled the disk.
-    /// If the changes after the newest base would be enough, it asks for another.
-    /// </summary>
-    private PieceName? FindStartWithRoom(TimelineListing timeline)
-    {
-        bool AreEnough(IEnumerable<PieceName> pieces) => pieces.Sum(timeline.BytesOf) >= _lackingBytes;
-        PieceName? start = timeline.Bases.Skip(1).FirstOrDefault(each => AreEnough(timeline.ListUnneeded(each)));
-        _wantsBase = start is null && timeline.Bases is [.., var newest] && AreEnough(timeline.Follow(newest)[1..]);
-        return start;
-    }
-
-    private bool TryRemove(PieceFiles files)
-    {
-        if (!_unneeded.TryPeek(out PieceName? piece))
-        {
-            return false;
-        }
-
-        files.Delete(piece);
-        _unneeded.Dequeue();
-        return true;
+        _pruner.Plan(timeline, _lackingBytes);
+        _hasSoughtRoom = _lackingBytes > 0;
+        (_listAt, _lackingBytes) = (context.After(_hasSoughtRoom ? IntervalsWithoutRoom : IntervalsPerListing), 0);
     }
 
     private bool TryBeginBase(PieceFiles files)
     {
-        if (Now < _uploadAt || context.FindEngine() is not { } engine || !IsBaseDue(engine))
+        if (Now < _uploadAt || context.FindEngine() is not { } engine)
         {
+            return false;
+        }
+
+        if (!IsBaseDue(engine))
+        {
+            _uploadAt = 0;
             return false;
         }
 
@@ -210,7 +204,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         TimeSpan age = (context.Clock.Now - _base.Name!.Time).Duration();
         bool isOld = age >= context.Options.Retention / TimelineListing.BasesPerRetention;
         long changeBytes = context.Feed.TotalBytes - _base.FeedBytes;
-        return _wantsBase || (isOld && context.Feed.HasWritesAfter(_base.Name))
+        return _pruner.WantsBase || (isOld && context.Feed.HasWritesAfter(_base.Name))
             || changeBytes >= Math.Max(ChangeBytesMin, ChangesPerBase * engine.BytesInUse);
     }
 
@@ -230,7 +224,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         {
             // The next listing finds the parts that were written, and they are removed before the next attempt.
             _lackingBytes = context.Target.LackingBytes;
-            (_listAt, _uploadAt) = (0, After(_lackingBytes > 0 ? IntervalsWithoutRoom : 2));
+            (_listAt, _uploadAt) = (0, context.After(_lackingBytes > 0 ? IntervalsWithoutRoom : 2));
             Dispose();
             throw;
         }
@@ -241,7 +235,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             context.Feed.ReportRestorable(upload.Name.Index);
         }
 
-        (_listAt, _uploadAt, _wantsBase) = (0, 0, false);
+        (_listAt, _uploadAt) = (0, 0);
         Dispose();
     }
 }

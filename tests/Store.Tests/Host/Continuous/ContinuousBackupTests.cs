@@ -168,7 +168,27 @@ public sealed class ContinuousBackupTests : IDisposable
 
         await File.WriteAllTextAsync(Files("*.base").Except(earlier).Single(), "damage");
 
-        Assert.That(await RefusalOfAsync(new()), Does.Not.StartWith("restored"));
+        Assert.That(await RefusalOfAsync(new()), Does.Contain(".base is damaged").Or.Contain("Name the one"));
+    }
+
+    [Test]
+    public async Task Copy_ThatRunsBesideItsOriginal_GetsATimelineApart()
+    {
+        await RunAsync("one");
+        CopyData("copy");
+        ContinuousBackupOptions hasty = Backup with { Interval = TimeSpan.FromMilliseconds(5) };
+        await using KeyValueStore original = await OpenAsync(hasty);
+        await using KeyValueStore copy = await OpenAsync(hasty, "copy");
+        await Task.WhenAll(original.PutAsync("k", "data").AsTask(), copy.PutAsync("k", "copy").AsTask());
+
+        string Own(string name) => Path.Combine(Folder, $"{new TimelineNote($"{_root}/{name}").FindTimeline()}");
+        await UntilAsync(() => Own("data") != Own("copy"));
+        foreach (string name in (string[])["data", "copy"])
+        {
+            Assert.That(() => RefusalOfAsync(new(), Own(name)), Is.EqualTo($"restored: {name}").After(60_000, 100));
+        }
+
+        Assert.That(await RefusalOfAsync(new()), Does.Contain("Name the one"));
     }
 
     [Test]
@@ -191,10 +211,10 @@ public sealed class ContinuousBackupTests : IDisposable
     public async Task Store_ThatWentBack_PrunesOnlyItsNewTimeline([Values] bool isRestored)
     {
         await RunAsync("one");
-        string past = Directory.CreateDirectory(Path.Combine(_root, "past")).FullName;
-        foreach (string file in isRestored ? [] : Directory.GetFiles(Path.Combine(_root, "data")))
+        string past = Path.Combine(_root, "past");
+        if (!isRestored)
         {
-            File.Copy(file, Path.Combine(past, Path.GetFileName(file)));
+            CopyData("past");
         }
 
         await RunAsync([.. Enumerable.Repeat("later", 20)]);
@@ -248,6 +268,15 @@ public sealed class ContinuousBackupTests : IDisposable
     private string[] Files(string pattern) =>
         [.. Directory.GetFiles(Folder, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
+    private void CopyData(string name)
+    {
+        string copy = Directory.CreateDirectory(Path.Combine(_root, name)).FullName;
+        foreach (string file in Directory.GetFiles(Path.Combine(_root, "data")))
+        {
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
+        }
+    }
+
     private async Task<KeyValueStore> OpenAsync(ContinuousBackupOptions? backup = null, string name = "data")
     {
         var store = KeyValueStore.Open(
@@ -290,11 +319,11 @@ public sealed class ContinuousBackupTests : IDisposable
         return $"{restored.Get("k")?.Value}";
     }
 
-    private async Task<string> RefusalOfAsync(RestoreOptions moment)
+    private async Task<string> RefusalOfAsync(RestoreOptions moment, string? folder = null)
     {
         try
         {
-            return $"restored: {await ReadAsync(moment)}";
+            return $"restored: {await ReadAsync(moment, folder)}";
         }
         catch (IOException refusal)
         {
