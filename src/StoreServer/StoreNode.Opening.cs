@@ -284,9 +284,22 @@ public sealed partial class StoreNode
             () => _member is { IsServing: true, Replica.IsOutvoted: false } ? Engine : null,
             _logger.BackupTroubled);
         _meter.CreateObservableGauge(
-            BackupLagMetric, () => backup.Feed.Lag.TotalSeconds, null,
-            "Age of the oldest write that this member has and its continuous backup lacks.");
+            BackupLagMetric, () => ReadBackupStatus()!.Lag.TotalSeconds, null,
+            "Age of the oldest write that this member's continuous backup may lack.");
         return engine with { Batches = backup.Feed };
+    }
+
+    /// <summary>A member that is cut off cannot know what the others write.</summary>
+    private ContinuousBackupStatus? ReadBackupStatus()
+    {
+        ContinuousBackupStatus? status = Backup?.Status;
+        if (status is null || _member?.Running is not { Status.Leader.Value: 0 } replica)
+        {
+            return status;
+        }
+
+        var alone = TimeSpan.FromMilliseconds(replica.LeaderMilliseconds);
+        return alone > status.Lag ? status with { Lag = alone } : status;
     }
 
     /// <summary>The engine has checked its own files; the others are the server's.</summary>

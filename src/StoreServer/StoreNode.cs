@@ -111,7 +111,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     Exception? IStoreMember.Failure => _failure ?? (Removed.IsCompleted ? new IOException(RemovedReason) : null);
 
-    ContinuousBackupStatus? IStoreMember.BackupStatus => Backup?.Status;
+    ContinuousBackupStatus? IStoreMember.BackupStatus => ReadBackupStatus();
 
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 

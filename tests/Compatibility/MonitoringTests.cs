@@ -18,7 +18,8 @@ public sealed partial class MonitoringTests
     public void Start()
     {
         _directory = Directory.CreateTempSubdirectory("keelson-monitoring-").FullName;
-        _cluster = ClusterProcesses.StartKeelson(ClusterProcesses.FreeEndpoints(3));
+        _cluster = ClusterProcesses.StartKeelson(
+            ClusterProcesses.FreeEndpoints(3), ["--continuous-backup-dir", Path.Combine(_directory, "backup")]);
     }
 
     [OneTimeTearDown]
@@ -75,6 +76,24 @@ public sealed partial class MonitoringTests
         await WaitAsync($"http://{address}/api/v1/alerts", "etcdMembersDown", prometheus);
         Assert.That(await AskAsync($"http://{address}/api/v1/alerts"), Does.Not.Contain("etcdInsufficientMembers"));
         _cluster.Start(2);
+    }
+
+    [Test]
+    public void BackupLag_OfAMemberThatIsCutOff_Grows()
+    {
+        var metrics = new Uri($"http://{_cluster.Endpoints[0]}/metrics");
+        _cluster.Kill(1);
+        _cluster.Kill(2);
+        try
+        {
+            Assert.That(
+                async () => await _http.GetStringAsync(metrics),
+                Does.Match(@"\nkeelson_backup_lag_seconds ([7-9]|\d\d)\b").After(60_000, 200));
+        }
+        finally
+        {
+            Parallel.Invoke(() => _cluster.Start(1), () => _cluster.Start(2));
+        }
     }
 
     /// <summary>Each query of the dashboard has a result.</summary>

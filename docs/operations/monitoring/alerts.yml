@@ -169,6 +169,14 @@ groups:
           summary: A member's disk is slow.
           description: '{{ $labels.instance }}: writes to the log take 100 ms or more.'
 
+      - alert: keelsonBackupIsBehind
+        expr: keelson_backup_lag_seconds{job=~".*(etcd|keelson).*"} > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: A member's continuous backup lacks the writes of several minutes.
+          description: '{{ $labels.instance }} is {{ $value | humanizeDuration }} behind. Its log says why.'
+
       - alert: keelsonOpenFilesRunOut
         expr: os_fd_used{job=~".*(etcd|keelson).*"} / os_fd_limit{job=~".*(etcd|keelson).*"} > 0.8
         for: 10m
