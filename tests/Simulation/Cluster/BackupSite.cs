@@ -23,7 +23,7 @@ internal sealed class BackupSite
     private readonly Dictionary<ClusterNode, BatchFeed> _feeds = [];
     private readonly List<HistoryHash> _hashes = [];
 
-    public BackupSite(ClusterStage stage)
+    public BackupSite(ClusterStage stage, bool forgets)
     {
         _stage = stage;
         _random = stage.World.RandomOf("backups");
@@ -34,7 +34,8 @@ internal sealed class BackupSite
             Retention = TimeSpan.FromSeconds(4 + _random.Below(60)),
             PieceBytes = 2000 + _random.Below(50_000),
         };
-        stage.Nodes.ForEach(node => node.CreateObserver = () => Attach(node));
+        stage.Nodes.ForEach(
+            node => node.CreateObserver = () => forgets ? new ForgetfulFeed(Attach(node)) : Attach(node));
         stage.World.After(CheckMicroseconds, "a restore", Check);
     }
 

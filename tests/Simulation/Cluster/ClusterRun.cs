@@ -15,9 +15,9 @@ internal sealed class ClusterRun(ulong seed, ClusterCanary canary = ClusterCanar
     /// <summary>Null unless the members make continuous backups.</summary>
     public BackupSite? Backups { get; private set; }
 
-    public ClusterRun WithBackups()
+    public ClusterRun WithBackups(bool forgets = false)
     {
-        Backups = new BackupSite(_stage);
+        Backups = new BackupSite(_stage, forgets);
         return this;
     }
 

@@ -27,6 +27,10 @@ public sealed class ClusterTests
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
+    [Test]
+    public void Run_WithABackupThatLosesWrites_IsFound() => Assert.That(
+        new ClusterRun(1).WithBackups(forgets: true).Run().Violation, Does.Match("a restore has|the last moment of"));
+
     /// <summary>
     /// 10685: a leader without other voters answered a read before it had applied what its learner had acknowledged.
     /// </summary>
