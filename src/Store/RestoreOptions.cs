@@ -23,7 +23,10 @@ public sealed record RestoreOptions
     /// </summary>
     public long RevisionBump { get; init; }
 
-    /// <summary>Periodically receives the number of restored bytes and the total size of the backup.</summary>
+    /// <summary>
+    /// Periodically receives the number of restored bytes and the total size of the backup. A continuous backup is
+    /// counted twice: as it is replayed, and as the result is restored.
+    /// </summary>
     public IProgress<(long Done, long Total)>? Progress { get; init; }
 
     /// <summary>The moment of a continuous backup to restore; null for its last.</summary>

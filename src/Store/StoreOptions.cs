@@ -161,6 +161,9 @@ public sealed record StoreOptions
         },
     };
 
+    /// <summary>For a restore or a tool, which has no options for its memory.</summary>
+    internal StoreOptions WithinProcess() => Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+
     /// <summary>Checks the options and reports all errors at once.</summary>
     /// <exception cref="ArgumentException">Some sizes do not fit together.</exception>
     internal void Check()
@@ -204,6 +207,11 @@ public sealed record StoreOptions
         if (ContinuousBackup is { Directory: null or "" } or { Retention.Ticks: <= 0 })
         {
             errors.Add($"{nameof(ContinuousBackup)} has a directory, and a retention above zero");
+        }
+
+        if (ContinuousBackup is { Target: null, Directory: { } path } && path.Contains("://", StringComparison.Ordinal))
+        {
+            errors.Add($"{nameof(ContinuousBackup)} has a directory, not a URL: the package Keelson.S3 writes to S3");
         }
 
         if (errors.Count > 0)

@@ -3,7 +3,7 @@ using Keelson.Base.Codec;
 namespace Keelson.Store.Backup;
 
 /// <summary>
-/// Where a continuous backup is kept: folders of files that never change. Two threads call it at the same time, and
+/// Where a continuous backup is kept: folders of files that never change. Several threads call it at once, and
 /// wait for it. A failure is an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.
 /// </summary>
 internal interface IBackupTarget
@@ -19,6 +19,9 @@ internal interface IBackupTarget
 
     /// <summary>How often a write has found its folder gone, where the target can tell.</summary>
     int Losses => 0;
+
+    /// <summary>How many files a restore reads on other threads while it applies one.</summary>
+    int ReadsAhead => 0;
 
     IReadOnlyList<string> ListFolders();
 

@@ -15,7 +15,7 @@ internal static class StoppedStore
     public static async Task<int> HashAsync(string directory, Revision revision)
     {
         RequireStore(directory);
-        await using KeyValueStore store = KeyValueStore.Open(directory, new StoreOptions().SurvivingFailure());
+        await using var store = KeyValueStore.Open(directory, new StoreOptions().WithinProcess().SurvivingFailure());
         HistoryHash hash = await store.HashAsync(revision);
         await Console.Out.WriteLineAsync(
             $"{hash.Hash}, revision {hash.HashRevision}, compact revision {hash.CompactRevision}");

@@ -25,7 +25,7 @@ internal sealed class ChainReplay : IDisposable
     {
         _disk = new SharedDisk(disk);
         _goal = goal;
-        _options = new StoreOptions { Tuning = goal.Tuning }.Within(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        _options = new StoreOptions { Tuning = goal.Tuning }.WithinProcess();
         _parts = StoreParts.CreateWithoutLog(_disk, _options);
         _build = new StateBuild(_parts, _options, static () => true);
     }
@@ -69,12 +69,13 @@ internal sealed class ChainReplay : IDisposable
     }
 
     /// <summary>Reads the state that was reached.</summary>
-    public StoreSnapshots Finish()
+    public StoreSnapshots Finish(Action<double>? written = null)
     {
         _load!.Save(State);
         var readers = new StoreReaders(_parts.Pages, _parts.History, _parts.Epochs, () => State);
         return new StoreSnapshots(_parts, readers, new RevisionPins(new SystemClock()), () => State)
         {
+            Written = written,
             BetweenSteps = () =>
             {
                 _parts.Pages.Evict();

@@ -23,6 +23,8 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
 
     public int Losses => _losses;
 
+    public int ReadsAhead => 2;
+
     /// <summary>Given the size of the disk, returns how much of it stays free: the store may be on it too.</summary>
     public Func<long, long> KeptFreeBytes { get; init; } = static total => Math.Min(total / 5, 1L << 30);
 

@@ -19,6 +19,11 @@ internal sealed class MomentChoice
     /// <exception cref="IOException">No timeline has the moment, or a person has to choose.</exception>
     public MomentChoice(string place, TimelineListing[] all, RestoreOptions options)
     {
+        if (options is { AtTime: not null, AtRevision: not null })
+        {
+            throw new ArgumentException("expected a time or a revision to restore, found both", nameof(options));
+        }
+
         _place = place;
         _revision = options.AtRevision?.Value;
         _time = options.AtTime ?? DateTimeOffset.MaxValue;

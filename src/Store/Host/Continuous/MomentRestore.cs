@@ -14,15 +14,12 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
 {
     private const long ProgressBytes = 64 << 20;
 
+    private (long Done, long Total) _reported;
+
     /// <summary>Restores a continuous backup if the path is a directory, and otherwise a file.</summary>
     public static async ValueTask<RestoreResult> RunOnPathAsync(
         string path, string directory, RestoreOptions options, CancellationToken stop)
     {
-        if (options is { AtTime: not null, AtRevision: not null })
-        {
-            throw new ArgumentException("expected a time or a revision to restore, found both", nameof(options));
-        }
-
         if (!Directory.Exists(path) && options is { AtTime: null, AtRevision: null })
         {
             return await SnapshotRestore.RunAsync(path, directory, options, stop);
@@ -33,10 +30,12 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             throw new IOException($"{path} is not the directory of a continuous backup, which alone has moments");
         }
 
-        var restore = new MomentRestore(BackupLocation.OfFolder(path), options, stop);
-        return (await restore.RunAsync(directory, file => SnapshotRestore.RunAsync(file, directory, options, stop)))
-            .Store;
+        return await new MomentRestore(BackupLocation.OfFolder(path), options, stop).RunAsync(directory);
     }
+
+    /// <summary>Restores the moment as an embedded store.</summary>
+    public async Task<RestoreResult> RunAsync(string directory) =>
+        (await RunAsync(directory, file => SnapshotRestore.RunAsync(file, directory, options, stop))).Store;
 
     /// <exception cref="IOException">The names of the files already show that the moment is not there.</exception>
     public void Check()
@@ -73,7 +72,7 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             using (replay)
             {
                 await using FileStream output = File.Create(file);
-                await replay.Finish().WriteAsync(output, stop);
+                await replay.Finish(written => Report((1 + written) / 2)).WriteAsync(output, stop);
             }
 
             Array.ForEach([.. disk.List().Except([SnapshotRestore.MomentName])], disk.Delete);
@@ -126,27 +125,33 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     {
         var files = new PieceFiles(location.Target, timeline.Name, cipher);
         PieceName[] pieces = [.. chain[0].ListParts(), .. chain[1..]];
-        (long done, long reported, long total) = (0, 0, pieces.Sum(timeline.BytesOf));
-        var plain = new PooledBuffer();
-        foreach (PieceName piece in pieces)
+        _reported = (0, pieces.Sum(timeline.BytesOf));
+        double done = 0;
+        foreach ((PieceName piece, string? unreadable, PooledBuffer plain) in files.ReadAll(pieces))
         {
             stop.ThrowIfCancellationRequested();
             replay.IsLastPiece = piece == pieces[^1];
-            if ((files.Read(piece, plain) ?? replay.Add(piece, plain.Written)) is { } fault)
+            if ((unreadable ?? replay.Add(piece, plain.Written)) is { } fault)
             {
                 timeline.Exclude(piece);
                 return $"{files.PlaceOf(piece)} {fault}";
             }
 
+            plain.Release();
             done += timeline.BytesOf(piece);
-            if (done - reported >= ProgressBytes)
-            {
-                reported = done;
-                options.Progress?.Report((done, total));
-            }
+            Report(done / _reported.Total / 2);
         }
 
-        plain.Release();
         return null;
+    }
+
+    /// <param name="share">Replaying counts as the first half, and writing the file as the second.</param>
+    private void Report(double share)
+    {
+        if ((share * _reported.Total) - _reported.Done >= ProgressBytes)
+        {
+            _reported.Done = (long)(share * _reported.Total);
+            options.Progress?.Report(_reported);
+        }
     }
 }

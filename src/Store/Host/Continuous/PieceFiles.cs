@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Store.Backup;
+using Keelson.Store.Host.Threads;
 
 namespace Keelson.Store.Host.Continuous;
 
@@ -41,6 +42,31 @@ internal sealed record PieceFiles(IBackupTarget Target, TimelineName Name, Piece
             : "is missing";
         file.Release();
         return fault;
+    }
+
+    /// <summary>Reads pieces in order. The caller releases each one's content.</summary>
+    public IEnumerable<(PieceName Piece, string? Fault, PooledBuffer Plain)> ReadAll(PieceName[] pieces)
+    {
+        Queue<ValueTask<(PieceName, string?, PooledBuffer)>> reads = [];
+        foreach (PieceName piece in pieces)
+        {
+            reads.Enqueue(Target.ReadsAhead == 0 ? new(Load(piece)) : new(LoopWorkers.RunAsync(() => Load(piece))));
+            if (reads.Count > Target.ReadsAhead)
+            {
+                yield return CallerThread.Wait(reads.Dequeue());
+            }
+        }
+
+        while (reads.Count > 0)
+        {
+            yield return CallerThread.Wait(reads.Dequeue());
+        }
+
+        (PieceName, string?, PooledBuffer) Load(PieceName piece)
+        {
+            var plain = new PooledBuffer();
+            return (piece, Read(piece, plain), plain);
+        }
     }
 
     public void Delete(PieceName piece) => Target.Delete($"{Name}", $"{piece}");

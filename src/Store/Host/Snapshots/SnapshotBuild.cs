@@ -32,7 +32,7 @@ internal sealed class SnapshotBuild : IDisposable
             options.RevisionBump, RestoreOptions.RevisionBumpMax, nameof(options));
         _snapshot = snapshot;
         _options = options;
-        _parts = StoreParts.CreateWithoutLog(disk, new StoreOptions { Tuning = options.Tuning });
+        _parts = StoreParts.CreateWithoutLog(disk, new StoreOptions { Tuning = options.Tuning }.WithinProcess());
         _state = new WorkingState(_parts.Pages, _parts.History, StoreState.Empty);
         _load = new BulkLoad(_parts, _state);
         _import = new SnapshotImport(_state, snapshot);

@@ -20,6 +20,9 @@ internal sealed class StoreSnapshots(
     /// <inheritdoc cref="Snapshot.BetweenSteps"/>
     public Action? BetweenSteps { get; init; }
 
+    /// <summary>Is told which share of its backup <see cref="WriteAsync"/> has written.</summary>
+    public Action<double>? Written { get; init; }
+
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, to be listed in the backup.</param>
     /// <param name="adapt">Changes the backup's content other than the keys.</param>
@@ -61,6 +64,7 @@ internal sealed class StoreSnapshots(
     {
         using BackupStream snapshot = await LoopWorkers.RunAsync(() => Begin(DefaultMembers));
         var piece = new byte[PieceBytes];
+        double total = snapshot.RemainingBytes;
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -71,6 +75,7 @@ internal sealed class StoreSnapshots(
             }
 
             await destination.WriteAsync(piece.AsMemory(0, length), cancellationToken);
+            Written?.Invoke(1 - (snapshot.RemainingBytes / total));
         }
     }
 
