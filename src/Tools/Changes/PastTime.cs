@@ -23,6 +23,12 @@ internal static partial class PastTime
     public static DateTimeOffset? Parse(string text, TimeProvider time)
     {
         DateTimeOffset now = time.GetLocalNow();
+        if (Days().Match(text) is { Success: true } days)
+        {
+            // Go's durations end with hours.
+            text = $"{24 * int.Parse(days.ValueSpan[..^1], CultureInfo.InvariantCulture)}h{text[days.Length..]}";
+        }
+
         if (GoDuration.TryParse(text, out TimeSpan age))
         {
             return age >= TimeSpan.Zero ? now - age : null;
@@ -55,4 +61,7 @@ internal static partial class PastTime
 
     [GeneratedRegex(@"\d:\d\d:\d\d($|[Z+-])")]
     private static partial Regex WholeSecond();
+
+    [GeneratedRegex("^[0-9]{1,4}d")]
+    private static partial Regex Days();
 }
