@@ -91,13 +91,14 @@ internal static class SetupCommand
         var recovery = new SetupRecovery(former, UpFlags.Shared);
         if (backup is null)
         {
-            await recovery.SetAsideAsync(plan.Machine!.Join!);
+            await recovery.SetAsideAsync(plan.Machine!);
             return null;
         }
 
         string? Find(Option option) =>
             ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
-        await Moment.Read(flags, backup, Find).OpenAsync(recovery.RestoreAsync, CancellationToken.None);
+        await StopSignals.CatchDuringAsync(
+            stop => Moment.Read(flags, backup, Find).OpenAsync(source => recovery.RestoreAsync(source, stop), stop));
         return recovery;
     }
 }

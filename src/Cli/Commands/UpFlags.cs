@@ -38,7 +38,7 @@ internal static class UpFlags
     private static readonly Option<bool> KeepsPods =
         Define.Flag<bool>(FlagNames.KeepPods, "Leave pods running on exit. The next start adopts them.");
 
-    private static readonly Option<int> Nodes = new Option<int>("--simulated-nodes")
+    private static readonly Option<int> Nodes = new Option<int>(FlagNames.SimulatedNodes)
     {
         Description = "Number of simulated nodes, whose pods run no containers. A runtime makes the default 0.",
         DefaultValueFactory = static result => result.GetValue(Runtime) is { Length: > 0 } ? 0 : SimulatedNodes,

@@ -18,7 +18,7 @@ internal static class ComponentFlags
         "--garbage-collection", "For tests: delete objects whose owners are gone, and finish deleting namespaces.");
 
     private static readonly Option<int?> Nodes = Define.Flag<int?>(
-        "--simulated-nodes", "For tests: run all controllers, the scheduler and this many simulated nodes.")
+        FlagNames.SimulatedNodes, "For tests: run all controllers, the scheduler and this many simulated nodes.")
         .Between(0, SimulatedNodesMax, $"0 to {SimulatedNodesMax}");
 
     public static void AddTo(Command command, HelpGroup group) => command.AddFlags(group, CollectsGarbage, Nodes);

@@ -9,9 +9,6 @@ namespace Keelson.Cli.Flags;
 /// <param name="root">All commands.</param>
 internal sealed class MachineFlags(Command root)
 {
-    /// <summary>Simulated nodes belong to the first master.</summary>
-    private const string SimulatedNodes = "--simulated-nodes";
-
     /// <summary>The options of a machine in any role.</summary>
     public Option[] All => OptionsOf("up", "node", "join");
 
@@ -61,7 +58,7 @@ internal sealed class MachineFlags(Command root)
 
     /// <summary>Gives the options of a master or node that has joined their values.</summary>
     public ParseResult Bind(MachineSettings joined) => joined.IsMaster
-        ? Parse("up", [new(SimulatedNodes, "0"), .. joined.Merged])
+        ? Parse("up", [new(FlagNames.SimulatedNodes, "0"), .. joined.Merged])
         : Parse(CommandOf(joined.Role), joined.Merged);
 
     /// <summary>The arguments for a restart within this process.</summary>
@@ -114,7 +111,8 @@ internal sealed class MachineFlags(Command root)
                let option = known.FindNamed(entry.Flag) ?? throw entry.Error(DescribeUnknown(entry, known, role))
                where !typed.Any(flag => option.IsNamed(flag.Name))
                // This lets all masters have the same file.
-               where command == "up" || option.Name != SimulatedNodes
+               // Simulated nodes belong to the first master.
+               where command == "up" || option.Name != FlagNames.SimulatedNodes
                select (entry, option),
         ];
     }

@@ -43,7 +43,7 @@ internal static class RestorePlan
         "keelson", "up", $"--data-dir={directory}",
         .. manifest.AcceptsMachines ? ["--bind-address=0.0.0.0"] : Array.Empty<string>(),
         .. manifest.Flags.Where(flag => Keeps(shared, flag)),
-        $"--simulated-nodes={manifest.SimulatedNodes}",
+        $"{FlagNames.SimulatedNodes}={manifest.SimulatedNodes}",
         .. runtime is null || manifest.SimulatedNodes > 0
             ? Array.Empty<string>()
             : [$"--container-runtime-endpoint={runtime}"],

@@ -15,6 +15,7 @@ internal static class FlagNames
     public const string KeepPods = "--keep-pods";
     public const string NodeIP = "--node-ip";
     public const string NodeName = "--hostname-override";
+    public const string SimulatedNodes = "--simulated-nodes";
     public const string PeerPort = "--peer-port";
     public const string PodRanges = "--cluster-cidr";
     public const string Runtime = "--container-runtime-endpoint";

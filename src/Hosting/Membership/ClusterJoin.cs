@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
@@ -71,6 +72,20 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         // Last: with this file the directory counts as joined.
         machine.Write(directory);
         return machine;
+    }
+
+    /// <exception cref="IOException">The cluster does not respond, or the token or the key is wrong.</exception>
+    public async Task CheckKeyAsync(TimeProvider time)
+    {
+        JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
+        try
+        {
+            _ = MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key!);
+        }
+        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        {
+            throw new IOException($"{master.Server}: {exception.Explain()}", exception);
+        }
     }
 
     /// <summary>

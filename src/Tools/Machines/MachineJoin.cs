@@ -109,7 +109,7 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
         }
     }
 
-    private ClusterJoin CreateJoin()
+    public ClusterJoin CreateJoin()
     {
         static IOException Missing(string what) => new($"{what} is missing: {TokenAdvice}");
 

@@ -10,7 +10,7 @@ namespace Keelson.Tools.Processes;
 [SuppressMessage("Design", "CA1001", Justification = "It is needed until the process ends.")]
 internal sealed partial class StopSignals
 {
-    // Never disposed: otherwise a second signal would kill the process during exit, after it has closed everything.
+    // A server keeps these: otherwise a second signal would kill it during exit, after it has closed everything.
     private static readonly List<PosixSignalRegistration> Registrations = [];
 
     /// <summary>The kernel's number of the last signal; 0 for none.</summary>
@@ -40,11 +40,22 @@ internal sealed partial class StopSignals
     /// <summary>Whether the command is stopping only to run again.</summary>
     public static bool IsRestarting => _restartReason is not null && _signal == 0;
 
+    public static bool WasReceived => _signal != 0;
+
     /// <summary>Completes with the signal's name.</summary>
     public Task<string> Received => _received.Task;
 
     /// <summary>Cancelled by the signal; for long waits, such as at the start.</summary>
     public CancellationToken Token => _source.Token;
+
+    /// <summary>For a step that must clean up after a signal, in a command that a signal may otherwise end.</summary>
+    public static async Task CatchDuringAsync(Func<CancellationToken, Task> step)
+    {
+        CancellationToken stop = new StopSignals().Token;
+        await step(stop);
+        Registrations.ForEach(static registration => registration.Dispose());
+        stop.ThrowIfCancellationRequested();
+    }
 
     /// <summary>
     /// Ends the process by the signal that stopped it, as etcd does after an orderly stop. The parent process sees

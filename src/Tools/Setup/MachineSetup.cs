@@ -69,7 +69,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await FindNeedsAsync() with
             {
                 RunsContainerd = RunsContainerd,
-                IsRunning = await IsRunningAsync(),
+                IsRunning = await ServicePause.IsRunningAsync(),
             });
         await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n");
         if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
@@ -141,26 +141,12 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             .RequireNoOtherAsync(plan.Runtime!);
     }
 
-    private async Task<int> InstallAsync(UnitInstaller installer, UnitPlan settled)
+    private Task<int> InstallAsync(UnitInstaller installer, UnitPlan settled)
     {
-        var systemd = new Systemctl(TimeProvider.System);
-        bool mustStop =
+        bool joinsAgain =
             plan.Role == "join" && MachineFile.Find(_directory) is not null && plan.FindUnusablePath() is null;
-        bool isInterrupted = mustStop && await IsRunningAsync();
-        if (mustStop)
-        {
-            // The join needs the lock of the directory, which the service holds.
-            await systemd.StopAsync(ServiceStart.Unit);
-        }
-
-        int code = await installer.InstallAsync(settled);
-        if (code != ExitCode.Success && isInterrupted)
-        {
-            // A line that is refused must not leave the machine down.
-            await systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
-        }
-
-        return code;
+        Task<int> WriteAsync() => installer.InstallAsync(settled);
+        return joinsAgain ? ServicePause.RunAsync(WriteAsync) : WriteAsync();
     }
 
     private void KeepFlags(UnitFolder folder)
@@ -179,12 +165,6 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             KeepFlags(folder);
             await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
         }
-    }
-
-    public static async Task<bool> IsRunningAsync()
-    {
-        string state = await new Systemctl(TimeProvider.System).ShowAsync(ServiceStart.Unit, "ActiveState");
-        return state is "active" or "activating";
     }
 
     /// <summary>Turning encryption on is a rotation of keys, which the service leads by itself.</summary>

@@ -18,22 +18,17 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 {
     public const string RejoinFlag = "--rejoin";
 
-    private const string SimulatedNodes = "--simulated-nodes";
-
     private readonly string _directory = former.Directory;
 
-    public async Task<int> RestoreAsync(ClusterSource source)
+    public Task<int> RestoreAsync(ClusterSource source, CancellationToken stop) => WhileStoppedAsync(async () =>
     {
-        await WhileStoppedAsync(async () =>
-        {
-            (BackupManifest manifest, string? name) =
-                await MachineRestore.RestoreAsync(source, former, shared, CancellationToken.None);
-            FlagSet simulated = manifest.SimulatedNodes > 0 ? [new(SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
-            FlagSet cluster = FlagSet.Parse(manifest.Flags).Where(flag => RestorePlan.Keeps(shared, flag.Name));
-            former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
-        });
+        (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
+        FlagSet simulated =
+            manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
+        FlagSet cluster = FlagSet.Parse(manifest.Flags).Where(flag => RestorePlan.Keeps(shared, flag.Name));
+        former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
         return ExitCode.Success;
-    }
+    });
 
     public async Task DescribeOthersAsync()
     {
@@ -65,14 +60,14 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     /// <summary>A restart for nothing would stop a cluster of one or two masters for a while.</summary>
     public async Task<bool> RunsInClusterOfAsync(string? token) =>
         token is not null && HintFile.Rejoined.Read(_directory).Contains(IdOf(token))
-        && File.Exists(MachineFile.PathIn(_directory)) && await MachineSetup.IsRunningAsync();
+        && File.Exists(MachineFile.PathIn(_directory)) && await ServicePause.IsRunningAsync();
 
     /// <summary>
     /// Does nothing the second time: by then the machine is a member, without which there may be no majority.
     /// </summary>
-    public async Task SetAsideAsync(JoinRequest join)
+    public async Task SetAsideAsync(MachineSettings settings)
     {
-        if (join is not { Masters: not null, CAHash: { } hash, Token: { } token, Key: not null })
+        if (settings.Join is not { Masters: not null, CAHash: not null, Token: { } token, Key: not null })
         {
             throw new FormatException($"{RejoinFlag} needs the whole line that joins a master or an arbiter");
         }
@@ -84,8 +79,8 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 
         if (OwnFiles.IsDataDirectory(_directory))
         {
-            // Nothing is given up for a cluster that does not respond.
-            await JoinConnection.OpenAsync(join.ParseMasters(), hash, token, TimeProvider.System);
+            // Nothing is given up for a cluster that does not respond, or would refuse this line.
+            await new MachineJoin(settings, shared).CreateJoin().CheckKeyAsync(TimeProvider.System);
             await WhileStoppedAsync(SetStateAsideAsync);
         }
 
@@ -100,40 +95,27 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         ? flags
         : flags.WithDefaults([new(FlagNames.NodeName, name)]);
 
-    private async Task SetStateAsideAsync()
+    private async Task<int> SetStateAsideAsync()
     {
         await using FileStream held = MachineDirectory.Hold(_directory);
         (string? name, FlagSet flags) = MachineRestore.FindOwnFlags(former);
         var replaced = new ReplacedState(_directory, TimeProvider.System.GetUtcNow());
         replaced.ReplaceWith([]);
-        former.Keep(WithName(flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != SimulatedNodes), name));
+        FlagSet own = flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != FlagNames.SimulatedNodes);
+        former.Keep(WithName(own, name));
         if (Directory.Exists(replaced.Folder))
         {
             await Console.Out.WriteLineAsync(
                 $"The former store and keys are in {replaced.Folder}: delete that when all is well.");
         }
+
+        return ExitCode.Success;
     }
 
-    /// <summary>A failure leaves the machine running as before.</summary>
-    private async Task WhileStoppedAsync(Func<Task> work)
+    /// <summary>A service over another directory keeps running.</summary>
+    private Task<int> WhileStoppedAsync(Func<Task<int>> work)
     {
         Systemd.RequireControl();
-        var systemd = new Systemctl(TimeProvider.System);
-        bool wasRunning = former.Unit is not null && await MachineSetup.IsRunningAsync();
-        if (wasRunning)
-        {
-            await Console.Out.WriteLineAsync($"stopping {ServiceStart.Unit}");
-            await systemd.StopAsync(ServiceStart.Unit);
-        }
-
-        try
-        {
-            await work();
-        }
-        catch when (wasRunning)
-        {
-            await systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
-            throw;
-        }
+        return former.Unit is null ? work() : ServicePause.RunAsync(work);
     }
 }

@@ -42,6 +42,35 @@ internal sealed class ContinuousPageTests : PageFixture
     }
 
     [Test]
+    public void Masters_AreRestoredWithOneCommandEach_AndMistakesChangeNothing()
+    {
+        PageMachine[] masters = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
+        (PageMachine first, PageMachine second, PageMachine third) = (masters[0], masters[1], masters[2]);
+        const string Flags = "--container-runtime-endpoint /run/containerd/containerd.sock --ignore-checks";
+        const string Restore = $"keelson setup --restore {Data}/backups {Flags}";
+        const string IsUntouched = $"systemctl is-active keelson && test ! -e {Data}/replaced-*";
+        first.Run($"keelson setup {Flags}");
+        second.Run($"{first.Run("keelson token create --master").Trim()} {Flags}");
+        third.Run($"{first.Run("keelson token create --master").Trim()} {Flags}");
+        first.Profile = [$"export KUBECONFIG={Data}/admin.kubeconfig"];
+        string revision = first.Run("kubectl create configmap kept -o jsonpath={.metadata.resourceVersion}").Trim();
+        first.Run("kubectl delete configmap kept");
+        second.Await($"test $(keelson restore {Data}/backups --list | awk 'END {{ print $NF }}') -gt {revision}");
+
+        Assert.That(second.Try($"{Restore} --at 1d").Errors, Does.Contain("does not have that moment"));
+        second.Run(IsUntouched);
+        string rejoin = Regex.Match(second.Run($"{Restore} --at {revision}"), "keelson setup join .*--rejoin").Value;
+        string mistyped = Regex.Replace(rejoin, @"--key \S+", $"--key {new string('0', 64)}");
+        Assert.That(first.Try($"{mistyped} {Flags}").Errors, Does.Contain("--key does not belong"));
+        first.Run(IsUntouched, $"{rejoin} {Flags}");
+        third.Run($"{rejoin} {Flags}");
+
+        Assert.That(masters.Select(each => each.Run($"{rejoin} {Flags}")), Has.All.Contain("already runs"));
+        second.Run("systemctl stop keelson");
+        first.Await("kubectl label --overwrite configmap kept after=restore");
+    }
+
+    [Test]
     [Follows(Page, "A store")]
     public void Store_IsViewed_AndRestored()
     {
