@@ -43,7 +43,7 @@ internal static class StoreOptionsBinder
         [Inner + nameof(StoreOptions.WatchProgressInterval)] = static (options, text) =>
             options.Store = options.Store with { WatchProgressInterval = Time(text) },
         [Backup + nameof(ContinuousBackupOptions.Directory)] = static (options, text) =>
-            SetBackup(options, backup => backup with { Directory = text }),
+            SetBackup(options, backup => backup with { Directory = text, Target = null }),
         [Backup + nameof(ContinuousBackupOptions.KeyFile)] = static (options, text) =>
             SetBackup(options, backup => backup with { KeyFile = text }),
         [Backup + nameof(ContinuousBackupOptions.Retention)] = static (options, text) =>

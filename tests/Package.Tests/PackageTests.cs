@@ -38,6 +38,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Store", "lib/net10.0/Keelson.Store.dll")]
     [TestCase("Keelson.Operators", "lib/net10.0/Keelson.Operators.dll")]
     [TestCase("Keelson.Remote", "lib/net10.0/Keelson.Remote.dll")]
+    [TestCase("Keelson.S3", "lib/net10.0/Keelson.S3.dll")]
     [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
     [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
     public void Package_Opened_HasWhatAStrangerLooksFor(string name, string file)
@@ -67,6 +68,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Store", 1)]
     [TestCase("Keelson.Operators", 1)]
     [TestCase("Keelson.Remote", 1)]
+    [TestCase("Keelson.S3", 1)]
     [TestCase("Keelson.Testing", 7)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
@@ -91,6 +93,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Store")]
     [TestCase("Keelson.Operators")]
     [TestCase("Keelson.Remote")]
+    [TestCase("Keelson.S3")]
     [TestCase("Keelson.Testing", "ref/net10.0")]
     public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net10.0")
     {
@@ -141,6 +144,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Operators")]
     [TestCase("Keelson.Remote")]
+    [TestCase("Keelson.S3")]
     [TestCase("Keelson.Testing")]
     public async Task Package_WithTheFolderAsItsOnlySource_IsAdded(string name)
     {

@@ -34,7 +34,7 @@ internal static class RestoreCommand
             RestoreInput input = moment.Read(flags, flags.GetRequiredValue(file), Find);
             if (flags.GetValue(moment.Lists))
             {
-                await input.ListAsync();
+                await input.ListAsync(stop);
                 return ExitCode.Success;
             }
 

@@ -82,7 +82,7 @@ internal static class SnapshotRestoreCommand
         };
         if (result.GetValue(Moment.Lists))
         {
-            await InputOf(result).ListAsync();
+            await InputOf(result).ListAsync(cancellationToken);
             return ExitCode.Success;
         }
 
@@ -125,7 +125,7 @@ internal static class SnapshotRestoreCommand
             : MemberRestore.RunAsync(file, directory, options, member, stop);
 
         RestoreInput input = InputOf(flags);
-        if (input.FindFolder() is not { } folder)
+        if (input.FindFolder(stop) is not { } folder)
         {
             return await RestoreFileAsync(flags.GetRequiredValue(FileArgument));
         }

@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
+using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Continuous;
 using Keelson.Tools.Backups;
@@ -130,7 +131,7 @@ internal static class MasterTaskFlags
             KeyFile = S3.FindKeyFile(Find),
             Retention = flags.ReadDuration(Retention),
             Target = place == "s3" && flags.GetValue(Bucket) is { } url
-                ? new S3Target(S3.Read(url, Find))
+                ? new S3Target(S3.Read(url, Find), CancellationToken.None)
                 : new FolderTarget(folder) { KeptFreeBytes = BackupRoom.KeptFreeByContinuous },
         };
     }

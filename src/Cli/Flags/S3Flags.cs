@@ -1,5 +1,5 @@
+using Keelson.S3;
 using Keelson.StoreServer.Options;
-using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;

@@ -33,6 +33,11 @@ internal static class BackupFlags
             yield return "--continuous-backup-retention must be above zero";
         }
 
+        if (backup.Directory.Contains("://", StringComparison.Ordinal))
+        {
+            yield return "--continuous-backup-dir takes a directory, and --continuous-backup-s3-url a URL";
+        }
+
         if (backup.S3Url.Length == 0)
         {
             yield break;

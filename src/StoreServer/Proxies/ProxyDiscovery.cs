@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Keelson.Rpc;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Options;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;

@@ -1,4 +1,5 @@
 using Keelson.Hosting.Backups;
+using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Continuous;
 using Keelson.Tools.Progress;
@@ -19,11 +20,11 @@ internal sealed class RestoreInput(
 
     /// <summary>Null for a single file.</summary>
     /// <exception cref="FormatException">A flag is missing, or does not fit.</exception>
-    public BackupLocation? FindFolder()
+    public BackupLocation? FindFolder(CancellationToken stop)
     {
         if (S3Location.IsUrl(source) && !source.EndsWith(CopyName.Suffix, StringComparison.Ordinal))
         {
-            return S3Target.Locate(locate(source));
+            return S3Target.Locate(locate(source), stop);
         }
 
         if (Directory.Exists(source))
@@ -35,11 +36,11 @@ internal sealed class RestoreInput(
     }
 
     public MomentRestore RestoreOf(BackupLocation folder, CancellationToken stop) =>
-        new(folder, moment with { KeyFile = findKeyFile(), Progress = new RestoreProgress() }, stop);
+        new(folder, moment with { KeyFile = findKeyFile(), Progress = new RestoreProgress("replayed") }, stop);
 
-    public async Task ListAsync()
+    public async Task ListAsync(CancellationToken stop)
     {
-        BackupLocation folder = FindFolder() ?? throw RefuseFile();
+        BackupLocation folder = FindFolder(stop) ?? throw RefuseFile();
         BackupSpan[] spans = folder.ListSpans();
         (string Name, BackupHead Head)[] scheduled = ListScheduled(folder);
         if (spans.Length + scheduled.Length == 0)
@@ -63,7 +64,7 @@ internal sealed class RestoreInput(
     /// <exception cref="FormatException">A flag is missing.</exception>
     public Task<int> OpenAsync(Func<ClusterSource, Task<int>> use, CancellationToken stop)
     {
-        if (FindFolder() is not { } folder || !UsesTimelines(folder))
+        if (FindFolder(stop) is not { } folder || !UsesTimelines(folder))
         {
             return OpenArchiveAsync(file => use(ClusterSource.OfArchive(file, stop)), stop);
         }

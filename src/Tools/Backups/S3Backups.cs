@@ -4,7 +4,7 @@ using Amazon.Runtime;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
-using Keelson.Rpc;
+using Keelson.S3;
 
 namespace Keelson.Tools.Backups;
 
@@ -78,21 +78,14 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         exception.InnerException is CryptographicException or ArgumentException;
 
     /// <param name="key">The key of the object or folder that errors name.</param>
-    private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
+    private Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(TransferTimeout);
-        try
+        return S3Bucket.GuardAsync(place.UrlOf(key), TransferTimeout, ConnectAsync, stop);
+
+        async Task ConnectAsync(CancellationToken cancellation)
         {
             using var bucket = new S3Bucket(place);
-            await work(bucket, timeout.Token);
-        }
-        catch (Exception exception) when (S3Bucket.IsFailure(exception) || exception is OperationCanceledException)
-        {
-            stop.ThrowIfCancellationRequested();
-            string cause = exception is OperationCanceledException ? "the service did not respond in time"
-                : exception.Explain();
-            throw new IOException($"{place.UrlOf(key)}: {cause}", exception);
+            await work(bucket, cancellation);
         }
     }
 

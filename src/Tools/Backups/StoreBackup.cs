@@ -1,3 +1,4 @@
+using Keelson.S3;
 using Keelson.Store;
 using Keelson.StoreServer.Options;
 
@@ -19,7 +20,7 @@ internal static class StoreBackup
         {
             KeyFile = Given(flags.KeyFile),
             Retention = flags.Retention,
-            Target = flags.S3Url.Length == 0 ? null : new S3Target(LocationOf(flags)),
+            Target = flags.S3Url.Length == 0 ? null : new S3Target(LocationOf(flags), CancellationToken.None),
         };
         return serve with { Options = serve.Options with { Engine = new StoreOptions { ContinuousBackup = backup } } };
     }

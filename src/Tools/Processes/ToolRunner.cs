@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Rpc;
 using Keelson.Store;
@@ -14,6 +15,11 @@ internal static class ToolRunner
         try
         {
             return await tool();
+        }
+        catch (OperationCanceledException) when (StopSignals.WasReceived)
+        {
+            await Console.Error.WriteLineAsync("Error: canceled by a signal before it was done. It can be run again.");
+            return ExitCode.Failure;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
             or StoreDamageException or DiskException or StoreException or OperationCanceledException)

@@ -10,6 +10,7 @@ internal static class ReferenceRules
         ["Store"] = ["Base"],
         ["Extensions"] = ["Base", "Store"],
         ["Remote"] = ["Store"],
+        ["S3"] = ["Store"],
         ["Rpc"] = ["Base"],
         ["Etcd"] = ["Base", "Rpc"],
         ["StoreServer"] = ["Base", "Raft", "Store", "Rpc", "Etcd"],
@@ -31,7 +32,7 @@ internal static class ReferenceRules
         ["Operators"] = ["Client"],
         ["Testing"] = ["Client", "Cluster", "Hosting"],
         ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
-        ["Tools"] = ["Hosting"],
+        ["Tools"] = ["Hosting", "S3"],
         ["Cli"] = ["Dashboard", "Hosting", "Tools"],
     };
 
@@ -39,7 +40,7 @@ internal static class ReferenceRules
     private static readonly string[] Published =
         [
             "Keelson.Base", "Keelson.Store", "Keelson.Extensions", "Keelson.Cluster", "Keelson.Client",
-            "Keelson.Objects", "Keelson.Operators", "Keelson.Remote", "Keelson.Testing",
+            "Keelson.Objects", "Keelson.Operators", "Keelson.Remote", "Keelson.S3", "Keelson.Testing",
         ];
 
     // Abstractions only: the program that embeds the store chooses the implementations.

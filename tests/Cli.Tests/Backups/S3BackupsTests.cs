@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Keelson.Base.Identity;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
+using Keelson.S3;
+using Keelson.Store;
 using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Tests.Backups;
@@ -35,6 +38,31 @@ internal sealed class S3BackupsTests : IDisposable
     {
         _bucket.Dispose();
         Directory.Delete(_root, recursive: true);
+    }
+
+    [Test]
+    public async Task EmbeddedStore_IsBackedUp_Listed_AndRestoredAtARevision()
+    {
+        var options = new StoreOptions { ContinuousBackup = _place.ToBackupOptions() };
+        foreach (string value in (string[])["first", "second", "third"])
+        {
+            await using var store = KeyValueStore.Open($"{_root}/data", options);
+            Assert.That(() => store.BackupStatus!.Lag, Is.EqualTo(TimeSpan.Zero).After(60_000, 10));
+            await store.PutAsync("k", value);
+        }
+
+        Assert.That((await _place.ListBackupSpansAsync()).Single().LastRevision.Value, Is.EqualTo(4));
+        await _place.RestoreAsync($"{_root}/restored", new RestoreOptions { AtRevision = new Revision(3) });
+        await using var restored = KeyValueStore.Open($"{_root}/restored");
+        Assert.That($"{restored.Get("k")?.Value}", Is.EqualTo("second"));
+
+        await File.WriteAllTextAsync(_place.KeyFile, new string('n', 32));
+        await Assert.ThatAsync(
+            () => _place.RestoreAsync($"{_root}/other").AsTask(),
+            Throws.TypeOf<IOException>().With.Message.Contains("another key"));
+        Assert.That(
+            () => KeyValueStore.Open($"{_root}/data", new StoreOptions { ContinuousBackup = new("s3://backups/a") }),
+            Throws.ArgumentException.With.Message.Contains("Keelson.S3"));
     }
 
     /// <param name="isEarly">Whether the lost cluster ran a version whose copies have no identity.</param>

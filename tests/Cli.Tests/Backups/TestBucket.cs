@@ -60,6 +60,18 @@ internal sealed class TestBucket : IDisposable
         }
     }
 
+    private (int Status, byte[] Body) List(string prefix)
+    {
+        IEnumerable<string> found =
+            from each in Objects
+            where each.Key.StartsWith(prefix, StringComparison.Ordinal)
+            let slash = each.Key.IndexOf('/', prefix.Length)
+            select slash < 0
+                ? $"<Contents><Key>{each.Key}</Key><Size>{each.Value.Length}</Size></Contents>"
+                : $"<CommonPrefixes><Prefix>{each.Key[..(slash + 1)]}</Prefix></CommonPrefixes>";
+        return Xml(200, $"<ListBucketResult>{string.Concat(found.Distinct())}</ListBucketResult>");
+    }
+
     [SuppressMessage("Security", "CA5351", Justification = "The protocol names it.")]
     private (int Status, byte[] Body) Answer(HttpListenerRequest request, byte[] body)
     {
@@ -67,11 +79,7 @@ internal sealed class TestBucket : IDisposable
         switch (request.HttpMethod)
         {
             case "GET" when key.Length == 0:
-                IEnumerable<string> found =
-                    from name in Objects.Keys
-                    where name.StartsWith(request.QueryString["prefix"] ?? "", StringComparison.Ordinal)
-                    select $"<Contents><Key>{name}</Key></Contents>";
-                return Xml(200, $"<ListBucketResult>{string.Concat(found)}</ListBucketResult>");
+                return List(request.QueryString["prefix"] ?? "");
             case "GET":
                 Downloads++;
                 return Objects.TryGetValue(key, out byte[]? content) ? (200, content) : Error(404, "NoSuchKey");
@@ -80,7 +88,15 @@ internal sealed class TestBucket : IDisposable
                 return Xml(
                     200, "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
             case "PUT" when request.Headers["Content-MD5"] == Convert.ToBase64String(MD5.HashData(body)):
-                _parts.AddRange(body);
+                if (request.QueryString["uploadId"] is null)
+                {
+                    Objects[key] = body;
+                }
+                else
+                {
+                    _parts.AddRange(body);
+                }
+
                 return (200, []);
             case "POST":
                 Objects[key] = [.. _parts];

@@ -16,7 +16,8 @@ public sealed class PublicApiTests
 
     private static readonly string[] Libraries =
     [
-        "Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Remote", "Store", "Testing", "Validation",
+        "Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Remote", "S3", "Store", "Testing",
+        "Validation",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("keelson-test-").FullName;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 
-namespace Keelson.Rpc;
+namespace Keelson.Base.Tasks;
 
 /// <summary>The words for a failed call to another machine.</summary>
 internal static class ExceptionText

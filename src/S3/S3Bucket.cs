@@ -5,8 +5,9 @@ using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Keelson.Base.Tasks;
 
-namespace Keelson.Tools.Backups;
+namespace Keelson.S3;
 
 /// <summary>The calls to an S3 service, in the forms that services other than Amazon's take too.</summary>
 internal sealed class S3Bucket(S3Location place) : IDisposable
@@ -16,8 +17,26 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
 
     private readonly AmazonS3Client _client = Connect(place);
 
-    public static bool IsFailure(Exception exception) => exception is AmazonClientException or AmazonServiceException
-        or IOException or HttpRequestException or TimeoutException or InvalidDataException;
+    /// <summary>Limits the time of some calls, and turns all their failures into an IOException.</summary>
+    /// <param name="url">The object or folder that errors name.</param>
+    public static async Task GuardAsync(
+        string url, TimeSpan limit, Func<CancellationToken, Task> work, CancellationToken stop)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(limit);
+        try
+        {
+            await work(timeout.Token);
+        }
+        catch (Exception exception) when (exception is AmazonClientException or AmazonServiceException or IOException
+            or HttpRequestException or TimeoutException or InvalidDataException or OperationCanceledException)
+        {
+            stop.ThrowIfCancellationRequested();
+            string cause =
+                exception is OperationCanceledException ? "the service did not respond in time" : exception.Explain();
+            throw new IOException($"{url}: {cause}", exception);
+        }
+    }
 
     /// <summary>The names of the objects in the folder that begin with a text.</summary>
     public async Task<List<string>> ListAsync(string start, CancellationToken stop) =>

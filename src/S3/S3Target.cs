@@ -1,15 +1,16 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Amazon.S3;
 using Keelson.Base.Codec;
-using Keelson.Rpc;
 using Keelson.Store.Backup;
 using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Threads;
 
-namespace Keelson.Tools.Backups;
+namespace Keelson.S3;
 
 /// <summary>A continuous backup in a bucket.</summary>
-internal sealed class S3Target(S3Location place) : IBackupTarget
+/// <param name="cancellation">Ends all calls.</param>
+internal sealed class S3Target(S3Location place, CancellationToken cancellation) : IBackupTarget
 {
     private const int ReadBytes = 1 << 16;
 
@@ -18,18 +19,20 @@ internal sealed class S3Target(S3Location place) : IBackupTarget
 
     private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>A client between two calls. One that has failed is dropped, so that new credentials are read.</summary>
-    private S3Bucket? _idle;
+    /// <summary>Clients between two calls. One that has failed is dropped, so that new credentials are read.</summary>
+    private readonly ConcurrentStack<S3Bucket> _idle = [];
 
     public string Place => place.UrlOf(place.Key).TrimEnd('/');
 
+    public int ReadsAhead => 8;
+
     /// <param name="named">The folder of a backup, or of one of its timelines.</param>
-    public static BackupLocation Locate(S3Location named)
+    public static BackupLocation Locate(S3Location named, CancellationToken stop)
     {
         int slash = named.Key.LastIndexOf('/');
         return TimelineName.Parse(named.Key[(slash + 1)..]) is { } only
-            ? new BackupLocation(new S3Target(named with { Key = named.Key[..Math.Max(slash, 0)] }), only)
-            : new BackupLocation(new S3Target(named));
+            ? new BackupLocation(new S3Target(named with { Prefix = named.Key[..Math.Max(slash, 0)] }, stop), only)
+            : new BackupLocation(new S3Target(named, stop));
     }
 
     public IReadOnlyList<string> ListFolders() =>
@@ -87,28 +90,25 @@ internal sealed class S3Target(S3Location place) : IBackupTarget
         return true;
     });
 
-    private T Call<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work) =>
-        CallerThread.Wait(CallAsync(limit, work));
-
-    private async ValueTask<T> CallAsync<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work)
+    private T Call<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work)
     {
-        using var timeout = new CancellationTokenSource(limit);
-        S3Bucket? bucket = null;
-        try
+        T result = default!;
+        CallerThread.Wait(new ValueTask(S3Bucket.GuardAsync(Place, limit, UseClientAsync, cancellation)));
+        return result;
+
+        async Task UseClientAsync(CancellationToken stop)
         {
-            bucket = Interlocked.Exchange(ref _idle, null) ?? new S3Bucket(place);
-            T result = await work(bucket, timeout.Token);
-            bucket = Interlocked.Exchange(ref _idle, bucket);
-            return result;
-        }
-        catch (Exception exception) when (S3Bucket.IsFailure(exception) || exception is OperationCanceledException)
-        {
-            string cause = timeout.IsCancellationRequested ? "no response in time" : exception.Explain();
-            throw new IOException($"{Place}: {cause}", exception);
-        }
-        finally
-        {
-            bucket?.Dispose();
+            S3Bucket bucket = _idle.TryPop(out S3Bucket? idle) ? idle : new S3Bucket(place);
+            try
+            {
+                result = await work(bucket, stop);
+                _idle.Push(bucket);
+            }
+            catch
+            {
+                bucket.Dispose();
+                throw;
+            }
         }
     }
 }
