@@ -167,6 +167,29 @@ public sealed class SnapshotRestoreTests : IDisposable
         }
     }
 
+    [Test]
+    public async Task Restore_OfKeysInRandomOrder_LeavesLittleGarbage()
+    {
+        await using KeyValueStore source = KeyValueStore.Open(Source, Options);
+        var random = new SeededRandom(1);
+        await Task.WhenAll(Enumerable.Range(0, 5000).Select(_ => source.PutAsync($"{random.Next():x}", "").AsTask()));
+        await SaveAsync(source);
+        var tuning = new EngineTuning
+        {
+            PortionChanges = 50,
+            CheckpointBytes = 1,
+            TreeSegmentBytes = 64 << 10,
+            SparseTreeSegmentBytesMin = 1,
+        };
+
+        await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning });
+
+        // The tree has 150 KB, and about 4 MB of pages are written on the way.
+        Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(1 << 20));
+        await using KeyValueStore target = KeyValueStore.Open(Target, Options);
+        Assert.That(await target.HashAsync(), Is.EqualTo(await source.HashAsync()));
+    }
+
     // Goal: a watch on the old cluster can resume on the restored store.
     [Test]
     public async Task Watch_OfARestoredStore_ReplaysFromAnOldRevision()

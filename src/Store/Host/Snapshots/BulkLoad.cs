@@ -3,6 +3,7 @@ using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Maintenance;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Mvcc;
+using Keelson.Store.Tree;
 
 namespace Keelson.Store.Host.Snapshots;
 
@@ -13,6 +14,12 @@ namespace Keelson.Store.Host.Snapshots;
 /// </summary>
 internal sealed class BulkLoad(StoreParts parts, WorkingState state)
 {
+    /// <summary>A tree segment is sparse when less than this fraction of it is live.</summary>
+    private const int SparseDivisor = 4;
+
+    /// <summary>The tree segments up to this one may belong to a running store too.</summary>
+    private readonly int _lastInherited = parts.Pages.LastSegment;
+
     private readonly Checkpointer _checkpointer = new(parts, betweenPieces: static () => { });
     private int _changes;
     private long _bytesAtBegin;
@@ -45,7 +52,15 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
     /// <summary>Writes everything except the root, without which the store does not exist.</summary>
     public RootRecord Save(StoreState published)
     {
-        RootRecord root = _checkpointer.Save(_checkpointer.Begin(published, FrozenSet<int>.Empty));
+        TreeSegment[] own = [.. parts.Pages.Segments.Where(segment => segment.Number > _lastInherited)];
+        RootRecord root = _checkpointer.Save(_checkpointer.Begin(published, ChooseSparse(own)));
+        HashSet<int> kept = [.. parts.Pages.Segments.Select(static segment => segment.Number)];
+        foreach (TreeSegment emptied in own.Where(segment => !kept.Contains(segment.Number)))
+        {
+            // No root on the disk has ever named this file.
+            parts.Disk.Delete(emptied.FileName);
+        }
+
         parts.History.Trim();
         parts.Pages.Evict();
         return root;
@@ -54,4 +69,13 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
     /// <summary>Writes everything and the root.</summary>
     public void Finish(StoreState published) =>
         _checkpointer.Write(_checkpointer.Begin(published, FrozenSet<int>.Empty));
+
+    /// <summary>Keys in random order rewrite a leaf each, which would leave many times the tree as garbage.</summary>
+    private HashSet<int> ChooseSparse(TreeSegment[] segments) =>
+    [
+        .. from segment in segments
+           where segment.Bytes >= parts.Tuning.SparseTreeSegmentBytesMin
+               && segment.LiveBytes > 0 && segment.LiveBytes < segment.Bytes / SparseDivisor
+           select segment.Number,
+    ];
 }
