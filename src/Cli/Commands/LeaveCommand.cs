@@ -1,3 +1,4 @@
+using Keelson.Hosting.Installation;
 using Keelson.Hosting.Membership;
 
 namespace Keelson.Cli.Commands;

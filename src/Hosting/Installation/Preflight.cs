@@ -19,10 +19,13 @@ internal sealed class Preflight(TimeProvider time)
     {
         if (!needs.RunsPods)
         {
+            // An arbiter does not need nftables itself.
+            Finding firewall = await CheckFirewallAsync(needs);
             return
             [
                 .. PreflightRules.OfClock(time.GetUtcNow()),
                 PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
+                .. firewall.Severity == FindingSeverity.Fault ? [] : (Finding[])[firewall],
             ];
         }
 
@@ -36,7 +39,7 @@ internal sealed class Preflight(TimeProvider time)
             .. PreflightRules.OfClock(time.GetUtcNow()),
             PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
             PreflightRules.OfRanges(needs.Ranges, needs.IsRunning ? [] : ReadRoutes()),
-            await CheckFirewallAsync(needs.Ports),
+            await CheckFirewallAsync(needs),
         ];
     }
 
@@ -61,12 +64,12 @@ internal sealed class Preflight(TimeProvider time)
         ];
     }
 
-    private async Task<Finding> CheckFirewallAsync(IReadOnlyList<int> ports)
+    private async Task<Finding> CheckFirewallAsync(MachineNeeds needs)
     {
         try
         {
-            return PreflightRules.OfFirewall(
-                await new Tool("nft", time).RunAsync(["--terse", "list", "ruleset"], CancellationToken.None), ports);
+            string rules = await new Tool("nft", time).RunAsync(["--terse", "list", "ruleset"], CancellationToken.None);
+            return PreflightRules.OfFirewall(rules, needs.Ports, needs.RunsPods);
         }
         catch (IOException exception)
         {

@@ -67,12 +67,12 @@ internal static partial class PreflightRules
 
     /// <summary>The node opens a firewall for its pods, but which machines may connect is the owner's choice.</summary>
     /// <param name="ruleset">The output of <c>nft list ruleset</c>.</param>
-    public static Finding OfFirewall(string ruleset, IReadOnlyList<int> ports)
+    public static Finding OfFirewall(string ruleset, IReadOnlyList<int> ports, bool runsPods = true)
     {
         HashSet<string> named = [.. Number().Matches(ruleset).Select(static match => match.Value)];
         string[] closed =
         [
-            .. from port in ports.Append(VxlanPort)
+            .. from port in runsPods ? ports.Append(VxlanPort) : ports
                where !named.Contains(port.ToString(CultureInfo.InvariantCulture))
                select $"{port}/{(port == VxlanPort ? "udp" : "tcp")}",
         ];

@@ -2,6 +2,7 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Installation;
@@ -53,8 +54,10 @@ internal sealed class ServiceStart(string directory, HostContext context)
     /// <summary>Null once all is ready.</summary>
     private async Task<string?> FindAwaitedAsync(string nodeName)
     {
+        // A machine that has left its cluster exits with success. Its unit is then inactive, with no start queued.
+        bool isQueued = await _systemd.ShowAsync(Unit, "Job") is not ("" or "0");
         string state = await _systemd.ShowAsync(Unit, "ActiveState");
-        if (state == "failed"
+        if (state == "failed" || (state == "inactive" && !isQueued)
             || (int.TryParse(await _systemd.ShowAsync(Unit, "NRestarts"), out int count) && count >= RestartsMax))
         {
             throw await FailureOfAsync("the service does not start");
@@ -62,8 +65,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
 
         if (state == "active" && MachineFile.Find(directory) is { IsArbiter: true })
         {
-            // An arbiter has no node, and tells systemd when its member works.
-            return null;
+            return await FindArbiterErrorAsync();
         }
 
         string? awaited = "the service to start";
@@ -75,6 +77,21 @@ internal sealed class ServiceStart(string directory, HostContext context)
         return awaited is not null && NodeImages.FindImport(directory) is { } archive
             ? Import + archive
             : awaited;
+    }
+
+    /// <summary>An arbiter has no node. One that was removed is active for a moment, but serves nothing.</summary>
+    private async Task<string?> FindArbiterErrorAsync()
+    {
+        try
+        {
+            using var store = new StoreMembers(directory, context.Time);
+            await store.ListAsync();
+            return null;
+        }
+        catch (IOException)
+        {
+            return "the arbiter's store";
+        }
     }
 
     private async Task<string?> FindNodeErrorAsync(string name)

@@ -148,6 +148,8 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 /// <param name="IsLearner">The member does not vote yet.</param>
 internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
 {
+    public const string OfAnotherCluster = "a member of another cluster has its address";
+
     public ulong? Id { get; init; }
 
     public bool IsArbiter { get; init; }

@@ -9,6 +9,8 @@ internal static class StoreDiagnosis
     private const int FullPercent = 80;
     private const string ExternalAlarm = "this store is not run by the masters: its operator has to clear the alarm";
 
+    private static readonly Version FirstWithArbiters = new(0, 5);
+
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
         .Concat(OfArbiters(store, facts))
@@ -47,10 +49,7 @@ internal static class StoreDiagnosis
             Topic,
             $"no majority: {up} of {Finding.Count(voters.Length, "member")} running, {up - spare} needed; "
                 + "nothing can be written",
-            $"start {Finding.List(from voter in voters where voter.Error is not null select voter.Name)}"
-                // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
-                + $", or fix the network{facts.Reconnect()}. If they are lost, see "
-                + "\"When a master fails\" in the manual");
+            AdviseOnMinority(voters, facts));
         foreach (MemberFacts member in store.Members)
         {
             if (member.Error is not null)
@@ -70,6 +69,19 @@ internal static class StoreDiagnosis
                     Topic, $"{member.Name} is catching up, and does not vote yet", "wait; it is promoted by itself");
             }
         }
+    }
+
+    private static string AdviseOnMinority(MemberFacts[] voters, MachineFacts facts)
+    {
+        if (Array.Exists(voters, static voter => voter.Error == MemberFacts.OfAnotherCluster))
+        {
+            return "if the cluster was restored on another master, join it again: see \"Restore all masters\" in the "
+                + "manual";
+        }
+
+        // They may have a majority that this machine cannot reach, so forcing a cluster is no advice.
+        return $"start {Finding.List(from voter in voters where voter.Error is not null select voter.Name)}"
+            + $", or fix the network{facts.Reconnect()}. If they are lost, see \"When a master fails\" in the manual";
     }
 
     private static Finding OfMajority(StoreFacts store, MachineFacts facts, int voters, int up)
@@ -102,12 +114,27 @@ internal static class StoreDiagnosis
         int masters = store.Members.Count(static member => !member.IsArbiter);
         foreach (MemberFacts each in store.Members.Where(static member => member is { IsArbiter: true, Error: null }))
         {
-            if (masters == 1)
+            if (facts.Servers.FirstOrDefault(RefusesArbiters) is { } old)
+            {
+                yield return Finding.Error(
+                    Arbiter,
+                    $"the master at {old.Address} runs {old.Version}, which refuses the vote of {each.Name}: the loss "
+                        + "of another master stops the cluster",
+                    "upgrade that master");
+            }
+            else if (masters == 1)
             {
                 yield return Finding.Warn(
                     Arbiter,
                     $"{each.Name} votes beside a single master, which is worse than that master alone",
                     $"join a second master, or remove the arbiter with {facts.OnMaster("leave", each.Name)}");
+            }
+            else if (store.Members.Count % 2 == 0)
+            {
+                yield return Finding.Warn(
+                    Arbiter,
+                    $"{each.Name} makes the votes even, so the cluster survives no more losses than without it",
+                    $"remove it with {facts.OnMaster("leave", each.Name)}");
             }
             else
             {
@@ -117,6 +144,9 @@ internal static class StoreDiagnosis
             }
         }
     }
+
+    private static bool RefusesArbiters(ServerFacts server) => server.Version.Split("+keelson.") is [_, var release]
+        && Version.TryParse(release, out Version? known) && known < FirstWithArbiters;
 
     private static bool HasAlarm(StoreFacts store, string kind) =>
         store.Alarms.Any(alarm => alarm.Contains(kind, StringComparison.Ordinal));

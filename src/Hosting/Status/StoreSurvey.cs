@@ -167,7 +167,7 @@ internal sealed class StoreSurvey(
     {
         (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
         return response is null ? error
-            : clusterId != 0 && response.Header.ClusterId != clusterId ? "a member of another cluster has its address"
+            : clusterId != 0 && response.Header.ClusterId != clusterId ? MemberFacts.OfAnotherCluster
             : null;
     }
 

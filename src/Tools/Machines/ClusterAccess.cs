@@ -86,6 +86,13 @@ internal static class ClusterAccess
     {
         MachineFacts facts = await new MachineSurvey(master.Directory, SurveyTimeout, master.Time).RunAsync();
         string own = ApiServer.ApiServerNode.Version.Split('+')[^1];
+        if (facts.Servers.FirstOrDefault(static each => each is { IsOwn: false, Error: not null }) is { } silent)
+        {
+            throw new IOException(
+                $"the master at {silent.Address} does not respond ({silent.Error}): start it, or let it leave, before "
+                + "an arbiter joins");
+        }
+
         if (facts.Servers.FirstOrDefault(each => each.Version.Length > 0 && each.Version.Split('+')[^1] != own)
             is { } other)
         {

@@ -86,7 +86,8 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
         {
             throw new IOException(
                 $"{_directory} has joined another cluster, or was removed from this one before it got new CAs: name "
-                + "another --data-dir, or clear it with `keelson leave --force`");
+                + "another --data-dir, or clear it with `keelson leave --force`. If only this line is from before a "
+                + "rotation of the CAs, leave out its token, hash and key");
         }
 
         await Console.Out.WriteLineAsync($"the node {machine.Name} has the cluster's new CAs");

@@ -44,6 +44,12 @@ internal sealed class ArbiterMachineTests
 
         await machines.UpAsync(1, "--simulated-nodes=0");
         await machines[Arbiter].KillAsync();
+        var node = new Node { Metadata = { Name = "m1" } };
+        await machines.UntilAsync("a node", async () => await machines.ClientOf(2).CreateAsync(node) is not null);
+        await ExpectAsync(machines, 2, ["leave", "m1"], 1, "would lack a majority: start m3");
+        await machines.ClientOf(2).DeleteAsync(await machines.ClientOf(2).GetAsync<Node>("", "m1"));
+        await machines.ClientOf(2).CreateAsync(new Node { Metadata = { Name = "m3" } });
+        await ExpectAsync(machines, 2, ["leave", "m3"], 0, "an arbiter is named m3 too");
         await ExpectAsync(machines, 2, ["leave", "m3"], 0, "m3 has left");
         await machines.ExpectStatusAsync(2, 1, "two masters are worse than one");
     }

@@ -90,6 +90,7 @@ internal sealed class DiagnosisTests
     [TestCase("+++++", "m2")]
     [TestCase("++", "m2", "WARN*two masters are worse than one*join a third*token create --arbiter*")]
     [TestCase("++A", "m2")]
+    [TestCase("+++A", "m2", "WARN*m4 makes the votes even*`keelson leave m4 *")]
     [TestCase("+A", "m1", "WARN*m2 votes beside a single master*`keelson leave m2 *")]
     [TestCase("++a", "m2", "WARN*the next loss*", "FAULT*m3 does not respond*join another arbiter")]
     [TestCase("+l", "m1", "WARN*m2 is catching up*")]
@@ -105,6 +106,14 @@ internal sealed class DiagnosisTests
     [TestCase("", null, "FAULT*store*does not respond here*read its log*")]
     public void Members_AreCounted(string members, string? leader, params string[] expected) =>
         AssertLines(Well with { Store = Store(members) with { Leader = leader } }, expected);
+
+    [Test]
+    public void Arbiter_BesideAMasterOfAnEarlierRelease_IsAFault()
+    {
+        ServerFacts old = new("10.0.0.2:6443") { IsReady = true, Version = "v1.34.0+keelson.0.4.0" };
+        AssertLines(
+            Well with { Store = Store("++A"), Servers = [old], Nodes = [] }, ["FAULT*refuses the vote of m3*"]);
+    }
 
     [TestCase("++", "m1")]
     [TestCase("+--", "m1", "FAULT*m2 does not respond*--store-endpoints", "FAULT*m3*")]

@@ -2,17 +2,20 @@ using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
 using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
 using Keelson.StoreServer.Membership;
 
-namespace Keelson.Hosting.Membership;
+namespace Keelson.Hosting.Installation;
 
 /// <summary>Takes a machine out of its cluster, whether it runs or is lost.</summary>
 internal sealed class MachineRemoval(HostContext context)
 {
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(10);
 
     public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout)
     {
@@ -38,11 +41,19 @@ internal sealed class MachineRemoval(HostContext context)
         if (member is null && node is null && !isOwn)
         {
             throw new IOException(
-                $"there is no node or master named {name}: `keelson status` shows the existing ones");
+                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones");
+        }
+
+        if (node is not null && member?.IsArbiter() == true)
+        {
+            // An arbiter has no node, so these are two machines.
+            await context.Output.WriteLineAsync($"an arbiter is named {name} too, and stays unless you repeat this");
+            member = null;
         }
 
         if (node is not null)
         {
+            await RequireMajorityWithoutAsync(master, member);
             await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
         }
 
@@ -90,6 +101,27 @@ internal sealed class MachineRemoval(HostContext context)
         {
             await context.Output.WriteLineAsync(
                 $"The backups in {place} stay, and have the cluster's keys: delete those you do not need.");
+        }
+    }
+
+    /// <summary>The store would refuse too, but only when the master's pods and node are gone.</summary>
+    private async Task RequireMajorityWithoutAsync(LocalMaster master, Member? member)
+    {
+        if (member is not { IsLearner: false })
+        {
+            return;
+        }
+
+        MachineFile machine = master.Machine;
+        StoreFacts store =
+            await new StoreSurvey(master.Directory, machine, machine.Cluster, SurveyTimeout, context.Time).RunAsync();
+        MemberFacts[] others = [.. store.Members.Where(each => each.Id != member.ID && !each.IsLearner)];
+        string[] down = [.. from each in others where each.Error is not null select each.Name];
+        if (down.Length > 0 && others.Length - down.Length <= others.Length / 2)
+        {
+            throw new IOException(
+                $"without {member.Name}, the store would lack a majority: start {Finding.List(down)}, or let that "
+                + "leave first. Nothing was changed");
         }
     }
 
