@@ -227,7 +227,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
         // The lost masters may have gone on without this one at any time since it became a member.
         DateTimeOffset since = File.GetLastWriteTimeUtc(Path.Combine(store.DataDirectory, "identity"));
-        return store with { ForcedRevisionBump = RestorePlan.BumpAfter(_context.Time.GetUtcNow() - since) };
+        DateTimeOffset now = _context.Time.GetUtcNow();
+        return store with
+        {
+            ForcedRevision = RestorePlan.RevisionAt(now),
+            ForcedRevisionBump = RestorePlan.BumpAfter(now - since),
+        };
     }
 
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)

@@ -79,7 +79,8 @@ public sealed partial class StoreNode
 
         if (_cluster!.Replication.ForcesNewCluster && _options.ForcedRevisionBump > 0)
         {
-            await _member!.BumpRevisionAsync(_options.ForcedRevisionBump);
+            long ahead = _options.ForcedRevision - Engine.State.Revision.Value;
+            await _member!.BumpRevisionAsync(ahead > 0 ? ahead : _options.ForcedRevisionBump);
             _logger.BumpedRevision(Engine.State.Revision.Value);
         }
 

@@ -118,9 +118,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     private async Task<RestoreResult> RestoreStoreAsync(
         BackupManifest manifest, long laterRevisions, string work, CancellationToken stop)
     {
-        long bump = Math.Min(
-            laterRevisions + RestorePlan.BumpAfter(time.GetUtcNow() - manifest.Created),
-            RestoreOptions.RevisionBumpMax);
+        long bump = RestorePlan.BumpOf(manifest, laterRevisions, time.GetUtcNow());
         var options = new RestoreOptions
         {
             RevisionBump = bump,

@@ -13,6 +13,8 @@ internal static class RestorePlan
     private const long BumpMin = 1_000_000_000;
     private const long BumpPerSecond = 100_000;
 
+    private static readonly DateTimeOffset RevisionEpoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     /// <summary>Keys that refer to the old masters: API servers (ours and Kubernetes'), and elected leaders.</summary>
     public static IReadOnlyList<KeyRange> OfOldMasters { get; } =
     [
@@ -25,9 +27,22 @@ internal static class RestorePlan
     ];
 
     /// <summary>
-    /// More revisions than the old cluster can have made since the backup. It grows with time, so that a second restore
-    /// of the same file is ahead of the first one too.
+    /// The revision at which a cluster goes on after a loss. It rises faster than any cluster writes, so it is ahead of
+    /// every earlier restore too, of which the backup may know nothing.
     /// </summary>
+    public static long RevisionAt(DateTimeOffset now) =>
+        Math.Clamp((long)(BumpPerSecond * (now - RevisionEpoch).TotalSeconds), 0, RestoreOptions.RevisionBumpMax);
+
+    /// <param name="laterRevisions">How many more the cluster is known to have made after the backup.</param>
+    public static long BumpOf(BackupManifest backup, long laterRevisions, DateTimeOffset now)
+    {
+        long byClock = RevisionAt(now) - backup.Revision;
+        return byClock > laterRevisions
+            ? byClock
+            : Math.Min(laterRevisions + BumpAfter(now - backup.Created), RestoreOptions.RevisionBumpMax);
+    }
+
+    /// <summary>For a clock that is or was wrong: more revisions than a cluster can make in some time.</summary>
     public static long BumpAfter(TimeSpan age) =>
         Math.Clamp(BumpMin + (BumpPerSecond * (long)age.TotalSeconds), BumpMin, RestoreOptions.RevisionBumpMax);
 

@@ -177,6 +177,19 @@ internal sealed class BackupFileTests : IDisposable
         Assert.That(RestorePlan.BumpAfter(TimeSpan.FromDays(days)), Is.EqualTo(bump));
 
     [Test]
+    public void Revision_OfARestore_IsAheadOfEarlierRestores_ThatItsBackupDoesNotKnow()
+    {
+        var start = new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        long Restore(long revision, int minutes) => revision
+            + RestorePlan.BumpOf(Manifest with { Revision = revision, Created = start }, 0, start.AddMinutes(minutes));
+
+        long third = Restore(Restore(Restore(500, minutes: 1), minutes: 2), minutes: 3);
+
+        Assert.That(Restore(500, minutes: 4), Is.GreaterThan(third + 1_000_000));
+        Assert.That(Restore(third, minutes: -60), Is.GreaterThan(third + 1_000_000), "with a clock that is behind");
+    }
+
+    [Test]
     public void Line_OfAClusterThatWasAlone_OpensNoPort_AndUsesTheRuntime() => Assert.That(
         string.Join(' ', RestorePlan.LineOf(new SharedFlags(), Manifest, "/d", "/run/c.sock")),
         Is.EqualTo(
