@@ -64,6 +64,11 @@ public static class S3BackupExtensions
             throw new ArgumentException($"expected only the name of a bucket, found {place.Bucket}", nameof(place));
         }
 
+        if (place.Key.Length > 0 && place.Key.Split('/').Any(static name => name is "" or "." or ".."))
+        {
+            throw new ArgumentException($"expected a prefix such as shop/orders, found {place.Prefix}", nameof(place));
+        }
+
         if (place.Endpoint is not (null or { IsAbsoluteUri: true, Scheme: "http" or "https" }))
         {
             throw new ArgumentException($"expected an http or https endpoint, found {place.Endpoint}", nameof(place));

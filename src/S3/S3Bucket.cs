@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
+using System.Xml;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
@@ -29,7 +30,8 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
             await work(timeout.Token);
         }
         catch (Exception exception) when (exception is AmazonClientException or AmazonServiceException or IOException
-            or HttpRequestException or TimeoutException or InvalidDataException or OperationCanceledException)
+            or HttpRequestException or TimeoutException or InvalidDataException or XmlException
+            or OperationCanceledException)
         {
             stop.ThrowIfCancellationRequested();
             string cause =
@@ -160,7 +162,7 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
 
         if (profile?.Options is not { AccessKey: [_, ..] id, SecretKey: [_, ..] secret } options)
         {
-            throw new IOException(expected);
+            throw new IOException(File.Exists(file) ? expected : $"{expected}, found no such file");
         }
 
         return options.Token is [_, ..] token

@@ -50,8 +50,7 @@ internal sealed class RestoreInput(
 
         foreach (IGrouping<string, BackupSpan> timeline in spans.GroupBy(static span => span.Timeline))
         {
-            await Console.Out.WriteLineAsync(timeline.Key + string.Concat(timeline.Select(static span =>
-                $"\n  {span.From:u} to {span.To:u}, revisions {span.FirstRevision} to {span.LastRevision}")));
+            await Console.Out.WriteLineAsync(timeline.Key + TimelineListing.Describe(timeline, "  "));
         }
 
         foreach ((string name, BackupHead head) in scheduled)

@@ -76,8 +76,9 @@ internal sealed class BackupThread(Action<string> warn)
         try
         {
             TimeSpan sleep = step();
-            if (hasRecovered())
+            if (_error is not null && hasRecovered())
             {
+                warn("what had failed works again");
                 _error = null;
             }
 

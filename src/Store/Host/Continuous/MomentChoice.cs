@@ -99,8 +99,13 @@ internal sealed class MomentChoice
                 : $"The last moment that can be restored is {last.DescribeMoment()}, in {furthest.Name}"));
     }
 
-    private static bool HasGoneBack(TimelineListing later, TimelineListing earlier) => later != earlier
-        && later.Name.Begun > earlier.Moments[^1].Time && later.FirstRevision < earlier.Moments[^1].Revision;
+    /// <summary>A restored store may begin while its original still writes.</summary>
+    private static bool HasGoneBack(TimelineListing later, TimelineListing earlier)
+    {
+        (DateTimeOffset begun, PieceName end) = (later.Name.Begun, earlier.Moments[^1]);
+        PieceName? before = begun > end.Time ? end : earlier.Moments.LastOrDefault(each => begun - each.Time > SkewMax);
+        return later != earlier && later.FirstRevision < before?.Revision;
+    }
 
     private bool IsNotAfter(PieceName piece) => _revision is null ? piece.Time <= _time : piece.Revision <= _revision;
 
@@ -159,6 +164,6 @@ internal sealed class MomentChoice
 
     private string Describe(IEnumerable<TimelineListing> timelines) => string.Concat(
         from timeline in timelines
-        select $"\n  {_place}/{timeline.Name}\n    {timeline.Moments[0].DescribeMoment()} to "
-            + timeline.Moments[^1].DescribeMoment());
+        orderby timeline.Name.Begun
+        select $"\n  {_place}/{timeline.Name}{TimelineListing.Describe(timeline.ListSpans(), "    ")}");
 }

@@ -37,11 +37,24 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     public async Task<RestoreResult> RunAsync(string directory) =>
         (await RunAsync(directory, file => SnapshotRestore.RunAsync(file, directory, options, stop))).Store;
 
-    /// <exception cref="IOException">The names of the files already show that the moment is not there.</exception>
+    /// <exception cref="IOException">The names of the files or the key already rule the moment out.</exception>
     public void Check()
     {
         var choice = new MomentChoice(location.Target.Place, location.ReadTimelines(), options);
-        _ = choice.FindChain() ?? throw choice.Refuse(fault: null);
+        string? firstFault = null;
+        while (choice.FindChain() is var (timeline, chain))
+        {
+            var files = new PieceFiles(location.Target, timeline.Name, PieceCipher.Of(options.KeyFile));
+            if (files.Read(chain[0], new PooledBuffer()) is not { } fault)
+            {
+                return;
+            }
+
+            firstFault ??= $"{files.PlaceOf(chain[0])} {fault}";
+            timeline.Exclude(chain[0]);
+        }
+
+        throw choice.Refuse(firstFault);
     }
 
     /// <summary>Restores the moment into a new or empty directory, completely or not at all.</summary>

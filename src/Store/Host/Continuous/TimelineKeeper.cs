@@ -25,6 +25,8 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     /// <summary>With the usual interval, a base that found no room is tried again after five minutes.</summary>
     private const int IntervalsWithoutRoom = 60;
 
+    private const int IntervalsWhileUnlisted = 12;
+
     private readonly TimelinePruner _pruner = new(context);
     private BaseUpload? _upload;
     private (PieceName? Name, ulong KeyId, long FeedBytes) _base;
@@ -163,6 +165,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
 
         PieceName? newest = timeline.Bases.LastOrDefault();
         PieceName? end = newest is null ? null : timeline.Follow(newest)[^1];
+        RequireListed(timeline, files);
         if (context.Feed.GapEnd is null && (end is null || end.Index < shipped))
         {
             context.Warn($"files are missing from {context.Target.Place}/{files.Name}; a new base is written");
@@ -172,6 +175,20 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         _pruner.Plan(timeline, _lackingBytes);
         _hasSoughtRoom = _lackingBytes > 0;
         (_listAt, _lackingBytes) = (context.After(_hasSoughtRoom ? IntervalsWithoutRoom : IntervalsPerListing), 0);
+    }
+
+    /// <summary>No restore would find a base that exists and is not listed, and another would not help.</summary>
+    private void RequireListed(TimelineListing timeline, PieceFiles files)
+    {
+        if (_base.Name is { } own && !timeline.Moments.Any(piece => piece.Index == own.Index)
+            && files.Read(own, new PooledBuffer()) is null)
+        {
+            context.Feed.ReportGap(own.Index, context.Clock.Now - own.Time);
+            (_listAt, _lackingBytes) = (context.After(IntervalsWhileUnlisted), 0);
+            _uploadAt = context.After(IntervalsWhileUnlisted + 1);
+            throw new IOException(
+                $"{files.PlaceOf(own)} can be read, but is not listed. Use a folder without // or ./ in its name");
+        }
     }
 
     private bool TryBeginBase(PieceFiles files)

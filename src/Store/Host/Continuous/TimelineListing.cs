@@ -45,6 +45,11 @@ internal sealed class TimelineListing
 
     public static TimelineListing Read(IBackupTarget target, TimelineName name) => new(name, target.List($"{name}"));
 
+    /// <summary>Begins a line for each span.</summary>
+    public static string Describe(IEnumerable<BackupSpan> spans, string indent) => string.Concat(
+        from span in spans
+        select $"\n{indent}{span.From:u} to {span.To:u}, revisions {span.FirstRevision} to {span.LastRevision}");
+
     public bool Has(PieceName piece) => _bytes.ContainsKey(piece);
 
     public long BytesOf(PieceName piece) => _bytes[piece];

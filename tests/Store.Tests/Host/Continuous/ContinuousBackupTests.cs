@@ -37,7 +37,7 @@ public sealed class ContinuousBackupTests : IDisposable
         }
 
         Assert.That(Files("*").Select(File.ReadAllText), Has.None.Contain("secret"));
-        Assert.That(await RefusalOfAsync(new() { AtRevision = new Revision(202) }), Does.Contain("to revision 201"));
+        Assert.That(await RefusalOfAsync(new() { AtRevision = new Revision(202) }), Does.Contain("revisions 1 to 201"));
     }
 
     [Test]
@@ -189,6 +189,32 @@ public sealed class ContinuousBackupTests : IDisposable
         }
 
         Assert.That(await RefusalOfAsync(new()), Does.Contain("Name the one"));
+    }
+
+    [Test]
+    public async Task Target_ThatListsNothing_IsReported_AndGetsNoFurtherBases()
+    {
+        var target = new FullTarget(new FolderTarget(Folder), static () => 0) { ListsNothing = true };
+        await using var store =
+            KeyValueStore.Open($"{_root}/data", new() { ContinuousBackup = Backup with { Target = target } });
+        await UntilAsync(() => target.Listings > 3);
+
+        Assert.That(Files("*.base"), Has.Length.EqualTo(1));
+        Assert.That(store.BackupStatus!.Error, Does.Contain("is not listed"));
+    }
+
+    [Test]
+    public void Store_ThatWasRestoredWhileItsOriginalWrote_IsNotPassedOver()
+    {
+        static TimelineListing Of(params (int Second, long Revision)[] bases) => new(
+            new TimelineName("store", DateTimeOffset.FromUnixTimeSeconds(bases[0].Second), "writer"),
+            from each in bases
+            let name = new PieceName(each.Second, DateTimeOffset.FromUnixTimeSeconds(each.Second), each.Revision, 0)
+            select ($"{name with { Kind = PieceKind.Base }}", 1L));
+
+        Assert.That(
+            () => new MomentChoice(Folder, [Of((0, 1), (100, 11), (601, 12)), Of((600, 5), (603, 8))], new()),
+            Throws.TypeOf<IOException>().With.Message.Contains("Name the one"));
     }
 
     [Test]

@@ -12,6 +12,8 @@ internal sealed class FullTarget(IBackupTarget inner, Func<long> findLacking) : 
 
     public int Losses => inner.Losses;
 
+    public bool ListsNothing { get; init; }
+
     public int Listings { get; private set; }
 
     public IReadOnlyList<string> ListFolders() => inner.ListFolders();
@@ -20,7 +22,7 @@ internal sealed class FullTarget(IBackupTarget inner, Func<long> findLacking) : 
     {
         IReadOnlyList<(string, long)> files = inner.List(folder);
         Listings++;
-        return files;
+        return ListsNothing ? [] : files;
     }
 
     public bool TryRead(string folder, string name, PooledBuffer content) => inner.TryRead(folder, name, content);
