@@ -55,21 +55,20 @@ internal static class SetupCommand
             return ExitCode.Success;
         }
 
-        SetupRecovery? restored = await RecoverAsync(flags, role, given);
+        await RecoverAsync(flags, role, given);
         SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         var setup = new MachineSetup(new UnitPlanner(root).Read(role, line.Flags), line.Former, UpFlags.Shared);
         int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
-        if (code != ExitCode.Success || restored is null)
+        if (code != ExitCode.Success || role != "up")
         {
             return code;
         }
 
-        return await ToolRunner.RunOnClusterAsync(restored.DescribeOthersAsync);
+        return await ToolRunner.RunOnClusterAsync(new SetupRecovery(line.Former, UpFlags.Shared).FinishAsync);
     }
 
-    /// <summary>Returns null unless it has restored a backup.</summary>
-    private static async Task<SetupRecovery?> RecoverAsync(ParseResult flags, string role, FlagSet typed)
+    private static async Task RecoverAsync(ParseResult flags, string role, FlagSet typed)
     {
         (string? backup, bool rejoins) = (flags.GetValue(Backup), flags.GetValue(Rejoins));
         if ((backup is null && flags.GetValue(Moment.At) is not null) || (role == "up" ? rejoins : backup is not null))
@@ -80,7 +79,7 @@ internal static class SetupCommand
 
         if (backup is null && !rejoins)
         {
-            return null;
+            return;
         }
 
         (FormerMachine former, typed) = SetupLine.FindMachine(typed);
@@ -92,13 +91,12 @@ internal static class SetupCommand
         if (backup is null)
         {
             await recovery.SetAsideAsync(plan.Machine!);
-            return null;
+            return;
         }
 
         string? Find(Option option) =>
             ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
         await StopSignals.CatchDuringAsync(
             stop => Moment.Read(flags, backup, Find).OpenAsync(source => recovery.RestoreAsync(source, stop), stop));
-        return recovery;
     }
 }

@@ -34,6 +34,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The ID of the token for which this machine has last set its state aside, or must not do so.</summary>
     public static HintFile Rejoined { get; } = new("rejoined");
 
+    /// <summary>Empty. A setup has restored a backup, and has yet to print the line for the other masters.</summary>
+    public static HintFile Restored { get; } = new("restore-pending");
+
     /// <summary>The cluster's ID, and the revisions of the backups from which this master's data descends.</summary>
     public static HintFile BackupLineage { get; } = new("backup-lineage");
 
@@ -59,7 +62,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
-            KeptFlags, UnitFlags, ContinuousBackup, Rejoined,
+            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored,
         ],
         static file => file.Name);
 

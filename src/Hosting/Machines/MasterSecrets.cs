@@ -23,6 +23,9 @@ internal sealed record MasterSecrets(
     /// <summary>See <see cref="MachineFile.Digests"/>.</summary>
     public Dictionary<string, string>? Digests { get; init; }
 
+    /// <summary>The ID of the store's cluster, which each restore changes; null if it is not known.</summary>
+    public ulong? StoreCluster { get; init; }
+
     public static MasterSecrets Read(
         SharedFlags shared, string directory, MachineFile machine, IReadOnlyList<string> members)
     {

@@ -75,12 +75,12 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     }
 
     /// <exception cref="IOException">The cluster does not respond, or the token or the key is wrong.</exception>
-    public async Task CheckKeyAsync(TimeProvider time)
+    public async Task<MasterSecrets> OpenSecretsAsync(TimeProvider time)
     {
         JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
         try
         {
-            _ = MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key!);
+            return MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key!);
         }
         catch (Exception exception) when (exception is ApiException or HttpRequestException)
         {

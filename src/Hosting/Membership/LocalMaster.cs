@@ -4,6 +4,7 @@ using Keelson.Etcd;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Membership;
 
@@ -66,9 +67,10 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     {
         IEnumerable<Uri> urls = from member in await ListMembersAsync() from url in member.PeerURLs select new Uri(url);
         string[] members = [.. urls.Select(url => $"{url.Host}:{url.Port}")];
+        ulong? cluster = IdentityFile.FindCluster(Path.Combine(Directory, "store"));
         if (role == MachineRole.Master)
         {
-            return MasterSecrets.Read(shared, Directory, Machine, members);
+            return MasterSecrets.Read(shared, Directory, Machine, members) with { StoreCluster = cluster };
         }
 
         if (!HasMember)
@@ -81,6 +83,9 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         return new MasterSecrets(
             ArbiterFiles.Create(name => File.ReadAllText(Path.Combine(Directory, "pki", name)), Time.GetUtcNow()),
             Machine.Cluster.Flags.Named(FlagNames.PeerPort, FlagNames.AutoReplace).ToWords(),
-            members);
+            members)
+        {
+            StoreCluster = cluster,
+        };
     }
 }

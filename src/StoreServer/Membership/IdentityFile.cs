@@ -50,6 +50,13 @@ internal static class IdentityFile
             + "one");
     }
 
+    /// <summary>The cluster of a member that may be running; null if its directory does not say.</summary>
+    public static ulong? FindCluster(string directory)
+    {
+        string path = Path.Combine(directory, FileName);
+        return File.Exists(path) ? Parse(File.ReadAllBytes(path))?.Identity.Cluster.Value : null;
+    }
+
     /// <summary>False if the file is missing or damaged on the device.</summary>
     public static bool IsWhole(IDisk disk)
     {

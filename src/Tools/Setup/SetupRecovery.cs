@@ -4,6 +4,7 @@ using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Rpc.Certificates;
+using Keelson.StoreServer.Membership;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;
@@ -27,10 +28,21 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
             manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
         FlagSet cluster = FlagSet.Parse(manifest.Flags).Where(flag => RestorePlan.Keeps(shared, flag.Name));
         former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
+        HintFile.Restored.Write(_directory, []);
         return ExitCode.Success;
     });
 
-    public async Task DescribeOthersAsync()
+    /// <summary>Says once how to go on after a restore, also in the setup after one that was cut short.</summary>
+    public async Task FinishAsync()
+    {
+        if (HintFile.Restored.IsIn(_directory))
+        {
+            await DescribeOthersAsync();
+            File.Delete(HintFile.Restored.PathIn(_directory));
+        }
+    }
+
+    private async Task DescribeOthersAsync()
     {
         if (HintFile.ContinuousBackup.Read(_directory).Contains(Path.Combine(_directory, "backups")))
         {
@@ -80,7 +92,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         if (OwnFiles.IsDataDirectory(_directory))
         {
             // Nothing is given up for a cluster that does not respond, or would refuse this line.
-            await new MachineJoin(settings, shared).CreateJoin().CheckKeyAsync(TimeProvider.System);
+            RequireOther(await new MachineJoin(settings, shared).CreateJoin().OpenSecretsAsync(TimeProvider.System));
             await WhileStoppedAsync(SetStateAsideAsync);
         }
 
@@ -94,6 +106,18 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     private static FlagSet WithName(FlagSet flags, string? name) => name is null || name == MachineSettings.HostName
         ? flags
         : flags.WithDefaults([new(FlagNames.NodeName, name)]);
+
+    /// <summary>A cluster may have no majority without its member.</summary>
+    private void RequireOther(MasterSecrets cluster)
+    {
+        if (cluster.StoreCluster is not { } id || id == IdentityFile.FindCluster(Path.Combine(_directory, "store")))
+        {
+            throw new IOException(
+                "this line is not from a cluster that was restored since this machine joined, so nothing was changed. "
+                + "`keelson status` checks the machine. If it was removed, stop it, run `keelson leave --force`, and "
+                + $"join without {RejoinFlag}");
+        }
+    }
 
     private async Task<int> SetStateAsideAsync()
     {

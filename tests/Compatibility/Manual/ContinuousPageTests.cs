@@ -58,6 +58,8 @@ internal sealed class ContinuousPageTests : PageFixture
         second.Await($"test $(keelson restore {Data}/backups --list | awk 'END {{ print $NF }}') -gt {revision}");
 
         Assert.That(second.Try($"{Restore} --at 1d").Errors, Does.Contain("does not have that moment"));
+        second.Write("key", new string('k', 32));
+        Assert.That(second.Try($"{Restore} --backup-key-file key").Output, Does.Not.Contain("stopping"));
         second.Run(IsUntouched);
         string rejoin = Regex.Match(second.Run($"{Restore} --at {revision}"), "keelson setup join .*--rejoin").Value;
         string mistyped = Regex.Replace(rejoin, @"--key \S+", $"--key {new string('0', 64)}");
@@ -66,8 +68,17 @@ internal sealed class ContinuousPageTests : PageFixture
         third.Run($"{rejoin} {Flags}");
 
         Assert.That(masters.Select(each => each.Run($"{rejoin} {Flags}")), Has.All.Contain("already runs"));
+        string needless = $"{second.Run("keelson token create --master").Trim()} --rejoin {Flags}";
+        Assert.That(masters.Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
         second.Run("systemctl stop keelson");
         first.Await("kubectl label --overwrite configmap kept after=restore");
+
+        second.Run("systemctl start keelson");
+        PageMachine arbiter = Boot();
+        string line = first.Run("keelson token create --arbiter").Trim();
+        Assert.That(arbiter.Run(line), Does.Contain("firewall").And.Contain("The arbiter m4 is ready"));
+        first.Run("keelson leave m4");
+        Assert.That(arbiter.Try(line).Errors, Does.Contain("the service does not start"));
     }
 
     [Test]
