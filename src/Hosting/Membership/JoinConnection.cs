@@ -7,7 +7,6 @@ using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
-using Keelson.Rpc;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Membership;

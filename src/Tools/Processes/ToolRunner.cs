@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
 using Keelson.Client;
-using Keelson.Rpc;
 using Keelson.Store;
 
 namespace Keelson.Tools.Processes;

@@ -1,6 +1,5 @@
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Rpc.Certificates;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Base.Tasks;
 using Keelson.Objects.CoreV1;
-using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 

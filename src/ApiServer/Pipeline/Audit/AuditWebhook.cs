@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Threading.Channels;
 using Keelson.ApiServer.Requests;
 using Keelson.Base.Tasks;
-using Keelson.Rpc;
 
 namespace Keelson.ApiServer.Pipeline.Audit;
 
