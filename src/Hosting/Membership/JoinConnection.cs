@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.Json;
-using Keelson.Rpc;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Membership;

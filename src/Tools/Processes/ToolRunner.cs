@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Client;
-using Keelson.Rpc;
 using Keelson.Store;
 
 namespace Keelson.Tools.Processes;
@@ -14,6 +14,11 @@ internal static class ToolRunner
         try
         {
             return await tool();
+        }
+        catch (OperationCanceledException) when (StopSignals.WasReceived)
+        {
+            await Console.Error.WriteLineAsync("Error: canceled by a signal before it was done. It can be run again.");
+            return ExitCode.Failure;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
             or StoreDamageException or DiskException or StoreException or OperationCanceledException)
