@@ -33,6 +33,8 @@ internal sealed class PutWorkload : IWorkload
             KeyOrder.Ascending => _next++,
             _ => 0,
         };
+        // With equal values, whatever compresses them would look cheaper than it is.
+        Random.Shared.NextBytes(_keys.Value);
         length = EtcdRequest.Put(message, _keys.Key(number), _keys.Value);
         return RpcMethod.Put;
     }
