@@ -31,7 +31,7 @@ internal sealed record HintFile(string Name)
     /// <summary>Where this master's continuous backup goes.</summary>
     public static HintFile ContinuousBackup { get; } = new("backing-up");
 
-    /// <summary>The ID of the token for which this machine has last set its state aside, or must not do so.</summary>
+    /// <summary>The IDs of the tokens for which this machine has set its state aside, or must not do so.</summary>
     public static HintFile Rejoined { get; } = new("rejoined");
 
     /// <summary>Empty. A setup has restored a backup, and has yet to print the line for the other masters.</summary>

@@ -18,6 +18,8 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 {
     public const string RejoinFlag = "--rejoin";
 
+    private const int TokensMax = 100;
+
     private readonly string _directory = former.Directory;
 
     public Task<int> RestoreAsync(ClusterSource source, CancellationToken stop) => WhileStoppedAsync(async () =>
@@ -58,7 +60,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         string join = await LocalMaster.Open(_directory, TimeProvider.System)
             .CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
         // The line must not set the restored state aside if it is pasted here.
-        HintFile.Rejoined.Write(_directory, [IdOf(FlagSet.Parse(join.Split(' ')).Find("--token")!)]);
+        Remember(FlagSet.Parse(join.Split(' ')).Find("--token")!);
         await Console.Out.WriteLineAsync($"""
 
             Run this on each other master, old or new, one after the other and within two hours:
@@ -96,7 +98,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         }
 
         PrivateFiles.CreateDirectory(_directory);
-        HintFile.Rejoined.Write(_directory, [IdOf(token)]);
+        Remember(token);
     }
 
     private static string IdOf(string token) => token.Split('.')[0];
@@ -105,6 +107,10 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     private static FlagSet WithName(FlagSet flags, string? name) => name is null || name == MachineSettings.HostName
         ? flags
         : flags.WithDefaults([new(FlagNames.NodeName, name)]);
+
+    /// <summary>A second restore brings back the token of the first one's line, which must stay harmless.</summary>
+    private void Remember(string token) =>
+        HintFile.Rejoined.Write(_directory, HintFile.Rejoined.Read(_directory).Append(IdOf(token)).TakeLast(TokensMax));
 
     /// <summary>A cluster may have no majority without its member.</summary>
     private void RequireOther(MasterSecrets cluster)
