@@ -138,6 +138,50 @@ internal sealed class AttachedTests
         Assert.That(run.Files, Does.Contain("&lt;script&gt;no").And.Not.Match("<script|<link|src=|'NaN"));
     }
 
+    [Test]
+    [Category("Native")]
+    public async Task Leases_ThatCannotBeRevoked_AreNotServed()
+    {
+        ToolRun run = await RunAsync(
+            static proxy => proxy.Fail<LeaseRevokeRequest>(StatusCode.Unimplemented), ["chaos", "--seconds=5"]);
+
+        Assert.That(run.With(GuaranteeState.NotServed), Has.Member(Guarantee.Leases));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Store_ThatAppliesWritesBeyondItsQuota_IsNotBlamed()
+    {
+        var full = new Status(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
+
+        ToolRun run = await RunAsync(
+            proxy => proxy.Replace<PutResponse>(_ => throw new RpcException(full)),
+            ["chaos", "--seconds=2", "--recovery-seconds=5"]);
+
+        Assert.That(run.With(GuaranteeState.Violated), Is.Empty);
+        Assert.That(run.Report!.Errors, Has.Some.Contains("quota"));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Lease_WhoseGrantIsOvertakenByItsRevocation_IsRevokedAtTheEnd()
+    {
+        long late = 0;
+        int revocations = 0;
+
+        await RunAsync(Overtake, ["chaos", "--seconds=2"]);
+
+        Assert.That(revocations, Is.GreaterThan(1));
+
+        void Overtake(LyingProxy proxy)
+        {
+            proxy.Fail<LeaseGrantResponse>(
+                StatusCode.Unavailable,
+                grant => grant.TTL == 10 && Interlocked.CompareExchange(ref late, grant.ID, 0) == 0);
+            proxy.Edit<LeaseRevokeRequest>(each => each.ID == late && ++revocations == 1, static each => each.ID = 1);
+        }
+    }
+
     [TestCase("true", RunEnding.Interrupted)]
     [TestCase("false", RunEnding.Failed)]
     [Category("Native")]

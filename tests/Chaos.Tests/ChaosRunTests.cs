@@ -1,6 +1,8 @@
 using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Checking;
+using Keelson.Chaos.Commands;
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
 using NUnit.Framework;
 
@@ -73,6 +75,62 @@ public sealed class ChaosRunTests
             && Math.Round(offset.TotalHours) == hours);
     }
 
+    [TestCase("report.html", "<h1>Sales</h1>")]
+    [TestCase("report.json", """[{"command": "cc main.c"}]""")]
+    [TestCase("report.json", "[null]")]
+    [TestCase("report.json.new", "draft")]
+    public async Task Folder_WithAStrangersFile_KeepsIt(string name, string text)
+    {
+        File.WriteAllText(Path.Combine(_folder, name), text);
+
+        await RunInFolderAsync("bench", "a=true");
+
+        Assert.That(File.ReadAllText(Path.Combine(_folder, name)), Is.EqualTo(text));
+    }
+
+    [Test]
+    public async Task Folder_OfARunThatLasts_IsRefusedUntilItEnds()
+    {
+        using var stopping = new CancellationTokenSource();
+        Task first = RunInFolderAsync("chaos --fault=Kill", "a=sh -c \"exec sleep 60\"", stopping.Token);
+
+        await RunInFolderAsync("bench", "b=true");
+        int meanwhile = ReportFiles.Read(_folder).Count;
+        await stopping.CancelAsync();
+        await first;
+        await RunInFolderAsync("bench", "c=true");
+
+        Assert.That((meanwhile, ReportFiles.Read(_folder).Count), Is.EqualTo((1, 2)));
+    }
+
+    [Test]
+    [Category("Native")]
+    public void Cluster_ThatIsBuiltInPart_LeavesNoMount()
+    {
+        Assume.That(MachineDisk.IsSupported, "this machine cannot cause all of these faults");
+        File.WriteAllText(Path.Combine(_folder, "m2"), "in the way");
+        ChaosOptions options = Options with { HasDisks = true, Faults = [] };
+
+        Assert.That(() => Cluster.StartAsync(ServerKind.Parse(Server), options, default), Throws.TypeOf<IOException>());
+        Assert.That(Tool.TryRun("umount", Path.Combine(_folder, "m1")), Is.False);
+    }
+
+    [Test]
+    [Category("Native")]
+    public void Network_WhoseAddressesAreTaken_GetsOthers()
+    {
+        using var first = MemberNetwork.Create(1);
+        Assume.That(first.CanCut, "this machine cannot cause all of these faults");
+        for (int skipped = 1; skipped < 250; skipped++)
+        {
+            MemberNetwork.Create(0, wantsCuts: false).Dispose();
+        }
+
+        using var second = MemberNetwork.Create(1);
+
+        Assert.That(second.Members[0].Client, Is.Not.EqualTo(first.Members[0].Client));
+    }
+
     [Test]
     public void Plan_OfASeed_IsTheSameAgain_AndEndsInTime()
     {
@@ -116,6 +174,9 @@ public sealed class ChaosRunTests
     };
 
     internal static string Server => $"keelson={string.Join(' ', Program.Select(static word => $"\"{word}\""))}";
+
+    private Task<int> RunInFolderAsync(string line, string server, CancellationToken stopping = default) =>
+        VerifyCommand.RunAsync([.. line.Split(' '), "--server", server, "--report", _folder], stopping);
 
     private static Task<ToolRun> RunAsync(string server, string options) =>
         ToolRun.OfAsync(["chaos", "--seed=1", "--server", server, .. options.Split(' ')]);

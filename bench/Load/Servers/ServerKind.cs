@@ -20,7 +20,8 @@ internal sealed record ServerKind(string Name, string Program, IReadOnlyList<str
             || !name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')
             || CommandLineParser.SplitCommandLine(command).Select(Anchor).ToArray() is not [var program, .. var rest])
         {
-            throw new ArgumentException("expected a server as NAME=COMMAND, such as \"new=keelson store\"");
+            throw new ArgumentException("expected a server as NAME=COMMAND, such as \"new=keelson store\", "
+                + "with only letters, digits, dots, hyphens and underscores in the name");
         }
 
         return new ServerKind(name, program, rest);

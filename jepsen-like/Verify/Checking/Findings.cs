@@ -18,13 +18,13 @@ internal sealed class Findings
                 ? new GuaranteeResult(guarantee, GuaranteeState.Violated, first.Summary)
                 : _covered[guarantee]);
 
-    /// <summary>A guarantee without an anomaly has held only if each count reaches what is needed.</summary>
+    /// <summary>A guarantee has held only if no call was refused, and each count reaches what is needed.</summary>
     /// <param name="refusal">The server's words, if it refused a call that the guarantee is about.</param>
     public void Cover(Guarantee guarantee, string? refusal, params (int Count, int Needed, string Unit)[] basis)
     {
         string text = string.Join(", ", basis.Select(static each =>
             $"{each.Count:N0} {each.Unit}{(each.Count < each.Needed ? $" ({each.Needed} needed)" : "")}"));
-        _covered[guarantee] = basis.All(static each => each.Count >= each.Needed)
+        _covered[guarantee] = refusal is null && basis.All(static each => each.Count >= each.Needed)
             ? new(guarantee, GuaranteeState.Held, text)
             : new(guarantee, refusal is null ? GuaranteeState.NotExercised : GuaranteeState.NotServed, refusal ?? text);
     }

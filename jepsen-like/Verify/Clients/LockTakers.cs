@@ -58,7 +58,12 @@ internal sealed class LockTakers(
             {
                 if ((await recorder.CallAsync(any, new Operation.LeaseRevoke(lease))).Outcome != CallOutcome.Unknown)
                 {
-                    leases.Forget(lease);
+                    // A grant without a response may take effect after its revocation.
+                    if (grant.Outcome != CallOutcome.Unknown)
+                    {
+                        leases.Forget(lease);
+                    }
+
                     break;
                 }
             }

@@ -7,6 +7,8 @@ namespace Keelson.Chaos.Clients;
 /// <summary>Makes calls and records them. Every invocation and return gets a distinct time.</summary>
 internal sealed class Recorder(RunClock clock)
 {
+    public const string NoSpace = "database space exceeded";
+
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -26,7 +28,12 @@ internal sealed class Recorder(RunClock clock)
 
         RpcResult<OperationResult> reply = await member.CallAsync(request, timeout ?? Timeout);
         call.EndedAt = Tick();
-        if (reply.IsOK)
+        if (reply.Value?.Error == EtcdError.NoSpace)
+        {
+            // etcd applies the write that exceeds its quota, and then reports this error (quotaApplierV3).
+            (call.Outcome, call.Error) = (CallOutcome.Unknown, NoSpace);
+        }
+        else if (reply.IsOK)
         {
             (call.Result, call.Outcome, call.Returned) = (reply.Value, CallOutcome.Answered, call.EndedAt);
         }

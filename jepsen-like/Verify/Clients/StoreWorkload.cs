@@ -100,8 +100,9 @@ internal sealed class StoreWorkload : IChaosWorkload
         RecordedWatch[] watches = [.. _observers.Concat(_roamers).SelectMany(static each => each.Watches)];
         var checker = new StoreChecker(_recorder.Calls, watches, _first, _options.IsSubset);
         checker.Check(_findings);
+        string? refusal = _observers.Select(static each => each.Refusal).OfType<string>().FirstOrDefault();
         new WatchChecker(checker, watches, _mayBeCompacted)
-            .Check(_findings, _observers[0].Refusal, _roamers.Sum(static each => each.ProgressRequests));
+            .Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
         if (_locks is not null)
         {
             _findings.Anomalies.AddRange(_holders.SelectMany(static holder => holder.Anomalies));
@@ -143,6 +144,12 @@ internal sealed class StoreWorkload : IChaosWorkload
         async Task<bool> TryAsync(CancellationToken timeout)
         {
             last = await _recorder.CallAsync(member, next(), 5 * Recorder.Timeout);
+            if (last.Error == Recorder.NoSpace)
+            {
+                throw new InvalidOperationException(
+                    $"{member.Name} has reached its quota: compact and defragment it, and disarm its alarm");
+            }
+
             return last.Outcome != CallOutcome.Refused ? last.Succeeded : throw new InvalidOperationException(
                 $"{member.Name} does not serve {last.Request} ({last.Error}): try --profile kubernetes");
         }

@@ -98,6 +98,7 @@ internal abstract class TargetCommand : Command
         });
         var run = new RunRecord { Command = string.Join(' ', [VerifyCommand.Name, Name, .. words]) };
         Func<CancellationToken, Task> work = Prepare(line, targets, run);
+        using IDisposable claim = ReportFiles.Claim(targets.Folder);
         run.Begin(targets.Folder);
         await run.TryAsync(() => work(stopping), stopping);
         run.End(stopping.IsCancellationRequested);

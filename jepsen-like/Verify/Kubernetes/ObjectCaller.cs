@@ -20,6 +20,8 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
     /// <summary>The label of its objects, and the key of their values. A namespace has other ConfigMaps too.</summary>
     public string Label { get; init; } = "chaos";
 
+    public TimeSpan? Patience { get; init; }
+
     public string NamespaceName => ns;
 
     public IReadOnlyCollection<ObjectCall> Calls => _calls;
@@ -60,11 +62,21 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
     public async Task<ObjectCall> RetryAsync(IApiServer master, Func<ObjectCall> next, CancellationToken stopping)
     {
         ObjectCall last = null!;
-        await Polling.UntilAsync(
-            $"{master.Name} answers",
-            async _ => (last = await CallAsync(master, next())).Outcome == ObjectOutcome.Done,
-            stopping: stopping);
-        return last;
+        try
+        {
+            await Polling.UntilAsync(
+                $"{master.Name} answers",
+                async _ => (last = await CallAsync(master, next())).Outcome == ObjectOutcome.Done,
+                Patience,
+                stopping);
+            return last;
+        }
+        catch (TimeoutException) when (last.Error.Split(' ')[0] is "401" or "403" or "422")
+        {
+            // A server that enforces its rules has broken no guarantee.
+            throw new InvalidOperationException($"{master.Name} refuses {last.Verb} of ConfigMaps in {ns} "
+                + $"({last.Error}): check the user's rights, and the cluster's quotas and policies");
+        }
     }
 
     private async Task<ObjectCall> SendAsync(ApiClient api, ObjectCall call, CancellationToken timeout)

@@ -25,8 +25,8 @@ internal sealed class ObjectWorkload : IChaosWorkload
     public ObjectWorkload(ChaosOptions options, IReadOnlyList<IApiServer> masters, RunClock clock, string? ns = null)
     {
         _masters = masters;
-        _caller = new ObjectCaller(ns ?? "default", clock, options.HasStaleReads);
-        _inserter = new ObjectCaller(ns ?? "kube-public", clock) { Label = "kept" };
+        _caller = new ObjectCaller(ns ?? "default", clock, options.HasStaleReads) { Patience = options.Patience };
+        _inserter = new ObjectCaller(ns ?? "kube-public", clock) { Label = "kept", Patience = options.Patience };
         // Pin one client to each master, since all roaming clients may be waiting for an unresponsive one.
         IReadOnlyList<IApiServer> MastersOf(int number) => number < masters.Count ? [masters[number]] : masters;
         _users =
@@ -80,7 +80,10 @@ internal sealed class ObjectWorkload : IChaosWorkload
         foreach (ObjectWatcher watcher in _watchers)
         {
             await Polling.UntilAsync(
-                $"{watcher} brings version {last}", _ => Task.FromResult(watcher.Reached >= last), stopping: stopping);
+                $"{watcher} brings version {last}",
+                _ => Task.FromResult(watcher.Reached >= last),
+                _caller.Patience,
+                stopping);
         }
     }
 

@@ -29,6 +29,29 @@ internal sealed partial class ReportFiles(string folder)
         }
     }
 
+    /// <summary>Keeps other runs out of a folder, since each would drop the other's results and data.</summary>
+    /// <exception cref="IOException">The folder is in use, or a report would replace somebody else's file.</exception>
+    public static IDisposable Claim(string folder)
+    {
+        string page = Path.Combine(Directory.CreateDirectory(folder).FullName, ReportPage.FileName);
+        if (File.Exists(page)
+            && (Read(folder) is [] || !File.ReadAllText(page).Contains(ReportPage.Mark, StringComparison.Ordinal)))
+        {
+            throw new IOException($"{page} was not made from a {JsonName} beside it: name another folder");
+        }
+
+        string path = Path.Combine(folder, ".keelson-verify.lock");
+        try
+        {
+            return File.OpenHandle(
+                path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
+        }
+        catch (IOException taken) when (File.Exists(path))
+        {
+            throw new IOException($"another run uses {folder}: wait for it, or name another --report", taken);
+        }
+    }
+
     public void Write(RunRecord run)
     {
         lock (_gate)
@@ -42,7 +65,9 @@ internal sealed partial class ReportFiles(string folder)
     }
 
     private static List<RunRecord> Parse(string json) =>
-        JsonSerializer.Deserialize<List<RunRecord>>(json, Options) ?? [];
+        JsonSerializer.Deserialize<List<RunRecord>>(json, Options) is [not null, ..] runs
+            ? runs
+            : throw new JsonException("it has no run");
 
     /// <summary>The password in a URL, and the value of a flag or variable whose name says that it is secret.</summary>
     [GeneratedRegex(
@@ -54,8 +79,9 @@ internal sealed partial class ReportFiles(string folder)
     private void Replace(string name, string text)
     {
         string path = Path.Combine(Directory.CreateDirectory(folder).FullName, name);
-        File.WriteAllText($"{path}.new", text);
-        File.Move($"{path}.new", path, overwrite: true);
+        string draft = $"{path}.{Guid.NewGuid():N}";
+        File.WriteAllText(draft, text);
+        File.Move(draft, path, overwrite: true);
     }
 
     private sealed class Redaction : JsonConverter<string>

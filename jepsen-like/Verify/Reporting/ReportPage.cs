@@ -8,6 +8,9 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
 {
     public const string FileName = "report.html";
 
+    /// <summary>Every page has these words, which tell it from a stranger's file.</summary>
+    public const string Mark = "How to repeat this";
+
     private const int Colours = 5;
 
     private readonly Html _page = new();
@@ -35,7 +38,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
     {
         _page.Add($"<title>{HeadingOf(runs)}</title><main><h1>{HeadingOf(runs)}</h1><p class='legend'>");
         _page.AddEach(_servers, name => $"<span><i class='{ColourOf(name)}'></i>{name}</span> ");
-        _page.Add($"<span>{runs[0].Began:yyyy-MM-dd}</span> <a href='#runs'>How to repeat this</a></p>");
+        _page.Add($"<span>{runs[0].Began:yyyy-MM-dd}</span> <a href='#runs'>{Mark}</a></p>");
         foreach (var (index, run) in runs.Index().Where(static each => each.Item.Ending != RunEnding.Complete))
         {
             _page.Add($"<section><h3>Run {index + 1}: {run.Ending}</h3><p>The report has what was known by then.<ul>");
@@ -182,7 +185,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
         foreach (var points in runs.SelectMany(static run => run.Bench.Points).GroupBy(static point => point.Workload))
         {
             _page.Add($"<h2>Latency against offered load</h2><p>{points.Key}. ");
-            _page.Add($"Latency counts from when a call was due. ");
+            _page.Add($"Latency counts from when a call was due. Both axes are logarithmic. ");
             _page.Add($"At a hollow point, the server fell behind the load.<div class='plots'>");
             var chart = new LoadChart(_page, [.. points], ColourOf);
             chart.Add("median latency, ms", static round => round.P50Micros / 1000);

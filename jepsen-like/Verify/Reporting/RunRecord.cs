@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json.Serialization;
 using Keelson.Bench.Load.Reports;
 using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Checking;
@@ -18,6 +19,7 @@ internal sealed class RunRecord
 
     public int? Seed { get; set; }
 
+    [JsonRequired]
     public string ToolVersion { get; init; } =
         typeof(RunRecord).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
 

@@ -6,18 +6,14 @@ namespace Keelson.Chaos.Servers;
 /// <summary>All members, as real processes.</summary>
 internal sealed class Cluster : IDisposable
 {
-    private Cluster(ServerKind kind, ChaosOptions options)
-    {
+    private readonly List<Member> _members = [];
+
+    private Cluster(ServerKind kind, ChaosOptions options) =>
         Network = MemberNetwork.Create(options.Members, options.Faults.Any(FaultPlan.Cuts.Contains), kind.PeerScheme);
-        Members =
-        [
-            .. Network.Members.Select((plan, at) => new Member(kind, options, plan, Network.CommandPrefixOf(at))),
-        ];
-    }
 
     public MemberNetwork Network { get; }
 
-    public IReadOnlyList<Member> Members { get; }
+    public IReadOnlyList<Member> Members => _members;
 
     public static async Task<Cluster> StartAsync(ServerKind kind, ChaosOptions options, CancellationToken stopping)
     {
@@ -26,11 +22,12 @@ internal sealed class Cluster : IDisposable
             var cluster = new Cluster(kind, options);
             try
             {
-                foreach (Member member in cluster.Members)
+                foreach ((int at, MemberPlan plan) in cluster.Network.Members.Index())
                 {
-                    member.Process.Start();
+                    cluster._members.Add(new Member(kind, options, plan, cluster.Network.CommandPrefixOf(at)));
                 }
 
+                cluster._members.ForEach(static member => member.Process.Start());
                 await cluster.WaitUntilReadyAsync(except: null, stopping);
                 return cluster;
             }

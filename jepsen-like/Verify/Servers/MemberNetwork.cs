@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using Keelson.Bench.Load.Servers;
 
 namespace Keelson.Chaos.Servers;
@@ -12,6 +13,7 @@ internal sealed class MemberNetwork : IDisposable
 {
     private const int ClientPort = 2379;
     private const int PeerPort = 2380;
+    private const int Subnets = 250;
 
     /// <summary>
     /// No interface has this address. Unlike a rejecting route, it drops packets without notifying the sender.
@@ -30,7 +32,14 @@ internal sealed class MemberNetwork : IDisposable
 
     private MemberNetwork(int number)
     {
-        _prefix = $"10.213.{number % 250}.";
+        // In the subnet of another run, the clients would call that run's members.
+        string[] taken =
+        [
+            .. NetworkInterface.GetAllNetworkInterfaces()
+                .SelectMany(static each => each.GetIPProperties().UnicastAddresses, static (_, at) => $"{at.Address}"),
+        ];
+        _prefix = Enumerable.Range(number, Subnets).Select(static each => $"10.213.{each % Subnets}.")
+            .First(prefix => !taken.Any(address => address.StartsWith(prefix, StringComparison.Ordinal)));
         _bridge = $"kc{number}";
     }
 

@@ -16,6 +16,8 @@ namespace Keelson.Chaos.Targets;
 /// <summary>A running store. Only the named endpoints are called, and only about the run's keys and leases.</summary>
 internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access) : IAttachedTarget
 {
+    private const int ChaosMebibytes = 64;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly Operation.Range Page = new("", KeyInterval.ToEnd) { Limit = 500 };
 
@@ -132,13 +134,19 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
     /// <summary>Pages are not full, so a store grows by more than what is written to it.</summary>
     private void RequireRoom(MemberCalls member)
     {
-        string metrics = Budget is null ? "" : member.Scrape();
+        string metrics = member.Scrape();
         double? quota = CounterSample.ParseMetric(metrics, "etcd_server_quota_backend_bytes");
         double? room = quota - CounterSample.ParseMetric(metrics, "etcd_mvcc_db_total_size_in_bytes");
         if (quota > 0 && room < 3 * Budget?.Bytes)
         {
             throw new IOException(
                 $"{member.Name} is {room / (1 << 20):N0} MiB from its quota: lower --write-mib to a third of that");
+        }
+
+        if (quota > 0 && Budget is null && room < ChaosMebibytes << 20)
+        {
+            throw new IOException($"{member.Name} is {room / (1 << 20):N0} MiB from its quota, and the run needs "
+                + $"{ChaosMebibytes}: compact and defragment it, or raise the quota");
         }
     }
 
