@@ -38,6 +38,9 @@ internal sealed record ChaosOptions
 
     public bool MayCompact { get; init; }
 
+    /// <summary>Whether the store is known to compact only when the run asks for it.</summary>
+    public bool IsOnlyCompactor { get; init; }
+
     /// <summary>If not 0, the faults are those of <see cref="Disks.DiskBench"/>, on so much data.</summary>
     public int DataMebibytes { get; init; }
 

@@ -26,7 +26,7 @@ internal sealed class StoreChecker(
 
     public KeyValue? Relevant(KeyValue? found) => isSubset && found is not null ? found with { Version = 0 } : found;
 
-    public void Check(Findings findings)
+    public void Check(Findings findings, bool isOnlyCompactor)
     {
         PlaceUnanswered();
         FindHorizon(findings);
@@ -36,7 +36,7 @@ internal sealed class StoreChecker(
             findings.Anomalies.Add(Anomaly.Of(
                 Guarantee.Linearizable, "a call is older than one that finished before it began", newer, stale));
         }
-        else if (CompactionOrder.Check(calls, isShared: true) is { } text)
+        else if (CompactionOrder.Check(calls, isShared: !isOnlyCompactor) is { } text)
         {
             findings.Anomalies.Add(
                 new Anomaly(Guarantee.Linearizable, null, "a call contradicts the revisions kept", text.Split('\n')));

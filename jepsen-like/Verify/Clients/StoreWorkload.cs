@@ -99,7 +99,7 @@ internal sealed class StoreWorkload : IChaosWorkload
     {
         RecordedWatch[] watches = [.. _observers.Concat(_roamers).SelectMany(static each => each.Watches)];
         var checker = new StoreChecker(_recorder.Calls, watches, _first, _options.IsSubset);
-        checker.Check(_findings);
+        checker.Check(_findings, _options.IsOnlyCompactor);
         string? refusal = _observers.Select(static each => each.Refusal).OfType<string>().FirstOrDefault();
         new WatchChecker(checker, watches, _mayBeCompacted)
             .Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));

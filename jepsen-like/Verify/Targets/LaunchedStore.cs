@@ -76,8 +76,9 @@ internal sealed class LaunchedStore(ServerKind kind, ChaosOptions wanted) : ITar
     public IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock) =>
         _bench?.ListFaults() ?? _possible.Faults.Select(new MemberFaults(_cluster!, _possible, clock).RecipeOf);
 
-    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) =>
-        new StoreWorkload(options, Calls, new OwnLeases(), clock);
+    /// <summary>Only of <c>keelson store</c> without flags is it known that it never compacts by itself.</summary>
+    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) => new StoreWorkload(
+        options with { IsOnlyCompactor = kind.Arguments is ["store"] }, Calls, new OwnLeases(), clock);
 
     public Task ExamineAsync() => _bench?.ReadAllAsync() ?? Task.CompletedTask;
 }
