@@ -24,21 +24,22 @@ internal sealed class ContinuousPageTests : PageFixture
             "kubectl create namespace shop",
             "kubectl create secret generic db -n shop --from-literal a=findme");
         master.Replacements["10m"] = master.Run("date -u +%FT%T.%3NZ").Trim();
-        master.Replacements["a1b2c3"] = "*";
         master.Run("kubectl delete namespace shop", "touch mark");
         master.Await($"find {Data}/backups -name '*.changes' -newer mark | grep -q .");
         Assert.That(master.Try($"keelson status --data-dir {Data}").Output, Does.Match(@"would lose \d+ s now"));
 
         Assert.That(master.Run(commands[0]), Does.Contain("revisions"));
         RunningCommand view = master.Start(commands[1], Ready);
+        string folder = Regex.Match(view.Output, @"/tmp/keelson-view-\w+").Value;
+        master.Replacements["/tmp/keelson-view-a1b2c3"] = folder;
         master.Run(commands[2]);
 
         master.Run("kubectl get secret db -n shop -o jsonpath={.data.a} | base64 -d | grep findme");
         Assert.That(
-            master.Try("kubectl --kubeconfig /tmp/keelson-view-*/admin.kubeconfig delete namespace shop").Errors,
+            master.Try($"kubectl --kubeconfig {folder}/admin.kubeconfig delete namespace shop").Errors,
             Does.Contain("can only be read"));
         master.Interrupt(view);
-        master.Run("test ! -e /tmp/keelson-view-*");
+        master.Run($"test ! -e {folder}");
     }
 
     [Test]
@@ -93,9 +94,11 @@ internal sealed class ContinuousPageTests : PageFixture
         machine.Interrupt(store);
 
         Assert.That(machine.Run(commands[1]), Does.Contain("revisions 1 to 3"));
-        string etcdctl = Regex.Match(machine.Start(commands[2], Ready).Output, @"etcdctl --endpoints \S+").Value;
+        RunningCommand view = machine.Start(commands[2], Ready);
+        string etcdctl = Regex.Match(view.Output, @"etcdctl --endpoints \S+").Value;
         Assert.That(machine.Try($"{etcdctl} del k").Errors, Does.Contain("can only be read"));
         Assert.That(machine.Run($"{etcdctl} get k"), Is.EqualTo("k\nearly\n"));
+        machine.Interrupt(view);
 
         machine.Run(commands[3]);
         machine.Start("keelson store --data-dir restored", Serving);
