@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Keelson.Bench.Load.Driving;
 using Keelson.Bench.Load.Reports;
 using Keelson.Bench.Load.Servers;
@@ -12,9 +11,7 @@ internal static class CatchUpScenario
     private const int DefaultMissed = 300_000;
     private const double DefaultRate = 1_000;
     private const double WindowSecondsMin = 10;
-    private const string Applied = "etcd_server_proposals_applied_total";
     private static readonly Shape FillShape = new(4, 64);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
 
     public static void Run(Values values)
@@ -69,29 +66,9 @@ internal static class CatchUpScenario
         Session.Complete(others, new PutWorkload(keys, KeyOrder.Random), FillShape, facts.Missed);
         ServerProcess leader = cluster.FindLeader();
         Measurement during = Session.Measure(others, new PutWorkload(keys, KeyOrder.Random), paced,
-            () => facts.Seconds.Add(CatchUp(away, leader).TotalSeconds));
+            () => facts.Seconds.Add(away.CatchUp(leader, CatchUpTimeout).TotalSeconds));
         facts.QuietMicros.Add(quiet.P99Micros);
         facts.CatchingUpMicros.Add(during.P99Micros);
-    }
-
-    /// <summary>From the start of the program until it has applied what the leader had applied then.</summary>
-    private static TimeSpan CatchUp(ServerProcess away, ServerProcess leader)
-    {
-        double? goal = leader.Metric(Applied);
-        long began = Stopwatch.GetTimestamp();
-        away.Start();
-        while (!(away.Metric(Applied) >= goal))
-        {
-            if (Stopwatch.GetElapsedTime(began) > CatchUpTimeout)
-            {
-                throw new TimeoutException($"{away.Name} has not caught up after {CatchUpTimeout}: it has applied "
-                    + $"{away.Metric(Applied)} of {goal}\n{away.LastLines()}");
-            }
-
-            Thread.Sleep(PollInterval);
-        }
-
-        return Stopwatch.GetElapsedTime(began);
     }
 
     private sealed record Facts(string Server, int Missed)

@@ -246,22 +246,37 @@ internal sealed class Driver : IStreamHandler, IDisposable
 
     private void OpenWatches()
     {
+        int watch = 0;
         for (int index = 0; index < _workload.WatchStreams; index++)
         {
             GrpcConnection connection = _connections[index % _connections.Count];
-            int length = _workload.OpenWatch(index, _message);
-            connection.Open(RpcMethod.Watch, WatchTag + index, _message.AsSpan(0, length));
+            int stream = connection.Open(RpcMethod.Watch, WatchTag + index, NextRequest(connection));
+            for (int further = 1; further < _workload.WatchesPerStream; further++)
+            {
+                connection.Send(stream, NextRequest(connection));
+            }
         }
 
-        FlushAll();
-        long deadline = Stopwatch.GetTimestamp() + (long)(ReadyTimeout.TotalSeconds * Stopwatch.Frequency);
-        while (!_workload.IsReady)
+        AwaitWatches(() => _workload.IsReady);
+
+        ReadOnlySpan<byte> NextRequest(GrpcConnection connection)
         {
-            if (Stopwatch.GetTimestamp() > deadline)
+            AwaitWatches(() => connection.CanSend);
+            return _message.AsSpan(0, _workload.OpenWatch(watch++, _message));
+        }
+    }
+
+    private void AwaitWatches(Func<bool> condition)
+    {
+        long began = Stopwatch.GetTimestamp();
+        while (!condition())
+        {
+            if (Stopwatch.GetElapsedTime(began) > ReadyTimeout)
             {
                 throw new TimeoutException("the server did not confirm all watches");
             }
 
+            FlushAll();
             Poll(IdleWait);
         }
     }

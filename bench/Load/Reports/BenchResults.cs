@@ -16,6 +16,8 @@ internal sealed record BenchResults
 
     public List<LoadPoint> Points { get; init; } = [];
 
+    public List<SizeFigure> Sizes { get; init; } = [];
+
     public HashSet<string> Warnings { get; init; } = [];
 
     /// <summary>The rounds behind the tables, by the names of their cases.</summary>
@@ -41,6 +43,9 @@ internal sealed record BenchTable(
     string Title, IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string>> Rows);
 
 internal sealed record CallCost(string Workload, string Server, double CpuMicros);
+
+/// <summary>What was measured when a store had this many keys.</summary>
+internal sealed record SizeFigure(string Server, int Keys, string Name, double Value);
 
 /// <param name="Offered">Calls per second.</param>
 internal sealed record LoadPoint(string Workload, string Server, double Offered, Measurement Round)

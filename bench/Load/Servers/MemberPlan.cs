@@ -10,7 +10,7 @@ namespace Keelson.Bench.Load.Servers;
 internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Peer, string InitialCluster)
     : IServerPlan
 {
-    private const long QuotaBytes = 8L << 30;
+    private const long QuotaBytes = 64L << 30;
 
     // Below the ports that the kernel gives to outgoing connections (net.ipv4.ip_local_port_range): one of those could
     // take the port of a member that is down.

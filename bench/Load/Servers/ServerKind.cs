@@ -9,6 +9,9 @@ namespace Keelson.Bench.Load.Servers;
 /// <param name="Arguments">They may have placeholders: see <see cref="ArgumentsFor"/>.</param>
 internal sealed record ServerKind(string Name, string Program, IReadOnlyList<string> Arguments)
 {
+    /// <summary>The memory of each member, its page cache included; null for no limit.</summary>
+    public long? MemoryBytes { get; init; }
+
     /// <summary>The scheme of peer URLs: https if the flags name peer certificates.</summary>
     public string PeerScheme =>
         Arguments.Any(flag => flag.Split('=')[0] is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";

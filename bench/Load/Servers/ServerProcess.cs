@@ -14,6 +14,7 @@ internal sealed class ServerProcess : IDisposable
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan ScrapeInterval = TimeSpan.FromMilliseconds(50);
 
     // An interrupted run must not leave servers or data behind. Also the lock for all cleanup: the program may be
     // exiting on one thread while another is still cleaning up.
@@ -23,6 +24,7 @@ internal sealed class ServerProcess : IDisposable
     private readonly IServerPlan _plan;
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly List<string> _lastLines = [];
+    private readonly MemoryLimit? _limit;
     private ChildProcess? _process;
 
     static ServerProcess()
@@ -41,6 +43,7 @@ internal sealed class ServerProcess : IDisposable
     {
         _kind = kind;
         _plan = plan;
+        _limit = kind.MemoryBytes is { } bytes ? MemoryLimit.Create(bytes) : null;
         Folder = Path.GetFullPath(Path.Combine(root, $"{kind.Name}-{Guid.NewGuid():N}"));
         Directory.CreateDirectory(Folder);
         lock (Running)
@@ -64,6 +67,8 @@ internal sealed class ServerProcess : IDisposable
 
     public bool IsRunning => _process?.HasExited == false;
 
+    public bool RanOutOfMemory => _limit?.KillsCount > 0;
+
     /// <summary>Starts on an empty data directory and waits until it serves.</summary>
     public static ServerProcess StartFresh(ServerKind kind, string root) =>
         StartFresh(() => new ServerProcess(kind, root, MemberPlan.Make(1)[0]));
@@ -86,10 +91,13 @@ internal sealed class ServerProcess : IDisposable
     /// </summary>
     public void Launch()
     {
-        ProcessStartInfo start = new(_kind.Program, _kind.ArgumentsFor(_plan, Folder))
+        (string program, string[] arguments) = (_kind.Program, [.. _kind.ArgumentsFor(_plan, Folder)]);
+        if (_limit is not null)
         {
-            WorkingDirectory = Folder,
-        };
+            (program, arguments) = _limit.Wrap([program, .. arguments]);
+        }
+
+        ProcessStartInfo start = new(program, arguments) { WorkingDirectory = Folder };
         lock (_lastLines)
         {
             _lastLines.Clear();
@@ -122,6 +130,28 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
+    /// <summary>From the start of the program until it has applied what the leader had applied then.</summary>
+    public TimeSpan CatchUp(ServerProcess leader, TimeSpan timeout)
+    {
+        const string Applied = "etcd_server_proposals_applied_total";
+        double? goal = leader.Metric(Applied);
+        long began = Stopwatch.GetTimestamp();
+        Launch();
+        while (!(Metric(Applied) >= goal))
+        {
+            if (!IsRunning || Stopwatch.GetElapsedTime(began) > timeout)
+            {
+                throw new IOException(
+                    $"{Name} has not caught up: it has applied {Metric(Applied)} of {goal}\n{LastLines()}");
+            }
+
+            Thread.Sleep(ScrapeInterval);
+        }
+
+        WaitUntilReady();
+        return Stopwatch.GetElapsedTime(began);
+    }
+
     /// <summary>SIGTERM, and the time until the process is gone.</summary>
     public TimeSpan Stop()
     {
@@ -148,8 +178,9 @@ internal sealed class ServerProcess : IDisposable
     public ProcessSample Sample() => ProcessSample.Take(Id);
 
     /// <summary>Length of all files in the data directory, preallocated space included.</summary>
-    public long DiskBytes() =>
-        new DirectoryInfo(Folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+    public long DiskBytes() => new DirectoryInfo(Folder).EnumerateFiles("*", SearchOption.AllDirectories)
+        .Where(static file => file.Exists)
+        .Sum(static file => file.Length);
 
     /// <summary>A counter of /metrics; null when the server has none of this name.</summary>
     public double? Metric(string name) => CounterSample.ParseMetric(Target.Scrape(Client), name);
@@ -164,6 +195,7 @@ internal sealed class ServerProcess : IDisposable
             }
 
             _process?.Dispose();
+            _limit?.Dispose();
             _http.Dispose();
             if (Directory.Exists(Folder))
             {

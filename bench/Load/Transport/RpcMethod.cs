@@ -9,6 +9,7 @@ internal sealed record RpcMethod(string Path, bool IsStream)
     public static readonly RpcMethod Txn = new("/etcdserverpb.KV/Txn", false);
     public static readonly RpcMethod Compact = new("/etcdserverpb.KV/Compact", false);
     public static readonly RpcMethod Status = new("/etcdserverpb.Maintenance/Status", false);
+    public static readonly RpcMethod Snapshot = new("/etcdserverpb.Maintenance/Snapshot", false);
     public static readonly RpcMethod MoveLeader = new("/etcdserverpb.Maintenance/MoveLeader", false);
     public static readonly RpcMethod Watch = new("/etcdserverpb.Watch/Watch", true);
     public static readonly RpcMethod LeaseGrant = new("/etcdserverpb.Lease/LeaseGrant", false);

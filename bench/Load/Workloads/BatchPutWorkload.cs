@@ -15,8 +15,10 @@ internal sealed class BatchPutWorkload : IWorkload
     private readonly int _putsPerTxn;
     private int _next;
 
-    public BatchPutWorkload(KeySpace keys)
+    /// <param name="first">The keys before this one exist already.</param>
+    public BatchPutWorkload(KeySpace keys, int first = 0)
     {
+        _next = first;
         _keys = keys;
         _putsPerTxn = Math.Clamp(TargetBytes / PutBytes, 1, PutsMax);
     }
@@ -30,8 +32,8 @@ internal sealed class BatchPutWorkload : IWorkload
 
     public int RequestBytesMax => (_putsPerTxn * PutBytes) + EtcdRequest.OverheadBytesMax;
 
-    /// <summary>How many calls load everything.</summary>
-    public long Calls => (_keys.Count + _putsPerTxn - 1) / _putsPerTxn;
+    /// <summary>How many calls load the rest.</summary>
+    public long Calls => (_keys.Count - _next + _putsPerTxn - 1) / _putsPerTxn;
 
     /// <summary>With tags and lengths, generously.</summary>
     private int PutBytes => _keys.KeyBytes + _keys.Value.Length + 16;

@@ -25,6 +25,8 @@ internal interface IWorkload
     /// </summary>
     int WatchStreams => 0;
 
+    int WatchesPerStream => 1;
+
     /// <summary>All watch streams are confirmed.</summary>
     bool IsReady => true;
 
@@ -37,7 +39,7 @@ internal interface IWorkload
     /// <summary>False when the reply is not what a correct server returns.</summary>
     bool Accept(int slot, ReadOnlySpan<byte> reply);
 
-    /// <summary>Writes the request that opens a watch stream, and returns its length.</summary>
+    /// <summary>Writes the request that creates a watch, and returns its length.</summary>
     int OpenWatch(int index, Span<byte> message) => 0;
 
     /// <summary>

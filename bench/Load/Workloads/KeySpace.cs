@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
+using Keelson.Base.Codec;
 
 namespace Keelson.Bench.Load.Workloads;
 
@@ -9,6 +10,7 @@ internal sealed class KeySpace
     public const string DefaultPrefix = "/registry/pods/default/";
     public const int KeyBytesMin = 40;
     private const int DigitsMax = 10;
+    private const int HashDigits = 16;
 
     private readonly byte[] _key;
 
@@ -27,6 +29,9 @@ internal sealed class KeySpace
 
     public int Count { get; }
 
+    /// <summary>Whether a key ends in the hash of its number, so that successive keys lie far apart.</summary>
+    public bool IsScattered { get; init; }
+
     public int KeyBytes => _key.Length;
 
     public byte[] Value { get; }
@@ -39,6 +44,13 @@ internal sealed class KeySpace
     /// <summary>The key with this number; valid until the next call.</summary>
     public ReadOnlySpan<byte> Key(int number)
     {
+        if (IsScattered)
+        {
+            ulong hash = Hash64.Compute([], seed: (ulong)number);
+            Utf8Formatter.TryFormat(hash, _key.AsSpan(_key.Length - HashDigits), out _, new('x', HashDigits));
+            return _key;
+        }
+
         Utf8Formatter.TryFormat((long)number, _key.AsSpan(_key.Length - DigitsMax), out _, new('D', DigitsMax));
         return _key;
     }

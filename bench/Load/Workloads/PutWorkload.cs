@@ -7,11 +7,14 @@ internal sealed class PutWorkload : IWorkload
 {
     private readonly KeySpace _keys;
     private readonly KeyOrder _order;
-    private readonly Random _random = new(2);
+    private readonly Random _random;
     private int _next;
 
-    public PutWorkload(KeySpace keys, KeyOrder order)
+    /// <param name="first">The first key in ascending order, or the seed of a random one.</param>
+    public PutWorkload(KeySpace keys, KeyOrder order, int first = 0)
     {
+        _next = first;
+        _random = new Random(first);
         _keys = keys;
         _order = order;
     }

@@ -34,9 +34,14 @@ internal sealed class WatchWorkload : IWorkload
 
     public int WatchStreams { get; }
 
-    public bool IsReady => _created == WatchStreams;
+    /// <summary>Whether each key has one watch instead. The streams must divide the keys evenly.</summary>
+    public bool WatchesEachKey { get; init; }
 
-    public bool MayIssue => (_published * WatchStreams) - _delivered < (long)PutsAheadMax * WatchStreams;
+    public int WatchesPerStream => WatchesEachKey ? _keys.Count / WatchStreams : 1;
+
+    public bool IsReady => _created == WatchStreams * WatchesPerStream;
+
+    public bool MayIssue => (_published - PutsAheadMax) * (WatchesEachKey ? 1 : WatchStreams) < _delivered;
 
     public int RequestBytesMax => _keys.KeyBytes + _value.Length + EtcdRequest.OverheadBytesMax;
 
@@ -50,8 +55,9 @@ internal sealed class WatchWorkload : IWorkload
 
     public bool Accept(int slot, ReadOnlySpan<byte> reply) => EtcdReply.TryHeader(reply, out _);
 
-    public int OpenWatch(int index, Span<byte> message) =>
-        EtcdRequest.Watch(message, _keys.Prefix, _keys.PrefixEnd);
+    public int OpenWatch(int index, Span<byte> message) => WatchesEachKey
+        ? EtcdRequest.Watch(message, _keys.Key(index), [])
+        : EtcdRequest.Watch(message, _keys.Prefix, _keys.PrefixEnd);
 
     public int AcceptWatch(ReadOnlySpan<byte> message, out long started)
     {

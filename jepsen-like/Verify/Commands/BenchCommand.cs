@@ -17,6 +17,7 @@ internal sealed class BenchCommand : TargetCommand
     private static readonly Dictionary<string, Action<Values>> Scenarios = new()
     {
         ["memory"] = MemoryScenario.Run,
+        ["large"] = LargeScenario.Run,
         ["restart"] = RestartScenario.Run,
         ["compaction"] = CompactionScenario.Run,
         ["versions"] = VersionsScenario.Run,

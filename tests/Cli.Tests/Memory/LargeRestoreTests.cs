@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Keelson.Processes;
 using Keelson.Store;
 
 namespace Keelson.Cli.Tests.Memory;

@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Etcd;
+using Keelson.Processes;
 
 namespace Keelson.Cli.Tests.Memory;
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.Processes;
 using Keelson.Rpc;
 
 namespace Keelson.Cli.Tests.Memory;

@@ -1,10 +1,12 @@
-namespace Keelson.Cli.Tests.Memory;
+using System.Globalization;
+
+namespace Keelson.Processes;
 
 /// <summary>
 /// Limits the memory of a process by a control group (version 2, or the memory controller of version 1) if that is
 /// permitted. Otherwise only the runtime is told the limit, and the test measures the memory.
 /// </summary>
-internal sealed class MemoryLimit : IDisposable
+public sealed class MemoryLimit : IDisposable
 {
     private const string Mount = "/sys/fs/cgroup";
 
