@@ -19,10 +19,7 @@ internal sealed class BlockCache : IDisposable
     /// </summary>
     private const int StripesMax = 16;
 
-    /// <summary>
-    /// A small cache has fewer stripes, because the index of a segment must fit into one. 64 MiB with a 16-byte entry
-    /// for every 4 KiB need 256 KiB. Otherwise each read of an old value would read the index from disk again.
-    /// </summary>
+    /// <summary>A small cache has fewer stripes, so that a large value still fits into one.</summary>
     private const long StripeBytesMin = 1 << 20;
 
     private readonly BlockCacheStripe[] _stripes;

@@ -29,14 +29,17 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
 
     public long CacheBytes => _cache.Bytes;
 
-    /// <summary>The segment's sparse index, from memory or from its footer.</summary>
-    public SparseIndexView Index(HistorySegment segment) =>
-        segment.Index is { } index ? index.View : new SparseIndexView(Footer(segment));
+    /// <summary>The offset of the block that contains <paramref name="revision"/> if the segment has it.</summary>
+    public int Locate(HistorySegment segment, ChangeRevision revision, int end)
+    {
+        SparseIndexView index = IndexAround(segment, revision, ref end);
+        return StartOf(index, index.FindRevision(revision));
+    }
 
     /// <summary>Loads the block that contains <paramref name="revision"/> if the segment has it.</summary>
     public HistoryBlock Load(HistorySegment segment, ChangeRevision revision, int end)
     {
-        SparseIndexView index = Index(segment);
+        SparseIndexView index = IndexAround(segment, revision, ref end);
         return LoadEntry(segment, index, index.FindRevision(revision), end);
     }
 
@@ -46,7 +49,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     /// </summary>
     public HistoryBlock LoadNext(HistorySegment segment, ChangeRevision revision, int end, int lastEnd)
     {
-        SparseIndexView index = Index(segment);
+        SparseIndexView index = IndexAround(segment, revision, ref end);
         int entry = index.FindRevision(revision);
         return StartOf(index, entry) == lastEnd
             ? LoadAhead(segment, lastEnd, end)
@@ -58,7 +61,7 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     /// </summary>
     public HistoryBlock LoadAhead(HistorySegment segment, int offset, int end)
     {
-        SparseIndexView index = Index(segment);
+        SparseIndexView index = IndexAround(segment, offset, ref end);
         int entry = index.FindOffset(offset);
         int start = StartOf(index, entry);
         int length = EndOf(index, entry, end) - start;
@@ -123,7 +126,8 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     private bool TryFetchAround(HistorySegment segment, SparseIndexView index, int entry, int end)
     {
         int first = entry - (entry % BlocksOfRun);
-        bool isDense = segment.CountBlockRead() > index.Count / BlocksPerSingleRead;
+        int blocks = segment.Outline?.EntryCount ?? index.Count;
+        bool isDense = segment.CountBlockRead() > blocks / BlocksPerSingleRead;
         if (!isDense
             || EndOf(index, entry, end) - StartOf(index, first) > options.ReadAheadBytes
             || _cache.Bytes + options.ReadAheadBytes > options.CacheBytesMax)
@@ -229,16 +233,45 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         }
     }
 
-    private ReadOnlySpan<byte> Footer(HistorySegment segment)
+    /// <summary>The segment's sparse index if it is in memory, or else the part of its footer for a revision.</summary>
+    /// <param name="end">The end of the frames, which is lowered to the end of those that the result covers.</param>
+    private SparseIndexView IndexAround(HistorySegment segment, ChangeRevision revision, scoped ref int end) =>
+        segment.Index is { } index
+            ? index.View
+            : LoadPart(segment, OutlineOf(segment).Parts.FindRevision(revision), ref end);
+
+    private SparseIndexView IndexAround(HistorySegment segment, int offset, scoped ref int end) =>
+        segment.Index is { } index
+            ? index.View
+            : LoadPart(segment, OutlineOf(segment).Parts.FindOffset(offset), ref end);
+
+    private SparseIndexView LoadPart(HistorySegment segment, int part, scoped ref int end)
     {
-        Span<byte> head = stackalloc byte[HistorySegmentLayout.FooterHeadBytes];
-        var key = new BlockKey(segment.Id, segment.End);
+        FooterOutline outline = OutlineOf(segment);
+        end = EndOf(outline.Parts, part, end);
+        (int offset, int length) = outline.Locate(part);
+        var key = new BlockKey(segment.Id, segment.End + HistorySegmentLayout.FooterHeadBytes + offset);
         BlockCacheStripe stripe = _cache.StripeOf(key);
         if (stripe.TryGet(key, out NativeBlock cached))
         {
-            return cached.Span[HistorySegmentLayout.FooterHeadBytes..];
+            return new SparseIndexView(cached.Span);
         }
 
+        NativeBlock entries = Fetch(segment, key.Offset, length);
+        if (!outline.IsIntact(part, entries.Span))
+        {
+            entries.Free();
+            throw new StoreDamageException(segment.FileName, key.Offset, "a footer's checksum", "another");
+        }
+
+        return new SparseIndexView(stripe.Add(key, entries, index: default, out _).Span);
+    }
+
+    private FooterOutline OutlineOf(HistorySegment segment) => segment.Outline ??= ReadFooter(segment);
+
+    private FooterOutline ReadFooter(HistorySegment segment)
+    {
+        Span<byte> head = stackalloc byte[HistorySegmentLayout.FooterHeadBytes];
         int read = _files.Read(segment, segment.End, head);
         // Every entry refers to a different frame, which limits their number.
         int entriesMax = segment.End / HistoryFrameLayout.HeaderBytes;
@@ -249,19 +282,24 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         }
 
         NativeBlock footer = Fetch(segment, segment.End, length);
-        if (!HistorySegmentLayout.IsFooterIntact(footer.Span))
+        try
+        {
+            if (!HistorySegmentLayout.IsFooterIntact(footer.Span))
+            {
+                throw new StoreDamageException(segment.FileName, segment.End, "a footer's checksum", "another");
+            }
+
+            var index = new SparseIndexView(footer.Span[HistorySegmentLayout.FooterHeadBytes..]);
+            if (!index.IsAscendingWithin(HistorySegmentLayout.HeaderBytes, segment.End))
+            {
+                throw new StoreDamageException(segment.FileName, segment.End, "a sparse index that rises", "another");
+            }
+
+            return new FooterOutline(index);
+        }
+        finally
         {
             footer.Free();
-            throw new StoreDamageException(segment.FileName, segment.End, "a footer's checksum", "another");
         }
-
-        if (!new SparseIndexView(footer.Span[HistorySegmentLayout.FooterHeadBytes..])
-            .IsAscendingWithin(HistorySegmentLayout.HeaderBytes, segment.End))
-        {
-            footer.Free();
-            throw new StoreDamageException(segment.FileName, segment.End, "a sparse index that rises", "another");
-        }
-
-        return stripe.Add(key, footer, index: default, out _).Span[HistorySegmentLayout.FooterHeadBytes..];
     }
 }

@@ -194,7 +194,6 @@ internal sealed class HistoryCursor(HistoryStore history)
             return;
         }
 
-        SparseIndexView entries = history.Blocks.Index(_segment);
-        _offset = entries.Count == 0 ? HistorySegmentLayout.HeaderBytes : entries.Offset(entries.FindRevision(_passed));
+        _offset = history.Blocks.Locate(_segment, _passed, end);
     }
 }

@@ -44,4 +44,11 @@ internal sealed class HistorySegment(ulong id, ChangeRevision first)
         get => Volatile.Read(ref _index);
         set => Volatile.Write(ref _index, value);
     }
+
+    /// <summary>Null until the footer was first read.</summary>
+    public FooterOutline? Outline
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 }

@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
+using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
 using Keelson.Store.History;
@@ -18,6 +19,9 @@ public sealed class HistoryMemoryTests
 
     private static readonly HistoryOptions Options =
         new() { TailBytesMax = 1, CacheBytesMax = 4 << 20, SegmentBytesMax = 12 << 20 };
+
+    private static readonly HistoryOptions LargeIndexes =
+        Options with { CacheBytesMax = 16 << 10, SegmentBytesMax = 128 << 10, IndexStrideBytes = 1 };
 
     [Test]
     public void Cursor_OverTheWholeHistory_FreesPassedBlocks()
@@ -55,32 +59,42 @@ public sealed class HistoryMemoryTests
 
     /// <summary>Every read looks up a position in the index of its segment, which is part of the file.</summary>
     [Test]
-    public void Read_SmallCache_HasRoomForTheIndexOfASegment()
+    public void Read_IndexesLargerThanTheCache_FetchesOnlyAPartOfOne()
     {
-        const int keptBytes = 1 << 20;
-        const int indexBytes = 64 << 10;
         using var epochs = new EpochGate();
         var disk = new SimulatedDisk(new SeededRandom(1));
-        HistoryOptions options = Options with
-        {
-            CacheBytesMax = keptBytes,
-            SegmentBytesMax = 512 << 10,
-            IndexStrideBytes = 1,
-        };
-        using HistoryStore history = CreateHistory(epochs, disk, options, frameBytes: 64);
-        int indexReads = 0;
+        using HistoryStore history = CreateHistory(epochs, disk, LargeIndexes, frameBytes: 64);
+        long readBytes = 0;
         disk.Faults = call =>
         {
-            indexReads += call.Kind == DiskCallKind.Read && call.Length > indexBytes ? 1 : 0;
+            readBytes += call.Kind == DiskCallKind.Read ? call.Length : 0;
             return DiskFault.None;
         };
-        for (int revision = 2; revision < Frames / 2; revision += 100)
+        for (int step = 0; step < Frames - 2; step++)
         {
+            int revision = 2 + (step * 1001 % (Frames - 2));
             using EpochPin pin = epochs.Enter();
-            history.Read(new ChangeRevision(revision, 0));
+            Assert.That(history.Read(new ChangeRevision(revision, 0))[0], Is.EqualTo(revision % 256));
         }
 
-        Assert.That(indexReads, Is.EqualTo(1));
+        Assert.That(readBytes / Frames, Is.InRange(1, 2500));
+    }
+
+    [Test]
+    public void Read_IndexDamagedAfterItsFirstUse_ReportsThat()
+    {
+        using var epochs = new EpochGate();
+        var disk = new SimulatedDisk(new SeededRandom(1));
+        using HistoryStore history = CreateHistory(epochs, disk, LargeIndexes, frameBytes: 64);
+        using EpochPin pin = epochs.Enter();
+        history.Read(new ChangeRevision(500, 0));
+        HistorySegment segment = history.View.Segments[0];
+        using IDiskFile file = disk.Open(segment.FileName, DiskOpenMode.Existing);
+        file.Write(segment.End + 100, [0xff]);
+
+        Assert.That(
+            () => history.Read(new ChangeRevision(2, 0)).Length,
+            Throws.TypeOf<StoreDamageException>().With.Message.Contains("a footer's checksum"));
     }
 
     private static HistoryStore CreateHistory(EpochGate epochs) =>
