@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
-using Keelson.Base;
 using Keelson.Base.Codec;
 
 namespace Keelson.Store.Host.Continuous;
@@ -22,11 +21,6 @@ internal sealed class PieceCipher(byte[] secret)
     private const int HeaderBytes = 64;
     private const int KeyBytes = 32;
     private const int TagBytes = 16;
-
-    /// <summary>Brotli's fastest, because every write of the store pays for it.</summary>
-    private const int Quality = 0;
-
-    private const int WindowBits = 22;
 
     /// <summary>Each file has a key of its own, which encrypts once.</summary>
     private static readonly byte[] Nonce = new byte[12];
@@ -58,7 +52,7 @@ internal sealed class PieceCipher(byte[] secret)
     /// <param name="path">The file's folder and name. It cannot be read under others.</param>
     public void Seal(string path, ReadOnlySpan<byte> plain, PooledBuffer file)
     {
-        Span<byte> all = file.GetSpan(HeaderBytes + BrotliEncoder.GetMaxCompressedLength(plain.Length) + TagBytes);
+        Span<byte> all = file.GetSpan(HeaderBytes + PieceCompression.BytesMax(plain.Length) + TagBytes);
         Magic.CopyTo(all);
         BinaryPrimitives.WriteInt32LittleEndian(all[VersionOffset..], FileFormat.Piece.Newest);
         BinaryPrimitives.WriteInt32LittleEndian(all[LengthOffset..], plain.Length);
@@ -66,8 +60,7 @@ internal sealed class PieceCipher(byte[] secret)
         RandomNumberGenerator.Fill(all[SaltOffset..ChecksumOffset]);
         BinaryPrimitives.WriteUInt64LittleEndian(all[ChecksumOffset..], ChecksumOf(all));
 
-        bool fits = BrotliEncoder.TryCompress(plain, all[HeaderBytes..^TagBytes], out int length, Quality, WindowBits);
-        Invariant.Require(fits);
+        int length = PieceCompression.Write(plain, all[HeaderBytes..^TagBytes]);
         Span<byte> body = all.Slice(HeaderBytes, length);
         using AesGcm cipher = CreateCipher(all, path);
         cipher.Encrypt(Nonce, body, body, all.Slice(HeaderBytes + length, TagBytes));
