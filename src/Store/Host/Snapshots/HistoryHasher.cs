@@ -38,7 +38,10 @@ internal sealed class HistoryHasher(Snapshot snapshot, Revision hashRevision)
             bool decided = revision > _compactRevision || frame.IsTombstone;
             bool isVisible = !decided && tree.IsVisible(frame, rule.VisibleAt);
             return rule.Includes(frame.Revision, frame.IsTombstone, isVisible);
-        });
+        })
+        {
+            Scanned = new VisibleVersions(snapshot.Pages, rule.VisibleAt),
+        };
         while (versions.Next())
         {
             if (versions.IsTombstone)

@@ -46,7 +46,11 @@ internal sealed class SnapshotHistory : IBackupVersions
         _filter = filter;
         _cursor = cursor;
         _versions = new VersionReader(snapshot.Pages);
+        Scanned = new VisibleVersions(snapshot.Pages, new Revision(snapshot.State.CompactRevision));
     }
+
+    /// <summary>For the revision about which the filter mostly asks; by default the compact revision.</summary>
+    public VisibleVersions Scanned { get; init; }
 
     public ChangeRevision Revision => Frame.Revision;
 
@@ -118,7 +122,7 @@ internal sealed class SnapshotHistory : IBackupVersions
 
     private bool FillPinned()
     {
-        var tree = new VersionVisibility(_versions, _snapshot.NewestKeys);
+        var tree = new VersionVisibility(_versions, Scanned, _snapshot.NewestKeys);
         for (int visited = 0; visited < FramesPerPin && _filled < ChunkBytes; visited++)
         {
             if (!_cursor.TryNext(_through, out HistoryFrame frame))
