@@ -24,6 +24,9 @@ internal sealed record EngineTuning
     /// <summary>The number of bytes written to the revision history after which a checkpoint is due.</summary>
     public long CheckpointBytes { get; init; } = 64L << 20;
 
+    /// <summary>Fewer bytes of changed leaves never delay writes, however small the tree's cache is.</summary>
+    public long LeafBytesDueMin { get; init; } = 8L << 20;
+
     /// <summary>The size of a new log's first segments in bytes. Later ones are larger.</summary>
     public int FirstLogSegmentBytes { get; init; } = LogOptions.FirstSegmentBytesDefault;
 
@@ -94,6 +97,9 @@ internal sealed record EngineTuning
     /// The number of bytes that a store applies at once when it loads a backup or the state of another member.
     /// </summary>
     public long PortionBytes { get; init; } = 8L << 20;
+
+    /// <summary>The memory in which such a load sorts its keys, unless the tree's cache is smaller.</summary>
+    public long SortedBytesMax { get; init; } = 128L << 20;
 
     /// <summary>
     /// The size at which a piece of a state transfer is complete. A larger frame is a piece of its own.

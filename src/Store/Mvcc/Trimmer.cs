@@ -42,7 +42,7 @@ internal sealed class Trimmer(WorkingState state)
 
         int removed = 0;
         TreeCursor cursor = state.Cursor;
-        bool more = cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last);
+        bool more = SeekDead(cursor);
         for (int visited = 0; more && visited < entriesMax; visited++)
         {
             RememberKey(cursor);
@@ -53,7 +53,7 @@ internal sealed class Trimmer(WorkingState state)
             }
 
             AppendZero();
-            more = cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last);
+            more = SeekDead(cursor);
         }
 
         if (!more)
@@ -62,6 +62,27 @@ internal sealed class Trimmer(WorkingState state)
         }
 
         return removed > 0;
+    }
+
+    /// <summary>
+    /// Moves on to a key that may have versions to remove. Most keys of a large store have only their live version, so
+    /// the cursor passes them within the leaf, without a search for each.
+    /// </summary>
+    private bool SeekDead(TreeCursor cursor)
+    {
+        if (!cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last))
+        {
+            return false;
+        }
+
+        LeafPage leaf = cursor.Page(out int first);
+        int slot = first;
+        while (slot < leaf.Count - 1 && leaf.Live(slot))
+        {
+            slot++;
+        }
+
+        return slot == first || cursor.MoveAfter(slot - 1);
     }
 
     /// <summary>

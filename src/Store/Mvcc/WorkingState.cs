@@ -217,22 +217,14 @@ internal sealed class WorkingState
     }
 
     /// <summary>
-    /// Like <see cref="Record"/>, for the key that <see cref="TryFindNewest"/> has just found, so its position in the
-    /// tree is known.
+    /// Adds a change to the history, and to the tree as the newest version of the key that <see cref="TryFindNewest"/>
+    /// has just found.
     /// </summary>
     public void RecordFound(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
     {
         AppendHistory(key, entry, value);
         Span<byte> payload = stackalloc byte[VersionEntry.PayloadBytesMax];
         Keys.InsertFound(key, entry.Modified, payload[..entry.WritePayload(payload)], live: !entry.Tombstone);
-    }
-
-    /// <summary>Records a change: adds it to the history, and to the tree as the newest version of its key.</summary>
-    public void Record(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
-    {
-        AppendHistory(key, entry, value);
-        Span<byte> payload = stackalloc byte[VersionEntry.PayloadBytesMax];
-        Keys.InsertVersion(key, entry.Modified, payload[..entry.WritePayload(payload)], live: !entry.Tombstone);
     }
 
     /// <summary>Settings are stored only in the tree, but must count towards checkpoints and the quota too.</summary>
@@ -250,7 +242,8 @@ internal sealed class WorkingState
             interval.Start, interval.ToEnd ? default : interval.End, first, payload[..length], selection);
     }
 
-    private void AppendHistory(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
+    /// <summary>Adds a change to the history alone.</summary>
+    public void AppendHistory(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
     {
         HistoryFlags flags = entry.Tombstone ? HistoryFlags.Tombstone : HistoryFlags.None;
         KeyValueView keyValue = entry.ToKeyValue(key, value);

@@ -140,24 +140,21 @@ internal sealed partial class PageStore
     /// <exception cref="StoreDamageException">It is not what was written.</exception>
     public static void Check(PageAddress address, int level, ReadOnlySpan<byte> page)
     {
-        string file = PageAddress.FileName(address.Segment);
         if (page.Length != address.Length)
         {
-            throw new StoreDamageException(
-                file, address.Offset, Text($"{address.Length} bytes"), Text($"{page.Length} bytes"));
+            throw Damage(address, $"{address.Length} bytes", $"{page.Length} bytes");
         }
 
         uint checksum = Crc32C.Compute(page);
         if (checksum != address.Checksum)
         {
-            throw new StoreDamageException(
-                file, address.Offset, Text($"CRC-32C {address.Checksum:x8}"), Text($"CRC-32C {checksum:x8}"));
+            throw Damage(address, $"CRC-32C {address.Checksum:x8}", $"CRC-32C {checksum:x8}");
         }
 
         PageError error = PageCheck.Find(page, level);
         if (error != PageError.None)
         {
-            throw new StoreDamageException(file, address.Offset, Text($"a page of level {level}"), error.ToString());
+            throw Damage(address, $"a page of level {level}", $"{error}");
         }
     }
 
@@ -170,8 +167,7 @@ internal sealed partial class PageStore
         if (!possible
             || (address.Length > uncheckedBytesMax && _files.Length(address.Segment) - address.Length < address.Offset))
         {
-            throw new StoreDamageException(
-                PageAddress.FileName(address.Segment), address.Offset, "a page inside its file", Text($"{address}"));
+            throw Damage(address, $"a page inside its file", $"{address}");
         }
     }
 
@@ -182,5 +178,10 @@ internal sealed partial class PageStore
         _pool.Return(block);
     }
 
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+    private static StoreDamageException Damage(PageAddress page, FormattableString expected, FormattableString found) =>
+        new(
+            PageAddress.FileName(page.Segment),
+            page.Offset,
+            FormattableString.Invariant(expected),
+            FormattableString.Invariant(found));
 }

@@ -18,6 +18,7 @@ internal sealed partial class PageStore
     // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<ClosingSegment> _closing = new(4);
     private long _checkpointBatch = NoCheckpoint;
+    private long _lastCheckpointBatch;
     private int _appendSegment;
 
     /// <summary>The segment files as of the last checkpoint, by number, for the store's root record.</summary>
@@ -83,6 +84,7 @@ internal sealed partial class PageStore
         {
             Invariant.Require(_checkpointBatch == NoCheckpoint);
             _checkpointBatch = Batch - 1;
+            _lastCheckpointBatch = _checkpointBatch;
             deadBytes = new Dictionary<int, long>(_deadBytes);
             _deadBytes.Clear();
             int open = FindLocked(_appendSegment);

@@ -27,6 +27,7 @@ internal sealed partial class PageStore : IDisposable
     private readonly OpenFiles<int> _files;
     private long _residentBytes;
     private long _dirtyBytes;
+    private long _copiedLeafBytes;
 
     public PageStore(PageStoreOptions options, EpochGate epochs, IDisk disk)
     {
@@ -56,6 +57,11 @@ internal sealed partial class PageStore : IDisposable
 
     /// <summary>Bytes of dirty pages, which is about what a checkpoint would write. Any thread.</summary>
     public long DirtyBytes => Interlocked.Read(ref _dirtyBytes);
+
+    /// <summary>
+    /// Bytes of leaves that were changed for the first time after a checkpoint began, since the start. Any thread.
+    /// </summary>
+    public long CopiedLeafBytes => Volatile.Read(ref _copiedLeafBytes);
 
     /// <summary>Bytes of the page table.</summary>
     public long FrameTableBytes => _frames.Bytes;
@@ -152,6 +158,11 @@ internal sealed partial class PageStore : IDisposable
         ReadOnlySpan<byte> source = Page(frame);
         NativeBlock block = Allocate(WithSlack(source, PageLayout.UsedBytes(source)));
         PageLayout.CopyTo(source, block.Span);
+        if (PageLayout.Level(source) == 0 && IsOlder(frame, _lastCheckpointBatch))
+        {
+            Volatile.Write(ref _copiedLeafBytes, _copiedLeafBytes + block.Length);
+        }
+
         Drop(frame);
         return Create(block);
     }

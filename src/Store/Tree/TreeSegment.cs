@@ -7,6 +7,12 @@ internal sealed record TreeSegment(int Number, long Bytes, long LiveBytes)
 {
     public const int EncodedBytes = 20;
 
+    /// <summary>
+    /// Whether three quarters are garbage. Random writes wear all segments down evenly, so moving their pages at one
+    /// half would double what checkpoints write.
+    /// </summary>
+    public bool IsSparse => LiveBytes < Bytes / 4;
+
     public string FileName => PageAddress.FileName(Number);
 
     /// <summary>Encodes the table for the store's root record, little-endian and without a length prefix.</summary>

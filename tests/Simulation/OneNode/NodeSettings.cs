@@ -95,6 +95,8 @@ internal sealed record NodeSettings
         TreePieceBytes = 256 + random.Below(64 << 10),
         SparseTreeSegmentBytesMin = 256 + random.Below(16 << 10),
         DiskReserveBytesMin = 1 << 20,
+        LeafBytesDueMin = 1 << 10,
+        SortedBytesMax = 1 << 10,
         MaintenanceInterval = TimeSpan.FromMilliseconds(1 + random.Below(1000)),
         LargeRequestKeys = 1 + random.Below(random.Below(2) == 0 ? 4 : 100),
         DeletionStepVersions = 1 + random.Below(8),

@@ -187,6 +187,7 @@ internal class StoreNode
         LogSegmentBytes = Settings.LogSegmentBytes,
         RequestBytesMax = Settings.Tuning.BatchBytesMax,
         TailBytesMax = Settings.TailBytes,
+        TreeCacheBytesMax = Settings.TailBytes,
         WatchProgressInterval = TimeSpan.FromSeconds(2),
         ScrubInterval = TimeSpan.FromSeconds(10),
         Scrubbed = _ => Scrubs++,

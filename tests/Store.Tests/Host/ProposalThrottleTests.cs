@@ -47,6 +47,48 @@ internal sealed class ProposalThrottleTests
         Assert.That(engine.State.Revision, Is.EqualTo(new Revision((Writers * PutsPerWriter) + 1)));
     }
 
+    // Goal: small writes that each change another leaf do not fill the memory while a checkpoint is slow.
+    [Test]
+    public async Task Put_ToScatteredKeys_WaitsOnceTheirLeavesAreTwiceTheCache()
+    {
+        const int Keys = 40_000;
+        var disk = new GatedDisk(new SimulatedDisk(new SeededRandom(1)));
+        await using (StoreEngine filling = SimulatedEngine.Open(disk, new SystemClock()))
+        {
+            foreach (int[] keys in Enumerable.Range(0, Keys).Chunk(1000))
+            {
+                await Task.WhenAll(keys.Select(key => filling.PutAsync($"{key:d5}", "")));
+            }
+        }
+
+        StoreOptions small = SimulatedEngine.Options with
+        {
+            TreeCacheBytesMax = 32 << 10,
+            Tuning = new EngineTuning { LeafBytesDueMin = 1 },
+        };
+        await using StoreEngine engine = SimulatedEngine.Open(disk, new SystemClock(), small);
+        disk.CloseGate();
+        Task all = Task.Run(async () =>
+        {
+            foreach (int[] leaves in Enumerable.Range(0, 100).Chunk(10))
+            {
+                await Task.WhenAll(leaves.Select(leaf => engine.PutAsync($"{leaf * (Keys / 100):d5}", "")));
+            }
+        });
+        try
+        {
+            await TestWait.UntilAsync(() => engine.Throttle.IsStopped || all.IsCompleted, "writes are throttled");
+            Assert.That(engine.State.Revision.Value - Keys, Is.InRange(30, 80));
+            Assert.That(engine.Apply.MayApply(), Is.False, "a leader's batches would wait too");
+        }
+        finally
+        {
+            disk.OpenGate();
+        }
+
+        await all.WaitAsync(TestWait.Limit);
+    }
+
     [Test]
     public async Task Put_LogOfManySegments_WaitsForTheCheckpointThatFreesThem()
     {

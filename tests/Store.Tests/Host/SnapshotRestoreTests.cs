@@ -177,6 +177,7 @@ public sealed class SnapshotRestoreTests : IDisposable
         var tuning = new EngineTuning
         {
             PortionChanges = 50,
+            SortedBytesMax = 0,
             CheckpointBytes = 1,
             TreeSegmentBytes = 64 << 10,
             SparseTreeSegmentBytesMin = 1,
@@ -188,6 +189,43 @@ public sealed class SnapshotRestoreTests : IDisposable
         Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(1 << 20));
         await using KeyValueStore target = KeyValueStore.Open(Target, Options);
         Assert.That(await target.HashAsync(), Is.EqualTo(await source.HashAsync()));
+    }
+
+    [Test]
+    public async Task Restore_OfMoreKeysThanItCanSort_WritesEachLeafFewTimes()
+    {
+        await using KeyValueStore source = KeyValueStore.Open(Source, Options);
+        var leased = new PutOptions { Lease = (await source.GrantLeaseAsync(LeaseTime)).Id };
+        var random = new SeededRandom(1);
+        await Task.WhenAll(Enumerable.Range(0, 8000).Select(number => ChangeAsync($"{random.Below(4000)}", number)));
+        await SaveAsync(source);
+        var tuning = new EngineTuning
+        {
+            PortionChanges = 50,
+            CheckpointBytes = 1,
+            SortedBytesMax = 30 << 10,
+            SparseTreeSegmentBytesMin = long.MaxValue,
+        };
+
+        await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning });
+
+        // The files have all pages that were written. In order of revision, those would be several times as many.
+        Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(2 << 20));
+        await using KeyValueStore target = KeyValueStore.Open(Target, Options);
+        await source.RevokeLeaseAsync(leased.Lease);
+        await target.RevokeLeaseAsync(leased.Lease);
+        Assert.That(await target.HashAsync(), Is.EqualTo(await source.HashAsync()));
+        Assert.That(Versions(target), Is.EqualTo(Versions(source)));
+
+        Task ChangeAsync(string key, int number) => (number % 5) switch
+        {
+            0 => source.DeleteAsync(key).AsTask(),
+            1 => source.PutAsync(key, "", leased).AsTask(),
+            _ => source.PutAsync(key, "").AsTask(),
+        };
+
+        static IEnumerable<Revision> Versions(KeyValueStore store) =>
+            store.Range(new RangeQuery { Keys = KeyRange.All }).KeyValues.Select(static each => each.ModRevision);
     }
 
     // Goal: a watch on the old cluster can resume on the restored store.

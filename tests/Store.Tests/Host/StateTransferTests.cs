@@ -40,6 +40,7 @@ public sealed class StateTransferTests
                 HistorySegmentBytes = 4 << 10,
                 HistoryChunkBytes = 1 << 10,
                 PageSplitBytes = 256,
+                SortedBytesMax = 512,
                 SparseTreeSegmentBytesMin = 256,
                 MaintenanceInterval = TimeSpan.FromMilliseconds(1),
             }

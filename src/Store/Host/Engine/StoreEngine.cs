@@ -84,6 +84,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             })
         {
             DeletionStepVersions = options.Tuning.DeletionStepVersions,
+            MayApply = () => _limits.MayApply,
         };
         // From now on a large request would delay others; during the replay of the log there were none.
         parts.Machine.PostponeFrom(options.Tuning.LargeRequestKeys);
@@ -179,7 +180,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
 
     public StoreSnapshots Snapshots { get; }
 
-    private ApplyLoop Apply { get; }
+    internal ApplyLoop Apply { get; }
 
     private IBatchOrder Order { get; }
 

@@ -14,4 +14,7 @@ internal sealed record CheckpointStart(StoreState State, HistoryPosition History
 
     /// <summary>Bytes recorded so far.</summary>
     public required long RecordedBytes { get; init; }
+
+    /// <inheritdoc cref="PageStore.CopiedLeafBytes"/>
+    public long CopiedLeafBytes { get; init; }
 }

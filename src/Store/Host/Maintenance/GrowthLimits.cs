@@ -8,12 +8,6 @@ namespace Keelson.Store.Host.Maintenance;
 /// <param name="tail">What a start would replay.</param>
 internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, ReplayBacklog tail)
 {
-    /// <summary>
-    /// Random writes to a large tree, and the trimming after a compaction, make pages dirty faster than requests are
-    /// counted. Dirty pages cannot be evicted, so a checkpoint is due when they fill half of the cache.
-    /// </summary>
-    private const int DirtyDivisor = 2;
-
     /// <summary>With little disk space left, dirty pages are limited to this fraction of it.</summary>
     private const int FreeDivisor = 4;
 
@@ -22,8 +16,14 @@ internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, Replay
     public ReplayBacklog Backlog => tail;
 
     /// <summary>Whether enough was written since the last checkpoint for another one.</summary>
-    public bool IsCheckpointDue =>
-        tail.IsDue || parts.Pages.DirtyBytes >= Math.Min(DirtyBytesMax, CacheBytesMax / DirtyDivisor);
+    public bool IsCheckpointDue => tail.IsDue || !MayTrim;
+
+    /// <summary>
+    /// False while changed leaves take so much memory that committed batches must wait for a checkpoint. Delaying
+    /// proposals is not enough, since a follower's batches come from the leader. A low disk may have no room for the
+    /// checkpoint, so nothing waits then.
+    /// </summary>
+    public bool MayApply => tail.Leaves < ReplayBacklog.TailsMax || reserve.AvailableBytes < 0;
 
     /// <summary>
     /// False while there are too many dirty pages; trimming would add more, so it waits for a checkpoint.

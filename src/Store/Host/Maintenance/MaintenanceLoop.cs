@@ -94,6 +94,8 @@ internal sealed class MaintenanceLoop
     /// <summary>Whether this loop has to be woken by the next write. Any thread.</summary>
     public bool IsAsleep => _isAsleep;
 
+    private bool IsTrimmed => _apply.Trimming.TrimmedTo == _apply.State.CompactRevision;
+
     /// <summary>One round; how long to sleep unless woken.</summary>
     public TimeSpan Step()
     {
@@ -105,6 +107,11 @@ internal sealed class MaintenanceLoop
         {
             Write(start);
             _requested = false;
+            // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
+            if (_limits.IsCheckpointDue && !_pass.IsRunning && IsTrimmed)
+            {
+                Reclaim();
+            }
         }
         else if (!_requested && WantsRoot() && _reserve.Fits(0))
         {
@@ -112,7 +119,7 @@ internal sealed class MaintenanceLoop
             IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
             _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
         }
-        else if (!_requested && _apply.Trimming.TrimmedTo == _apply.State.CompactRevision)
+        else if (!_requested && IsTrimmed)
         {
             Reclaim();
         }
@@ -295,7 +302,7 @@ internal sealed class MaintenanceLoop
             return;
         }
 
-        _limits.Backlog.Checkpointed(start.AppliedRequests, start.RecordedBytes);
+        _limits.Backlog.Checkpointed(start.AppliedRequests, start.RecordedBytes, start.CopiedLeafBytes);
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();

@@ -13,8 +13,8 @@ namespace Keelson.Store.Host.Maintenance;
 /// <remarks>
 /// <para>
 /// Files are append-only, so removed versions leave garbage in them. A history segment that is more than half garbage
-/// is copied into a new segment without it, together with its small neighbours. A tree segment that is more than half
-/// garbage is passed to the next checkpoint, which writes its live pages elsewhere.
+/// is copied into a new segment without it, together with its small neighbours. A sparse tree segment is
+/// passed to the next checkpoint, which writes its live pages elsewhere.
 /// </para>
 /// <para>
 /// Example: segments 4 and 5 hold 64 MiB each, of which 10 and 20 MiB are live. The pass writes a new segment of 30
@@ -24,9 +24,6 @@ namespace Keelson.Store.Host.Maintenance;
 /// </remarks>
 internal sealed class Reclaimer
 {
-    /// <summary>A tree segment is sparse, and is rewritten, if its live fraction is less than 1 in this many.</summary>
-    private const int SparseDivisor = 2;
-
     /// <summary>
     /// In a thorough pass a segment is rewritten if its garbage fraction is more than 1 in this many.
     /// </summary>
@@ -144,8 +141,7 @@ internal sealed class Reclaimer
         {
             bool isSparse = thorough
                 ? segment.Bytes - segment.LiveBytes > segment.Bytes / SparseDivisorThorough
-                : segment.LiveBytes < segment.Bytes / SparseDivisor
-                    && segment.Bytes >= _parts.Tuning.SparseTreeSegmentBytesMin;
+                : segment.IsSparse && segment.Bytes >= _parts.Tuning.SparseTreeSegmentBytesMin;
             if (isSparse && segment.LiveBytes > 0 && _reserve.Fits(moved + segment.LiveBytes))
             {
                 sparse.Add(segment.Number);

@@ -31,6 +31,8 @@ internal sealed class ApplyLoop
     /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
     private const long PendingBytesMax = 64 << 20;
 
+    private static readonly TimeSpan CheckpointPoll = TimeSpan.FromMilliseconds(10);
+
     private readonly StateMachine _machine;
     private readonly EpochGate _epochs;
     private readonly BatchPool _batches;
@@ -80,6 +82,9 @@ internal sealed class ApplyLoop
 
     /// <summary>How many versions of a large deletion one slice writes.</summary>
     public required int DeletionStepVersions { get; init; }
+
+    /// <summary>False while batches must wait for a checkpoint, which is due or being written.</summary>
+    public Func<bool> MayApply { get; init; } = static () => true;
 
     /// <summary>True when all proposed batches are completed and written.</summary>
     public bool IsIdle =>
@@ -151,7 +156,7 @@ internal sealed class ApplyLoop
     {
         // All waiting batches are applied before the next slice: with one batch per slice, up to 64 batches would queue
         // up behind a long compaction.
-        for (int count = 0; count < ExpectedBatchesMax && TryTake(out Batch? batch); count++)
+        for (int count = 0; count < ExpectedBatchesMax && MayApply() && TryTake(out Batch? batch); count++)
         {
             Apply(batch!);
             if (_state.Before is not null && count >= BatchesPerDeletionSlice - 1)
@@ -167,9 +172,14 @@ internal sealed class ApplyLoop
         }
 
         Interlocked.Exchange(ref _afterBatch, null)?.Invoke(_state);
-        if (Trim() || Volatile.Read(ref _queued) > 0)
+        if (Trim())
         {
             return TimeSpan.Zero;
+        }
+
+        if (Volatile.Read(ref _queued) > 0)
+        {
+            return MayApply() ? TimeSpan.Zero : CheckpointPoll;
         }
 
         // Reading the oldest pin also expires pins that are overdue, so it is read again even without new writes.

@@ -15,6 +15,7 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     private readonly StateMachine _machine = parts.Machine;
     private long _requestsAtCheckpoint;
     private long _bytesAtCheckpoint;
+    private long _leafBytesAtCheckpoint;
 
     /// <summary>Whether another checkpoint is due.</summary>
     public bool IsDue => Checkpoints >= 1;
@@ -23,15 +24,23 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     /// The backlog in units of what makes a checkpoint due: at 1 a checkpoint starts, at <see cref="TailsMax"/> writes
     /// wait for it.
     /// </summary>
-    public double Checkpoints => Math.Max(Replay, segments.FullInUse / _tuning.LogSegmentsDue);
+    public double Checkpoints => Math.Max(Math.Max(Replay, Leaves), segments.FullInUse / _tuning.LogSegmentsDue);
+
+    /// <summary>
+    /// The changed leaves, in the same units. In a large tree each random write changes another leaf, which is many
+    /// times as large as the write, and stays in memory until the checkpoint.
+    /// </summary>
+    public double Leaves =>
+        (double)(parts.Pages.CopiedLeafBytes - Volatile.Read(ref _leafBytesAtCheckpoint)) / parts.LeafBytesDue;
 
     private double Replay => Math.Max(
         (double)(_machine.AppliedRequests - Volatile.Read(ref _requestsAtCheckpoint)) / _tuning.CheckpointRequests,
         (double)(_machine.RecordedBytes - Volatile.Read(ref _bytesAtCheckpoint)) / _tuning.CheckpointBytes);
 
     /// <summary>Records a durable checkpoint, with the counts at its start.</summary>
-    public void Checkpointed(long appliedRequests, long recordedBytes)
+    public void Checkpointed(long appliedRequests, long recordedBytes, long copiedLeafBytes)
     {
+        Volatile.Write(ref _leafBytesAtCheckpoint, copiedLeafBytes);
         Volatile.Write(ref _requestsAtCheckpoint, appliedRequests);
         Volatile.Write(ref _bytesAtCheckpoint, recordedBytes);
     }

@@ -65,6 +65,12 @@ internal sealed class StoreParts : IDisposable
 
     public StateMachine Machine { get; }
 
+    /// <summary>
+    /// So many bytes of changed leaves make a checkpoint due: half of the cache, unless that is so small that writes
+    /// would mostly wait for checkpoints.
+    /// </summary>
+    public long LeafBytesDue => Math.Max(Pages.Options.ResidentBytesMax / 2, Tuning.LeafBytesDueMin);
+
     /// <summary>The state after replay.</summary>
     public StoreState State { get; private set; }
 

@@ -14,9 +14,6 @@ namespace Keelson.Store.Host.Snapshots;
 /// </summary>
 internal sealed class BulkLoad(StoreParts parts, WorkingState state)
 {
-    /// <summary>A tree segment is sparse when less than this fraction of it is live.</summary>
-    private const int SparseDivisor = 4;
-
     /// <summary>The tree segments up to this one may belong to a running store too.</summary>
     private readonly int _lastInherited = parts.Pages.LastSegment;
 
@@ -39,7 +36,8 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
         parts.Epochs.Collect();
         _changes = 0;
         _bytesAtBegin = state.RecordedBytes;
-        bool isSaved = state.RecordedBytes - _bytesAtSave >= parts.Tuning.CheckpointBytes;
+        bool isSaved = state.RecordedBytes - _bytesAtSave >= parts.Tuning.CheckpointBytes
+            || parts.Pages.DirtyBytes >= 2 * parts.LeafBytesDue;
         if (isSaved)
         {
             _bytesAtSave = state.RecordedBytes;
@@ -74,8 +72,7 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
     private HashSet<int> ChooseSparse(TreeSegment[] segments) =>
     [
         .. from segment in segments
-           where segment.Bytes >= parts.Tuning.SparseTreeSegmentBytesMin
-               && segment.LiveBytes > 0 && segment.LiveBytes < segment.Bytes / SparseDivisor
+           where segment.Bytes >= parts.Tuning.SparseTreeSegmentBytesMin && segment.LiveBytes > 0 && segment.IsSparse
            select segment.Number,
     ];
 }

@@ -23,6 +23,7 @@ internal sealed class SnapshotBuild : IDisposable
     private readonly StoreParts _parts;
     private readonly WorkingState _state;
     private readonly BulkLoad _load;
+    private readonly VersionSorter _sorter;
     private readonly SnapshotImport _import;
 
     public SnapshotBuild(IDisk disk, SnapshotReader snapshot, RestoreOptions options)
@@ -35,7 +36,8 @@ internal sealed class SnapshotBuild : IDisposable
         _parts = StoreParts.CreateWithoutLog(disk, new StoreOptions { Tuning = options.Tuning }.WithinProcess());
         _state = new WorkingState(_parts.Pages, _parts.History, StoreState.Empty);
         _load = new BulkLoad(_parts, _state);
-        _import = new SnapshotImport(_state, snapshot);
+        _sorter = new VersionSorter(_parts, _state, _load) { Leases = new LeaseTable(_state) };
+        _import = new SnapshotImport(_state, snapshot, _sorter);
     }
 
     /// <exception cref="IOException">The backup has a user or role that is too large.</exception>
@@ -72,7 +74,11 @@ internal sealed class SnapshotBuild : IDisposable
             state.IsProtected);
     }
 
-    public void Dispose() => _parts.Dispose();
+    public void Dispose()
+    {
+        _sorter.Dispose();
+        _parts.Dispose();
+    }
 
     private void RestoreSettings()
     {
@@ -98,6 +104,12 @@ internal sealed class SnapshotBuild : IDisposable
             {
                 _options.Progress?.Report((Math.Min(_state.RecordedBytes, _snapshot.FileBytes), _snapshot.FileBytes));
             }
+        }
+
+        while (!_sorter.IsEmpty)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            _sorter.MovePortion();
         }
     }
 

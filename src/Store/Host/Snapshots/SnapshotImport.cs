@@ -10,7 +10,7 @@ namespace Keelson.Store.Host.Snapshots;
 /// Adds a backup's versions and leases to the working state. Everything is validated: what a store could not have
 /// written is reported as damage.
 /// </summary>
-internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot)
+internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot, VersionSorter sorter)
 {
     private readonly LeaseTable _leases = new(state);
 
@@ -34,7 +34,7 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
                 throw Damage($"a key and its value at revision {change}", $"{version.KeyValue.Length} bytes");
             }
 
-            Record(EntryOf(version, keyValue), keyValue);
+            sorter.Add(keyValue.Key, EntryOf(version, keyValue), keyValue.Value);
         }
 
         state.MoveTo(change.Revision);
@@ -69,13 +69,6 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
             : throw Damage(
                 $"a put of revision {version.Revision}",
                 $"one of {keyValue.ModRevision}, created at {keyValue.CreateRevision}, version {keyValue.Version}");
-
-    private void Record(VersionEntry entry, in KeyValueView keyValue)
-    {
-        state.Versions.TryGetNewest(state.View, keyValue.Key, out VersionEntry previous);
-        state.Record(keyValue.Key, entry, keyValue.Value);
-        _leases.Move(keyValue.Key, previous.Lease, entry.Lease);
-    }
 
     private StoreDamageException Damage(string expected, string found) => new(snapshot.Name, 0, expected, found);
 }

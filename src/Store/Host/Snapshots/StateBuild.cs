@@ -24,6 +24,7 @@ internal sealed class StateBuild : IDisposable
     private StoreParts _parts;
     private WorkingState _state;
     private BulkLoad _load;
+    private VersionSorter _sorter;
     private StoreState? _metadata;
     private AuxiliaryTree _lastTree;
     private byte[] _lastKey = [];
@@ -99,17 +100,24 @@ internal sealed class StateBuild : IDisposable
     /// <summary>Discards an incomplete state; the files of a complete one remain for its installation.</summary>
     public void Dispose()
     {
-        _parts.Dispose();
+        Close();
         _live.KeepsUnnamedFiles = Result is not null;
     }
 
-    [System.Diagnostics.CodeAnalysis.MemberNotNull(nameof(_parts), nameof(_state), nameof(_load))]
+    [System.Diagnostics.CodeAnalysis.MemberNotNull(nameof(_parts), nameof(_state), nameof(_load), nameof(_sorter))]
     private void Begin(RootRecord? own)
     {
         _parts = StoreParts.CreateBeside(new SharedDisk(_live.Disk), _options, _live.NumbersBeside, own);
         _state = new WorkingState(_parts.Pages, _parts.History, _parts.State);
         _load = new BulkLoad(_parts, _state);
+        _sorter = new VersionSorter(_parts, _state, _load);
         Position = own is null ? StatePosition.Start : StatePosition.Of(own);
+    }
+
+    private void Close()
+    {
+        _sorter.Dispose();
+        _parts.Dispose();
     }
 
     private void TakeOver(RootRecord own)
@@ -120,7 +128,7 @@ internal sealed class StateBuild : IDisposable
         }
         catch
         {
-            _parts.Dispose();
+            Close();
             throw;
         }
     }
@@ -154,7 +162,7 @@ internal sealed class StateBuild : IDisposable
 
         if (!resumes && !Position.IsStart)
         {
-            _parts.Dispose();
+            Close();
             Begin(own: null);
         }
 
@@ -199,11 +207,13 @@ internal sealed class StateBuild : IDisposable
             }
         }
 
-        return _hasSpace()
-            ? null
-            : "the disk has no room for a second state, beside which at least "
-                + $"{_options.Tuning.DiskReserveBytesMin >> 20} MiB must stay free";
+        return CheckSpace();
     }
+
+    private string? CheckSpace() => _hasSpace()
+        ? null
+        : "the disk has no room for a second state, beside which at least "
+            + $"{_options.Tuning.DiskReserveBytesMin >> 20} MiB must stay free";
 
     /// <summary>Adds at most one portion of frames.</summary>
     private string? AddPortion(ref ReadOnlySpan<byte> frames)
@@ -237,7 +247,7 @@ internal sealed class StateBuild : IDisposable
             return false;
         }
 
-        _state.Record(keyValue.Key, entry, keyValue.Value);
+        _sorter.Add(keyValue.Key, entry, keyValue.Value);
         Position = Position with { Last = frame.Revision };
         return true;
     }
@@ -325,6 +335,16 @@ internal sealed class StateBuild : IDisposable
         if (Position.BatchIndex != _metadata!.AppliedIndex || Position.ChainHash != _metadata.ChainHash)
         {
             return $"expected the end of entry {_metadata.AppliedIndex}, found that of {Position.BatchIndex}";
+        }
+
+        while (!_sorter.IsEmpty)
+        {
+            if (CheckSpace() is { } error)
+            {
+                return error;
+            }
+
+            _sorter.MovePortion();
         }
 
         Result = _load.Save(_state.PublishReceived(_metadata));
