@@ -41,6 +41,7 @@ internal sealed class ArbiterMachineTests
         var map = new ConfigMap { Metadata = { Namespace = "default", GenerateName = "alone-" } };
         await machines.UntilAsync("a write", async () => await machines.ClientOf(2).CreateAsync(map) is not null);
         await machines.ExpectStatusAsync(Arbiter, 1, "m2 leads", "`keelson leave m1` on a master");
+        await ExpectAsync(machines, 2, ["token", "create", "--arbiter"], 1, "let it leave, before an arbiter joins");
 
         await machines.UpAsync(1, "--simulated-nodes=0");
         await machines[Arbiter].KillAsync();

@@ -62,7 +62,9 @@ internal sealed class ContinuousPageTests : PageFixture
         second.Write("key", new string('k', 32));
         Assert.That(second.Try($"{Restore} --backup-key-file key").Output, Does.Not.Contain("stopping"));
         second.Run(IsUntouched);
-        string rejoin = Regex.Match(second.Run($"{Restore} --at {revision}"), "keelson setup join .*--rejoin").Value;
+        second.Try($"{Restore} --at {revision} & until [ -e {Data}/restore-pending ]; do sleep 0.05; done; kill -9 $!");
+        string rejoin = Regex.Match(second.Run($"keelson setup {Flags}"), "keelson setup join .*--rejoin").Value;
+        Assert.That(rejoin, Is.Not.Empty, "the setup after an interrupted one prints the line");
         string mistyped = Regex.Replace(rejoin, @"--key \S+", $"--key {new string('0', 64)}");
         Assert.That(first.Try($"{mistyped} {Flags}").Errors, Does.Contain("--key does not belong"));
         first.Run(IsUntouched, $"{rejoin} {Flags}");
@@ -80,6 +82,10 @@ internal sealed class ContinuousPageTests : PageFixture
         Assert.That(arbiter.Run(line), Does.Contain("firewall").And.Contain("The arbiter m4 is ready"));
         first.Run("keelson leave m4");
         Assert.That(arbiter.Try(line).Errors, Does.Contain("the service does not start"));
+
+        // A second restore brings back the token of the first line.
+        Assert.That(second.Run(Restore), Does.Contain("--rejoin").And.Not.Contain(rejoin));
+        Assert.That(second.Run($"{rejoin} {Flags}"), Does.Contain("already runs"));
     }
 
     [Test]
