@@ -1,4 +1,5 @@
 using Keelson.Bench.Load.Servers;
+using Keelson.Chaos.Checking;
 using Keelson.Chaos.Faults;
 
 namespace Keelson.Chaos;
@@ -41,6 +42,14 @@ internal sealed record ChaosOptions
     /// <summary>Whether the store is known to compact only when the run asks for it.</summary>
     public bool IsOnlyCompactor { get; init; }
 
+    /// <summary>Whether each revision is known to come from a change of the run's keys.</summary>
+    public bool IsOnlyWriter { get; init; }
+
+    public HeaderRule WatchHeaders { get; init; }
+
+    /// <summary>A <see cref="Clients.Stretch"/> ends after so many calls, which take about 4 KB each.</summary>
+    public int CallsPerStretch { get; init; } = 100_000;
+
     /// <summary>If not 0, the faults are those of <see cref="Disks.DiskBench"/>, on so much data.</summary>
     public int DataMebibytes { get; init; }
 
@@ -48,6 +57,9 @@ internal sealed record ChaosOptions
     public int Seed { get; init; }
 
     public IReadOnlyList<FaultKind> Faults { get; init; } = Enum.GetValues<FaultKind>();
+
+    /// <summary>Whether the user chose <see cref="Faults"/>, and so expects each of them.</summary>
+    public bool AreFaultsNamed { get; init; }
 
     /// <summary>Where members keep their data and the history is written.</summary>
     public string Folder { get; init; } = "";

@@ -10,6 +10,9 @@ namespace Keelson.Chaos;
 /// <summary>Runs clients and faults against a target, and checks the history however the run ends.</summary>
 internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord run)
 {
+    /// <summary>Each client adds its number to the seed, so the seeds of two stretches are far apart.</summary>
+    private const int SeedsPerStretch = 1000;
+
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WithoutFaults = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ElectionMax = TimeSpan.FromSeconds(10);
@@ -19,91 +22,137 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
     private readonly Random _random = new(options.Seed);
     private readonly List<FaultRecord> _faults = [];
     private readonly List<LeaderSample> _leaders = [];
-    private bool _hasFaults;
+    private readonly ChaosTotals _totals = new();
+
+    /// <summary>A round has each fault once at each aim, in an order that the seed determines.</summary>
+    private (FaultRecipe Recipe, Aim Aim)[] _round = [];
     private int _survived;
+    private long _checkedCalls;
+    private volatile bool _isWhole = true;
+    private volatile LeaderSample? _leader;
 
     private bool IsTimed => options.Duration > TimeSpan.Zero;
 
     /// <summary>An attached member may tell its role only among all its metrics, which are costly.</summary>
     private TimeSpan LeaderInterval => TimeSpan.FromSeconds(target is LaunchedStore ? 0.25 : 1.5);
 
+    /// <summary>What is left of a run that is limited by time, or has no faults.</summary>
+    private TimeSpan TimeLeft => (IsTimed ? options.Duration : WithoutFaults) - _clock.Now;
+
+    private bool IsOver =>
+        IsTimed || _round.Length == 0 ? TimeLeft <= TimeSpan.Zero : _faults.Count == options.Rounds * _round.Length;
+
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        using var watching = new CancellationTokenSource();
-        IChaosWorkload workload = target.CreateWorkload(options, _clock);
-        (Task calls, Task watches) = await workload.StartAsync(calling.Token, watching.Token);
-        Task following = FollowAsync(workload, calling.Token);
-        List<Anomaly> anomalies = [];
-        await run.TryAsync(DriveAsync, stopping);
-        await calling.CancelAsync();
-        await watching.CancelAsync();
-        await Task.WhenAll(calls, watches, following);
-
-        _clock.Log($"checking {workload.CallCount:N0} calls");
-        Findings findings = workload.Check();
-        findings.Anomalies.AddRange(anomalies);
-        if (_hasFaults)
+        PlanRound();
+        await run.TryAsync(RunStretchesAsync, stopping);
+        if (_totals.IsEmpty)
         {
-            findings.Cover(Guarantee.Converges, null, (_survived, 1, _survived == 1 ? "fault" : "faults"));
+            return;
         }
 
-        run.Add(ChaosRecord.Of(target.Name, findings, _faults, _leaders));
-        if (findings.Shortfall is { } shortfall && !stopping.IsCancellationRequested)
+        if (_round.Length > 0)
+        {
+            _totals.Findings.Cover(Guarantee.Converges, null, (_survived, 1, _survived == 1 ? "fault" : "faults"));
+        }
+
+        run.Add(_totals.ToRecord(target.Name, _leaders));
+        if (_totals.Findings.Shortfall is { } shortfall && !stopping.IsCancellationRequested)
         {
             throw new InvalidOperationException($"{target.Name}: {shortfall}");
         }
 
-        async Task DriveAsync()
+        async Task RunStretchesAsync()
         {
-            try
+            for (int number = 0; await RunStretchAsync(new Stretch(number, IsCalm), stopping); number++)
             {
-                await CauseFaultsAsync(stopping);
-                await WaitUntilWholeAsync(stopping);
-                await calling.CancelAsync();
-                await calls;
-                await workload.WaitForFinalWriteAsync(stopping);
-                await target.ExamineAsync();
-            }
-            catch (Exception failure) when (failure is MemberEndedException or TimeoutException)
-            {
-                string after = _faults.Count > _survived ? $" after {_faults[^1].Kind}" : "";
-                anomalies.Add(new(
-                    Guarantee.Converges, _clock.Now, $"a member did not recover{after}", failure.Message.Split('\n')));
+                _clock.Log($"{_checkedCalls:N0} calls are checked; violations: {_totals.Findings.Anomalies.Count}");
             }
         }
     }
 
-    /// <summary>A round has each fault once at each aim, in an order that the seed determines.</summary>
-    private async Task CauseFaultsAsync(CancellationToken stopping)
+    private bool IsCalm() => _isWhole && (_leader is not { } last || _clock.Now - last.At > 2 * Rest);
+
+    private void PlanRound()
     {
-        await Task.Delay(2 * Rest, stopping);
-        (FaultRecipe Recipe, Aim Aim)[] round =
+        _round =
         [
             .. from recipe in target.ListFaults(options, _clock)
                from aim in target.Members.Count > 1 ? options.Aims : [Aim.Leader]
                where aim != Aim.Majority || recipe.MayOverlap
                select (recipe, aim),
         ];
-        _hasFaults = round.Length > 0;
-        if (!_hasFaults)
+        if (_round.Length == 0)
         {
             run.Note($"{target.Name} gets no faults, so the guarantees are checked only in calm.");
-            TimeSpan left = (IsTimed ? options.Duration : WithoutFaults) - _clock.Now;
-            await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, stopping);
-            return;
         }
+    }
 
-        int total = options.Rounds * round.Length;
-        for (int done = 0; IsTimed ? _clock.Now < options.Duration : done < total; done++)
+    /// <summary>Returns whether another stretch must follow.</summary>
+    private async Task<bool> RunStretchAsync(Stretch stretch, CancellationToken stopping)
+    {
+        using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var watching = new CancellationTokenSource();
+        ChaosOptions seeded = options with { Seed = options.Seed + (SeedsPerStretch * stretch.Number) };
+        IChaosWorkload workload = target.CreateWorkload(seeded, _clock, stretch);
+        (Task calls, Task watches) = await workload.StartAsync(calling.Token, watching.Token);
+        Task following = FollowAsync(workload, watching.Token);
+        bool goesOn = false;
+        await run.TryAsync(DriveAsync, stopping);
+        await calling.CancelAsync();
+        await watching.CancelAsync();
+        await Task.WhenAll(calls, watches, following);
+
+        _clock.Log($"checking {workload.CallCount:N0} calls");
+        _totals.Add(workload.Check(), _faults);
+        _checkedCalls += workload.CallCount;
+        return goesOn && !stopping.IsCancellationRequested;
+
+        async Task DriveAsync()
         {
-            if (done % round.Length == 0)
+            try
             {
-                _random.Shuffle(round);
+                await CauseFaultsAsync(workload, stopping);
+                await WaitUntilWholeAsync(stopping);
+                await calling.CancelAsync();
+                await calls;
+                await workload.WaitForFinalWriteAsync(stopping);
+                goesOn = !IsOver;
+                if (!goesOn)
+                {
+                    await target.ExamineAsync();
+                }
+            }
+            catch (Exception failure) when (failure is MemberEndedException or TimeoutException)
+            {
+                string after = _faults.Count > _survived ? $" after {_faults[^1].Kind}" : "";
+                _totals.Findings.Anomalies.Add(new(
+                    Guarantee.Converges, _clock.Now, $"a member did not recover{after}", failure.Message.Split('\n')));
+            }
+        }
+    }
+
+    /// <summary>Returns when the run is over, or the stretch is full.</summary>
+    private async Task CauseFaultsAsync(IChaosWorkload workload, CancellationToken stopping)
+    {
+        await Task.Delay(2 * Rest, stopping);
+        for (bool isFull = false; !isFull && !IsOver; isFull = workload.CallCount >= options.CallsPerStretch)
+        {
+            if (_round.Length == 0)
+            {
+                await Task.Delay(Rest / 10, stopping);
+                continue;
             }
 
-            (FaultRecipe recipe, Aim aim) = round[done % round.Length];
-            await StrikeAsync(recipe, aim, IsTimed ? $"{done + 1}" : $"{done + 1} of {total}", stopping);
+            int done = _faults.Count;
+            if (done % _round.Length == 0)
+            {
+                _random.Shuffle(_round);
+            }
+
+            (FaultRecipe recipe, Aim aim) = _round[done % _round.Length];
+            string number = IsTimed ? $"{done + 1}" : $"{done + 1} of {options.Rounds * _round.Length}";
+            await StrikeAsync(recipe, aim, number, stopping);
         }
     }
 
@@ -117,6 +166,7 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
             await WaitUntilWholeAsync(stopping);
         }
 
+        _isWhole = false;
         await recipe.PrepareAsync();
         int? leader = aim == Aim.Majority ? null : await AwaitLeaderAsync(stopping);
         Strike strike = Choose(aim, leader, random);
@@ -173,24 +223,25 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         }
 
         _survived = _faults.Count;
+        _isWhole = true;
     }
 
     /// <summary>Notes who leads, and shows that the run is alive.</summary>
     private async Task FollowAsync(IChaosWorkload workload, CancellationToken stopping)
     {
-        for (TimeSpan next = ProgressInterval; await Polling.SleepAsync(LeaderInterval, stopping);)
+        for (TimeSpan next = _clock.Now + ProgressInterval; await Polling.SleepAsync(LeaderInterval, stopping);)
         {
             TimeSpan now = _clock.Now;
             string leader = await target.FindLeaderAsync() is { } at ? target.Members[at] : "";
-            if (leader != (_leaders.LastOrDefault()?.Master ?? ""))
+            if (leader != (_leader?.Master ?? ""))
             {
-                _leaders.Add(new LeaderSample("store", leader, now));
+                _leaders.Add(_leader = new LeaderSample("store", leader, now));
             }
 
             if (now > next)
             {
                 next += ProgressInterval;
-                _clock.Log($"{workload.CallCount:N0} calls to {target.Name}");
+                _clock.Log($"{_checkedCalls + workload.CallCount:N0} calls to {target.Name}");
             }
         }
     }

@@ -5,6 +5,7 @@ using Keelson.Chaos.Checking;
 using Keelson.Chaos.Clients;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Reporting;
+using Keelson.Chaos.Targets;
 using Keelson.Etcd;
 using Keelson.Simulation.Model;
 using NUnit.Framework;
@@ -90,11 +91,73 @@ internal sealed class AttachedTests
     {
         ToolRun run = await RunAsync(Lies[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]);
 
-        Anomaly? first = run.Report!.Chaos.Single().Violations.FirstOrDefault(each => each.Guarantee == broken);
-        Assert.That(first?.Summary, Does.Contain(summary));
-        Assert.That(first!.Evidence, Has.Count.InRange(2, 4));
-        Assert.That(run.Code, Is.EqualTo(1));
+        run.AssertViolated(broken, summary);
         Assert.That(run.Files, Does.Not.Contain("private"));
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    [Category("Native")]
+    public async Task Lease_ThatEndsVeryLate_IsAViolation_UnlessAFaultExcusesIt(bool hasFault)
+    {
+        string[] fault = hasFault ? ["--inject", "any", "true", "true", "--fault-seconds=11"] : ["--seconds=2"];
+        int grants = 0;
+
+        ToolRun run = await RunAsync(Prolong, ["chaos", "--seed=1", "--clients=1", .. fault]);
+
+        Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo(hasFault ? [] : new[] { Guarantee.Leases }));
+
+        void Prolong(LyingProxy proxy)
+        {
+            proxy.Edit<LeaseGrantRequest>(
+                each => each.TTL == 2 && Interlocked.Increment(ref grants) <= 4, static each => each.TTL = 16);
+            proxy.Edit<LeaseGrantResponse>(static each => each.TTL == 16, static each => each.TTL = 2);
+            proxy.Fail<LeaseKeepAliveRequest>(StatusCode.Unavailable);
+        }
+    }
+
+    [TestCase(false, "None", false)]
+    [TestCase(false, "CoverEvents", true)]
+    [TestCase(true, "CoverEvents", false)]
+    [TestCase(true, "NeverFall", true)]
+    [Category("Native")]
+    public async Task WatchHeader_OutOfOrder_IsJudgedByTheServersRule(bool isAhead, string rule, bool isViolation)
+    {
+        await using var proxy = new LyingProxy(_store.Client);
+        proxy.Edit<WatchResponse>(
+            static each => each.Events.Count > 0 && each.Header.Revision % 2 == 0,
+            each => each.Header.Revision = isAhead ? int.MaxValue : 1);
+
+        ToolRun run = await ToolRun.OfAsync(
+            new AttachedStore([new(await proxy.StartAsync())], new($"{Guid.NewGuid():N}/")),
+            new() { Duration = TimeSpan.FromSeconds(2), IsSubset = true, WatchHeaders = Enum.Parse<HeaderRule>(rule) });
+
+        Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo(isViolation ? new[] { Guarantee.WatchOrder } : []));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Stretch_KeepsItsViolation_AndItsLateWriteMisleadsNoOther()
+    {
+        var access = new StoreAccess($"{Guid.NewGuid():N}/");
+        using var direct = new MemberCalls("store", new Uri($"http://{_store.Client}"), access);
+        await using var proxy = new LyingProxy(_store.Client);
+        proxy.Edit<RangeResponse>(
+            static read => IsTraffic(read) && read.Kvs[0].Key.Span.IndexOf("/0/k/"u8) > 0,
+            static read => read.Kvs[0].Value = ByteString.Empty);
+        Task<ToolRun> running = ToolRun.OfAsync(
+            new AttachedStore([new(await proxy.StartAsync())], access),
+            new() { Duration = TimeSpan.FromSeconds(6), IsSubset = true, CallsPerStretch = 1 });
+
+        await Polling.UntilAsync(
+            "the second stretch writes",
+            async _ => (await direct.RequireAsync(new Operation.Range("1/", "10"), Timeout)).KeyValues.Count > 0,
+            Timeout);
+        await direct.RequireAsync(new Operation.Put("0/k/1", "0/late"), Timeout);
+
+        ToolRun run = await running;
+        Assert.That(run.Report!.Chaos.Single().Violations, Has.Count.EqualTo(1));
+        run.AssertViolated(Guarantee.Linearizable, "not the state");
     }
 
     [TestCase("etcd", 7)]

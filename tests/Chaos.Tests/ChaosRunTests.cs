@@ -1,9 +1,12 @@
 using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Checking;
+using Keelson.Chaos.Clients;
 using Keelson.Chaos.Commands;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
+using Keelson.Chaos.Targets;
+using Keelson.Simulation.Model;
 using NUnit.Framework;
 
 namespace Keelson.Chaos.Tests;
@@ -46,6 +49,59 @@ public sealed class ChaosRunTests
 
         Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo([Guarantee.Converges]));
         Assert.That(run.Files, Does.Contain("after LostDisk").And.Contain("ended by itself"));
+    }
+
+    [TestCase("--members 1 --fault Replace")]
+    [TestCase("--aim majority --fault ClockJump")]
+    [Category("Native")]
+    public async Task Fault_NamedButImpossible_LeavesTheRunInconclusive(string fault)
+    {
+        ToolRun run = await RunAsync(Server, $"{fault} --seconds 2 --profile kubernetes");
+
+        Assert.That((run.Code, run.With(GuaranteeState.Held).Count()), Is.EqualTo((2, 5)));
+        Assert.That(run.Files, Does.Contain($"gets no {fault.Split(' ')[^1]}"));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Revision_WithoutACause_IsAViolation_OnlyInAKnownServer([Values] bool isKnown)
+    {
+        // The flag of env hides the server from the question for its version.
+        string server = isKnown ? Server : Server.Replace("keelson=", "other=env -- ", StringComparison.Ordinal);
+        string side = $"http://{MemberPlan.FreePorts(1)[0]}";
+        using var stranger = new MemberCalls("store", new Uri(side), new StoreAccess("elsewhere/"));
+        Task<ToolRun> running = RunAsync(
+            server + " --data-dir {data} --listen-peer-urls http://{peer} --advertise-client-urls http://{client}"
+                + " --listen-client-urls http://{client}," + side,
+            "--members 1 --fault Pause --seconds 2 --profile kubernetes");
+        while (await Task.WhenAny(running, Task.Delay(100)) != running)
+        {
+            await stranger.CallAsync(new Operation.Put("key", "value"), Recorder.Timeout);
+        }
+
+        ToolRun run = await running;
+        Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo(isKnown ? new[] { Guarantee.Linearizable } : []));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Run_InStretches_HasEachFaultOnce_AndKeepsAllPromises()
+    {
+        ChaosOptions options = Options with
+        {
+            CallsPerStretch = 1,
+            Duration = TimeSpan.Zero,
+            Rounds = 1,
+            Faults = [FaultKind.Kill, FaultKind.Pause],
+            Aims = [Aim.Leader],
+            FaultLength = TimeSpan.FromSeconds(1),
+            MayCompact = true,
+        };
+
+        ToolRun run = await ToolRun.OfAsync(new LaunchedStore(ServerKind.Parse(Server), options), options);
+
+        Assert.That(run.Code, Is.Zero);
+        Assert.That(run.Report!.Chaos[0].Faults.Select(static each => each.Kind), Is.EquivalentTo(["Kill", "Pause"]));
     }
 
     /// <summary>Longer with KEELSON_OVERLOAD_SECONDS, or by "make overload".</summary>

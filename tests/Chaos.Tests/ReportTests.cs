@@ -40,6 +40,33 @@ internal sealed class ReportTests
     }
 
     [Test]
+    public void Totals_OfManyStretches_CountEveryCall_AndKeepNone()
+    {
+        var totals = new ChaosTotals();
+        WeakReference[] calls = [.. Enumerable.Range(1, 500).Select(AddStretch)];
+        GC.Collect();
+
+        ChaosRecord run = totals.ToRecord("", []);
+        Assert.That(calls.SkipLast(1).Any(static call => call.IsAlive), Is.False);
+        Assert.That(run.Guarantees[0], Is.EqualTo(new GuaranteeResult(Guarantee.Leases, GuaranteeState.Held, "500 x")));
+        Assert.That(run.Violations.Select(static each => each.Summary), Is.EqualTo(["1", "2", "3"]));
+        Assert.That(run.Seconds, Is.EqualTo(500 * 60).Within(2).Percent);
+        Assert.That(run.Members[0].All.MedianMillis, Is.EqualTo(250).Within(1).Percent);
+        Assert.That(run.Members[0].Buckets.Select(static each => each.MaxMillis), Is.Ordered.And.All.Positive);
+        Assert.That(run.Members[0].Buckets, Has.Count.InRange(60, 120));
+
+        WeakReference AddStretch(int minute)
+        {
+            var began = TimeSpan.FromMinutes(minute);
+            var findings = new Findings { Anomalies = { Anomaly.Of(Guarantee.Locks, $"{minute}") } };
+            findings.Calls.Add(new CallSpan("a", began, began + TimeSpan.FromMilliseconds(minute), true, ""));
+            findings.Cover(Guarantee.Leases, null, (1, 10, "x"));
+            totals.Add(findings, []);
+            return new WeakReference(findings.Calls[0]);
+        }
+    }
+
+    [Test]
     public void Pause_ThatBeginsDuringAFault_CountsToItsEnd_OrToTheNextFault()
     {
         var findings = new Findings();

@@ -1,6 +1,7 @@
 using Keelson.Chaos.Checking;
 using Keelson.Chaos.Commands;
 using Keelson.Chaos.Reporting;
+using Keelson.Chaos.Targets;
 using NUnit.Framework;
 
 namespace Keelson.Chaos.Tests;
@@ -12,10 +13,32 @@ internal sealed record ToolRun(int Code, RunRecord? Report, string Files)
     public IEnumerable<Guarantee> With(GuaranteeState state) =>
         Report!.Chaos.Single().Guarantees.Where(each => each.State == state).Select(static each => each.Guarantee);
 
-    public static async Task<ToolRun> OfAsync(string[] words, CancellationToken stopping = default)
+    public static Task<ToolRun> OfAsync(string[] words, CancellationToken stopping = default) =>
+        InFolderAsync(folder => VerifyCommand.RunAsync([.. words, "--report", folder], stopping));
+
+    /// <summary>Runs <c>chaos</c> with options that the command line does not have.</summary>
+    public static Task<ToolRun> OfAsync(ITarget target, ChaosOptions options) => InFolderAsync(async folder =>
+    {
+        var run = new RunRecord { Command = "" };
+        run.Begin(folder);
+        await TargetCommand.UseAsync(target, run, () => new ChaosRun(target, options, run).RunAsync(default), default);
+        run.End(isInterrupted: false);
+        return run.ExitCode;
+    });
+
+    /// <summary>Requires a violation with these words, which a few lines prove.</summary>
+    public void AssertViolated(Guarantee broken, string summary)
+    {
+        Anomaly? first = Report!.Chaos.Single().Violations.FirstOrDefault(each => each.Guarantee == broken);
+        Assert.That(first?.Summary, Does.Contain(summary));
+        Assert.That(first!.Evidence, Has.Count.InRange(2, 4));
+        Assert.That(Code, Is.EqualTo(1));
+    }
+
+    private static async Task<ToolRun> InFolderAsync(Func<string, Task<int>> command)
     {
         string folder = Directory.CreateTempSubdirectory("keelson-chaos-").FullName;
-        int code = await VerifyCommand.RunAsync([.. words, "--report", folder], stopping);
+        int code = await command(folder);
         var run = new ToolRun(
             code,
             ReportFiles.Read(folder).SingleOrDefault(),

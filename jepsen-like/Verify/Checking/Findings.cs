@@ -3,7 +3,8 @@ namespace Keelson.Chaos.Checking;
 /// <summary>What the checks found, and how much they had to go on.</summary>
 internal sealed class Findings
 {
-    private readonly Dictionary<Guarantee, GuaranteeResult> _covered = [];
+    private readonly Dictionary<Guarantee, (string? Refusal, (int Count, int Needed, string Unit)[] Basis)> _covered =
+        [];
 
     public List<Anomaly> Anomalies { get; } = [];
 
@@ -16,17 +17,49 @@ internal sealed class Findings
         _covered.Keys.Union(Anomalies.Select(static each => each.Guarantee)).Order().Select(guarantee =>
             Anomalies.Find(each => each.Guarantee == guarantee) is { } first
                 ? new GuaranteeResult(guarantee, GuaranteeState.Violated, first.Summary)
-                : _covered[guarantee]);
+                : ResultOf(guarantee));
 
     /// <summary>A guarantee has held only if no call was refused, and each count reaches what is needed.</summary>
     /// <param name="refusal">The server's words, if it refused a call that the guarantee is about.</param>
     public void Cover(Guarantee guarantee, string? refusal, params (int Count, int Needed, string Unit)[] basis)
     {
+        if (_covered.TryGetValue(guarantee, out var earlier))
+        {
+            refusal ??= earlier.Refusal;
+            basis = [.. basis.Zip(earlier.Basis, static (now, then) =>
+                now with { Count = int.CreateSaturating((long)now.Count + then.Count) })];
+        }
+
+        _covered[guarantee] = (refusal, basis);
+    }
+
+    /// <summary>Adds the counts of a later stretch, and the first anomalies of each guarantee, but no calls.</summary>
+    public void Include(Findings later, int perGuaranteeMax)
+    {
+        Shortfall ??= later.Shortfall;
+        foreach (var (guarantee, (refusal, basis)) in later._covered)
+        {
+            Cover(guarantee, refusal, basis);
+        }
+
+        foreach (IGrouping<Guarantee, Anomaly> kind in later.Anomalies.GroupBy(static each => each.Guarantee))
+        {
+            Anomalies.AddRange(kind.Take(perGuaranteeMax - Anomalies.Count(each => each.Guarantee == kind.Key)));
+        }
+    }
+
+    private GuaranteeResult ResultOf(Guarantee guarantee)
+    {
+        var (refusal, basis) = _covered[guarantee];
+        if (refusal is not null)
+        {
+            return new(guarantee, GuaranteeState.NotServed, refusal);
+        }
+
         string text = string.Join(", ", basis.Select(static each =>
             $"{each.Count:N0} {each.Unit}{(each.Count < each.Needed ? $" ({each.Needed} needed)" : "")}"));
-        _covered[guarantee] = refusal is null && basis.All(static each => each.Count >= each.Needed)
-            ? new(guarantee, GuaranteeState.Held, text)
-            : new(guarantee, refusal is null ? GuaranteeState.NotExercised : GuaranteeState.NotServed, refusal ?? text);
+        bool isEnough = basis.All(static each => each.Count >= each.Needed);
+        return new(guarantee, isEnough ? GuaranteeState.Held : GuaranteeState.NotExercised, text);
     }
 }
 

@@ -4,8 +4,8 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Checking;
 
 /// <summary>
-/// Replays calls on the model of etcd in the order of their revisions, and compares that order with real time. Others
-/// may write to the store, so revisions have gaps; but nobody else writes the run's keys.
+/// Replays calls on the model of etcd in the order of their revisions, and compares that order with real time. Leases,
+/// locks and other users take revisions too, so gaps are left to <see cref="WatchChecker"/>.
 /// </summary>
 /// <param name="first">The store's revision before the run.</param>
 /// <param name="isSubset">Whether only the fields that Kubernetes reads are compared.</param>
@@ -157,13 +157,18 @@ internal sealed class StoreChecker(
         long at = call.Request is Operation.Range { Revision: > 0 } past ? past.Revision : call.Revision;
         Call? last = Model.Changes.Where(change => change.KeyValue.Key == key && change.Revision <= at)
             .Select(change => CauseOf(change.Revision)).LastOrDefault(cause => !ReferenceEquals(cause, call));
-        (Guarantee broken, string summary) = call.Request is Operation.Txn
-            && expected.Succeeded != (call.Result?.Succeeded ?? true)
-                ? (Guarantee.Transactions, "a transaction took the wrong branch")
-                : last is { Request: Operation.Txn { Success.Count: > 1 } } && WasSeenInPart(last, key)
-                    ? (Guarantee.Transactions, "a transaction was applied in part")
-                    : (Guarantee.Linearizable, "a response is not the state at its revision");
-        return Anomaly.Of(broken, summary, last, call, $"expected: {expected}");
+        object?[] evidence = [last, call, $"expected: {expected}"];
+        if (call.Request is Operation.Txn && expected.Succeeded != (call.Result?.Succeeded ?? true))
+        {
+            return Anomaly.Of(Guarantee.Transactions, "a transaction took the wrong branch", evidence);
+        }
+
+        if (last is { Request: Operation.Txn { Success.Count: > 1 } } && WasSeenInPart(last, key))
+        {
+            return Anomaly.Of(Guarantee.Transactions, "a transaction was applied in part", evidence);
+        }
+
+        return Anomaly.Of(Guarantee.Linearizable, "a response is not the state at its revision", evidence);
     }
 
     /// <summary>Whether watches have had events of a transaction, but none for this key.</summary>

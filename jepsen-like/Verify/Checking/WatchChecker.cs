@@ -10,20 +10,27 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
     private int _events;
     private int _notifications;
 
+    public required ChaosOptions Options { get; init; }
+
+    public required Stretch Stretch { get; init; }
+
     /// <param name="refusal">Why the server took no watch.</param>
     /// <param name="requests">How often progress was asked for.</param>
     public void Check(Findings findings, string? refusal, int requests)
     {
-        // The server itself changes the keys of leases and locks. What one watch says of those, all must.
+        // The model lacks the keys of leases, locks and earlier stretches. What one watch says of those, all must.
         IEnumerable<WatchEvent> own = watches.SelectMany(static watch => watch.Log.Changes)
-            .Where(static change => change.KeyValue.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal)
-                || change.KeyValue.Key.StartsWith(LockTakers.KeyPrefix, StringComparison.Ordinal))
-            .OrderBy(static change => change.Previous is null).DistinctBy(static change => change.KeyValue);
+            .Where(change => change.KeyValue.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal)
+                || change.KeyValue.Key.StartsWith(LockTakers.KeyPrefix, StringComparison.Ordinal)
+                || Stretch.IsOfEarlier(change.KeyValue.Key))
+            .GroupBy(static change => change.KeyValue)
+            .Select(static same => same.MinBy(static change => change.Previous is null)!);
         WatchEvent[] all =
             [.. WatchChecks.AllEvents(truth.Model).Concat(own).OrderBy(static change => change.KeyValue.ModRevision)];
         foreach (RecordedWatch watch in watches)
         {
-            Anomaly? anomaly = CheckOrder(watch) ?? CheckCompleteness(watch, all) ?? CheckProgress(watch, all);
+            Anomaly? anomaly = CheckOrder(watch) ?? CheckCompleteness(watch, all) ?? CheckProgress(watch, all)
+                ?? CheckHeaders(watch) ?? CheckGaps(watch);
             if (anomaly is not null)
             {
                 findings.Anomalies.Add(anomaly.At > watch.Began ? anomaly : anomaly with { At = watch.Began });
@@ -48,6 +55,58 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             .Where(change => !came.Add(change.KeyValue)).Select(static again => $"{again} comes twice")
             .FirstOrDefault();
         return fault is null ? null : Anomaly.Of(Guarantee.WatchOrder, "a watch went back", watch, fault);
+    }
+
+    private Anomaly? CheckHeaders(RecordedWatch watch)
+    {
+        const string Summary = "a watch's header went back";
+        if (Options.WatchHeaders == HeaderRule.None)
+        {
+            return null;
+        }
+
+        long sent = 0;
+        foreach (WatchItem item in watch.Log.Items.Where(static item => item is WatchItem.Events or WatchItem.Progress))
+        {
+            sent = (item as WatchItem.Events)?.Changes[^1].KeyValue.ModRevision ?? sent;
+            if (item.HeaderRevision < sent)
+            {
+                Guarantee broken = item is WatchItem.Progress ? Guarantee.Progress : Guarantee.WatchOrder;
+                return Anomaly.Of(broken, Summary, watch, $"it claimed revision {item.HeaderRevision} after {sent}");
+            }
+        }
+
+        return Options.WatchHeaders == HeaderRule.NeverFall && WatchChecks.Bookmarkable(watch.Log) is { } fault
+            ? Anomaly.Of(Guarantee.WatchOrder, Summary, watch, fault)
+            : null;
+    }
+
+    /// <summary>The watch has had all known events, so a revision that it lacks has no known cause.</summary>
+    private Anomaly? CheckGaps(RecordedWatch watch)
+    {
+        if (!Options.IsOnlyWriter || watch.Log.Key.Length > 0)
+        {
+            return null;
+        }
+
+        long next = watch.Log.Start;
+        foreach (long revision in watch.Log.Changes.Select(static change => change.KeyValue.ModRevision)
+            .TakeWhile(revision => revision <= truth.Horizon))
+        {
+            if (revision > next)
+            {
+                return Anomaly.Of(
+                    Guarantee.Linearizable,
+                    $"no write explains revision {next}",
+                    truth.CauseOf(revision),
+                    watch,
+                    $"it went from revision {next - 1} to {revision}, and nobody else uses this store");
+            }
+
+            next = revision + 1;
+        }
+
+        return null;
     }
 
     private Anomaly? CheckCompleteness(RecordedWatch watch, WatchEvent[] all)

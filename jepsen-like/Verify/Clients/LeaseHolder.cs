@@ -8,13 +8,19 @@ namespace Keelson.Chaos.Clients;
 /// Takes a lease for a key of its own, renews it for a while, and revokes it or lets it expire. It keeps reading the
 /// key, which must live for the TTL from when the last acknowledged renewal was sent, and must end with the lease.
 /// </summary>
-internal sealed class LeaseHolder(IReadOnlyList<MemberCalls> members, Recorder recorder, OwnLeases leases, int seed)
+internal sealed class LeaseHolder(
+    IReadOnlyList<MemberCalls> members, Recorder recorder, OwnLeases leases, Func<bool> isCalm, int seed)
 {
     public const string KeyPrefix = "lease/";
 
     private const int TtlSeconds = 2;
     private const int RenewalsMax = 8;
     private const int ReadsPerRenewal = 4;
+
+    /// <summary>
+    /// A lease is late after twice its TTL and this much, all in calm, because each new leader starts its time again.
+    /// </summary>
+    private const int GraceSeconds = 5;
 
     /// <summary>The server's clock may run a little faster than this machine's.</summary>
     private const double ClockRate = 0.99;
@@ -59,6 +65,7 @@ internal sealed class LeaseHolder(IReadOnlyList<MemberCalls> members, Recorder r
         long ttl = promise.Result!.TtlSeconds;
         int renewals = _random.Next(RenewalsMax);
         bool revokes = Expiries > 2 * Revocations;
+        TimeSpan calm = TimeSpan.Zero;
         for (int reads = 1; await Polling.SleepAsync(Interval, watching); reads++)
         {
             Call read = await CallAsync(new Operation.Range(held.Key, ""));
@@ -82,6 +89,15 @@ internal sealed class LeaseHolder(IReadOnlyList<MemberCalls> members, Recorder r
                 Overdue = Anomaly.Of(Guarantee.Leases, $"a lease of {ttl} s lives after {age:0} s", promise, read);
             }
 
+            // Only the sleeps between reads count, so that a machine which stalls does not make the lease late.
+            calm = read.Succeeded && isCalm() ? calm + Interval : TimeSpan.Zero;
+            if (calm.TotalSeconds > (2.0 * ttl) + GraceSeconds)
+            {
+                string summary = $"a lease of {ttl} s lives after {calm.TotalSeconds:0} s in a healthy cluster";
+                Anomalies.Add(Anomaly.Of(Guarantee.Leases, summary, promise, read));
+                return false;
+            }
+
             if (renewals == 0 && revokes)
             {
                 return await RevokeAsync(held);
@@ -91,6 +107,7 @@ internal sealed class LeaseHolder(IReadOnlyList<MemberCalls> members, Recorder r
             {
                 // A leader whose disk stalls responds with the time that is left, which promises nothing new.
                 renewals--;
+                calm = TimeSpan.Zero;
                 Call renewal = await CallAsync(new Operation.LeaseKeepAlive(held.Lease));
                 if (renewal.Succeeded && renewal.Result!.TtlSeconds >= ttl)
                 {

@@ -15,9 +15,9 @@ internal sealed class StoreWorkload : IChaosWorkload
     private static readonly TimeSpan CallDelay = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CompactionInterval = TimeSpan.FromSeconds(2);
-    private static readonly Operation.Range Contended = new(Traffic.FirstKey, Traffic.AfterLastKey);
 
     private readonly ChaosOptions _options;
+    private readonly Stretch _stretch;
     private readonly IReadOnlyList<MemberCalls> _members;
     private readonly Findings _findings = new();
 
@@ -36,26 +36,29 @@ internal sealed class StoreWorkload : IChaosWorkload
     private bool _mayBeCompacted = true;
     private int _probes;
 
-    public StoreWorkload(ChaosOptions options, IReadOnlyList<MemberCalls> members, OwnLeases leases, RunClock clock)
+    public StoreWorkload(
+        ChaosOptions options, IReadOnlyList<MemberCalls> members, OwnLeases leases, RunClock clock, Stretch stretch)
     {
-        (_options, _members, _recorder, _leaseRecorder) = (options, members, new(clock), new(clock));
-        _observers = [.. members.Select(_ => new Watcher(clock))];
-        _roamers = [.. Enumerable.Range(0, Roamers).Select(_ => new Watcher(clock))];
+        (_options, _members, _stretch, _recorder, _leaseRecorder) = (options, members, stretch, new(clock), new(clock));
+        _observers = [.. members.Select(_ => new Watcher(clock, stretch))];
+        _roamers = [.. Enumerable.Range(0, Roamers).Select(_ => new Watcher(clock, stretch))];
         _holders =
         [
             .. Enumerable.Range(options.Seed, options.IsSubset ? 0 : LeaseHolders)
-                .Select(seed => new LeaseHolder(members, _leaseRecorder, leases, seed)),
+                .Select(seed => new LeaseHolder(members, _leaseRecorder, leases, stretch.IsCalm, seed)),
         ];
         _locks = options.IsSubset ? null : new LockTakers(members, _leaseRecorder, leases, clock);
     }
 
     public int CallCount => _recorder.Calls.Count;
 
+    private Operation.Range Contended => new(_stretch.FirstKey, _stretch.AfterLastKey);
+
     private long Seen => _observers.Max(static observer => observer.Seen);
 
     public async Task<(Task Calls, Task Watches)> StartAsync(CancellationToken calling, CancellationToken watching)
     {
-        _first = (await RetryAsync(_members[0], static () => Contended, calling)).Revision;
+        _first = (await RetryAsync(_members[0], () => Contended, calling)).Revision;
         Task observing = Task.WhenAll(_observers.Zip(_members, (each, at) => each.ObserveAsync(at, _first, watching)));
         _holding = Task.WhenAll(_holders.Select(holder => holder.RunAsync(calling, watching)));
         Task calls = Task.WhenAll(
@@ -75,7 +78,7 @@ internal sealed class StoreWorkload : IChaosWorkload
         Call last = await RetryAsync(_members[0], NextProbe, stopping);
         foreach (MemberCalls member in _members)
         {
-            await RetryAsync(member, static () => Contended, stopping);
+            await RetryAsync(member, () => Contended, stopping);
         }
 
         bool IsBehind(Watcher observer) => observer.Seen < last.Revision && observer.Refusal is null;
@@ -101,7 +104,7 @@ internal sealed class StoreWorkload : IChaosWorkload
         var checker = new StoreChecker(_recorder.Calls, watches, _first, _options.IsSubset);
         checker.Check(_findings, _options.IsOnlyCompactor);
         string? refusal = _observers.Select(static each => each.Refusal).OfType<string>().FirstOrDefault();
-        new WatchChecker(checker, watches, _mayBeCompacted)
+        new WatchChecker(checker, watches, _mayBeCompacted) { Options = _options, Stretch = _stretch }
             .Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
         if (_locks is not null)
         {
@@ -131,8 +134,8 @@ internal sealed class StoreWorkload : IChaosWorkload
 
     private Operation NextProbe()
     {
-        string value = $"probe/{Interlocked.Increment(ref _probes)}";
-        return _options.IsSubset ? Traffic.Create(value, value) : new Operation.Put("probe", value);
+        string value = $"{_stretch.Prefix}probe/{Interlocked.Increment(ref _probes)}";
+        return _options.IsSubset ? Traffic.Create(value, value) : new Operation.Put($"{_stretch.Prefix}probe", value);
     }
 
     private async Task<Call> RetryAsync(MemberCalls member, Func<Operation> next, CancellationToken stopping)
@@ -158,7 +161,7 @@ internal sealed class StoreWorkload : IChaosWorkload
     /// <summary>A client with one call at a time, which switches to another member when it gets no response.</summary>
     private async Task CallAsync(int number, CancellationToken stopping)
     {
-        var traffic = new Traffic(number, _options.Seed + number, _first);
+        var traffic = new Traffic(number, _options.Seed + number, _first, _stretch);
         for (int home = number; await Polling.SleepAsync(CallDelay, stopping);)
         {
             Operation request = _options.IsSubset ? traffic.NextOfKubernetes() : traffic.Next();

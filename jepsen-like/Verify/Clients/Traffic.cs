@@ -6,14 +6,12 @@ namespace Keelson.Chaos.Clients;
 /// Generates one client's requests. Every change writes a unique value, from which the checker learns whether an
 /// unanswered request took effect.
 /// </summary>
-internal sealed class Traffic(int client, int seed, long first)
+internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
 {
-    public const string FirstKey = "k/";
-    public const string AfterLastKey = "k0";
-
     private const int Keys = 10;
     private const int RevisionsBack = 50;
 
+    private readonly Operation.Range _all = new(stretch.FirstKey, stretch.AfterLastKey);
     private readonly Random _random = new(seed);
     private readonly Dictionary<string, long> _versions = new(StringComparer.Ordinal);
     private long _written;
@@ -29,8 +27,8 @@ internal sealed class Traffic(int client, int seed, long first)
     public Operation NextOfKubernetes() => (_random.Next(100), Key()) switch
     {
         ( < 25, var key) => new Operation.Range(key, ""),
-        ( < 40, _) => new Operation.Range(FirstKey, AfterLastKey),
-        ( < 45, _) => new Operation.Range(FirstKey, AfterLastKey) { Limit = 3, Revision = PastRevision() },
+        ( < 40, _) => _all,
+        ( < 45, _) => _all with { Limit = 3, Revision = PastRevision() },
         (_, var key) when !_versions.ContainsKey(key) => Create(key, Value()),
         ( < 90, var key) => Change(key),
         (_, var key) => DeleteAt(key, _versions[key]),
@@ -41,9 +39,9 @@ internal sealed class Traffic(int client, int seed, long first)
         < 25 => new Operation.Put(Key(), Value()) { PreviousKeyValue = _random.Next(2) == 0 },
         < 40 => new Operation.Range(Key(), ""),
         < 46 => new Operation.Range(Key(), "") { Serializable = true },
-        < 54 => new Operation.Range(FirstKey, AfterLastKey),
-        < 58 => new Operation.Range(FirstKey, AfterLastKey) { Limit = 3 },
-        < 62 => new Operation.Range(FirstKey, AfterLastKey) { Revision = PastRevision() },
+        < 54 => _all,
+        < 58 => _all with { Limit = 3 },
+        < 62 => _all with { Revision = PastRevision() },
         < 84 => Change(Key()),
         < 92 => Delete(Key()),
         _ => new Operation.Txn([], [new Operation.Put(Key(), Value()), new Operation.Put(OwnKey, Value())], []),
@@ -64,14 +62,14 @@ internal sealed class Traffic(int client, int seed, long first)
         }
     }
 
-    private string OwnKey => $"own/{client}";
+    private string OwnKey => $"{stretch.Prefix}own/{client}";
 
     private static Comparison IsAt(string key, long revision) =>
         new(ComparisonResult.Equal, ComparisonTarget.Mod, key) { Operand = ComparisonTarget.Mod, Number = revision };
 
-    private string Key() => $"{FirstKey}{_random.Next(Keys)}";
+    private string Key() => $"{stretch.FirstKey}{_random.Next(Keys)}";
 
-    private string Value() => string.Create(CultureInfo.InvariantCulture, $"{client}-{++_written}");
+    private string Value() => string.Create(CultureInfo.InvariantCulture, $"{stretch.Prefix}{client}-{++_written}");
 
     private long PastRevision() => Math.Max(first, _revision - _random.Next(RevisionsBack));
 

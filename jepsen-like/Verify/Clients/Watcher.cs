@@ -10,7 +10,7 @@ using WatchEvent = Keelson.Simulation.Model.WatchEvent;
 namespace Keelson.Chaos.Clients;
 
 /// <summary>Runs one watch after another, and records their responses.</summary>
-internal sealed class Watcher(RunClock clock)
+internal sealed class Watcher(RunClock clock, Stretch stretch)
 {
     private static readonly Method<WatchRequest, WatchResponse> Watch =
         MessageMethod.Create<WatchRequest, WatchResponse>(
@@ -50,7 +50,7 @@ internal sealed class Watcher(RunClock clock)
         {
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             ended.CancelAfter(random.NextDouble() * StayMax);
-            var log = new WatchLog(Traffic.FirstKey, Traffic.AfterLastKey, chooseStart(random));
+            var log = new WatchLog(stretch.FirstKey, stretch.AfterLastKey, chooseStart(random));
             await FollowAsync(members[random.Next(members.Count)], log, asksProgress: true, ended.Token);
         }
     }

@@ -116,6 +116,7 @@ internal sealed class ChaosCommand : TargetCommand
             FaultLength = TimeSpan.FromSeconds(line.GetValue(_length)),
             Patience = TimeSpan.FromSeconds(line.GetValue(_patience)),
             Faults = line.GetValue(_faults) is { Length: > 0 } kinds ? kinds : MemberFaults.Kinds,
+            AreFaultsNamed = line.GetValue(_faults) is { Length: > 0 },
             Aims = line.GetValue(_aims) is { Length: > 0 } aims ? aims
                 : isLaunched ? Enum.GetValues<Aim>() : [Aim.Leader, Aim.Follower],
             Commands = [.. commands.Chunk(3).Select(static words => new CommandFault(words[0], words[1], words[2]))],

@@ -54,7 +54,7 @@ internal abstract class TargetCommand : Command
     }
 
     /// <summary>Opens a target for some work, and removes what that leaves, whatever happens.</summary>
-    protected static async Task UseAsync(ITarget target, RunRecord run, Func<Task> work, CancellationToken stopping)
+    internal static async Task UseAsync(ITarget target, RunRecord run, Func<Task> work, CancellationToken stopping)
     {
         await run.TryAsync(
             async () =>

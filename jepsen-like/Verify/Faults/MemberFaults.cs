@@ -14,9 +14,13 @@ internal sealed class MemberFaults(Cluster cluster, ChaosOptions options, RunClo
     public static IReadOnlyList<FaultKind> Kinds { get; } =
         [.. Enum.GetValues<FaultKind>().Except([FaultKind.PowerLoss, .. FaultPlan.Outages])];
 
+    /// <summary>The kinds that may hit several members at once.</summary>
+    public static IReadOnlyList<FaultKind> Overlapping { get; } =
+        [FaultKind.Kill, FaultKind.Pause, FaultKind.Isolate, FaultKind.Mute];
+
     public FaultRecipe RecipeOf(FaultKind kind) => kind switch
     {
-        FaultKind.Kill or FaultKind.Pause or FaultKind.Isolate or FaultKind.Mute =>
+        _ when Overlapping.Contains(kind) =>
             new($"{kind}", (strike, stopping) => InterruptAsync(kind, strike, stopping)) { MayOverlap = true },
         FaultKind.CutLink => new($"{kind}", CutLinkAsync),
         FaultKind.ClockJump => new($"{kind}", JumpAsync),

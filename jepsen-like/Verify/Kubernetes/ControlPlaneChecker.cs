@@ -9,11 +9,12 @@ internal static class ControlPlaneChecker
     public static Findings Judge(RunHistory history)
     {
         var findings = new Findings();
-        findings.Anomalies.AddRange(Check(history));
         findings.Calls.AddRange(history.Calls.Select(static call => new CallSpan(
             call.Master, call.Began, call.Ended, call is { MayHaveWritten: true, Outcome: ObjectOutcome.Done },
             call.Error)));
-        int writes = findings.Calls.Count(static call => call.HasWritten);
+        history = WithoutUnwatchedAnswers(history);
+        findings.Anomalies.AddRange(Check(history).Concat(history.StuckWatches));
+        int writes = history.Calls.Count(static call => call is { MayHaveWritten: true, Outcome: ObjectOutcome.Done });
         int reads = history.Calls.Count(static call => call is { MayHaveWritten: false, Outcome: ObjectOutcome.Done });
         int conflicts = history.Calls.Count(static call => call.Outcome == ObjectOutcome.Conflict);
         int kept = history.Inserts.Count(call => call.Outcome == ObjectOutcome.Done && history.FinalReads.Count > 0);
@@ -41,6 +42,26 @@ internal static class ControlPlaneChecker
             .Concat(history.Unsettled.Count == 0 ? []
                 : [new(Guarantee.Converges, history.Ended, "the cluster did not recover", history.Unsettled)]);
         return [.. all.OrderBy(static anomaly => anomaly.At)];
+    }
+
+    /// <summary>
+    /// Only a watch tells the version of a deletion. So an answer can be judged only if it came before a write began
+    /// that the watches have reached.
+    /// </summary>
+    private static RunHistory WithoutUnwatchedAnswers(RunHistory history)
+    {
+        if (history.WatchedUpTo is not { } reached)
+        {
+            return history;
+        }
+
+        TimeSpan limit = history.Calls
+            .Where(call => call is { MayHaveWritten: true, Objects: [var written] } && written.Version <= reached)
+            .Select(static call => call.Began).DefaultIfEmpty().Max();
+        IEnumerable<ObjectCall> calls = history.Calls.Select(call => call.Ended < limit
+            ? call
+            : call with { Outcome = ObjectOutcome.Unknown, Objects = [], Error = "not judged" });
+        return history with { Calls = [.. calls] };
     }
 
     /// <summary>A watch resumes from the last version it delivered, so no gap can hide between two sessions.</summary>

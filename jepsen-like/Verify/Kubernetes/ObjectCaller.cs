@@ -18,7 +18,7 @@ internal sealed class ObjectCaller(string ns, RunClock clock, bool hasStaleLists
     private readonly ConcurrentQueue<ObjectCall> _calls = [];
 
     /// <summary>The label of its objects, and the key of their values. A namespace has other ConfigMaps too.</summary>
-    public string Label { get; init; } = "chaos";
+    public required string Label { get; init; }
 
     public TimeSpan? Patience { get; init; }
 

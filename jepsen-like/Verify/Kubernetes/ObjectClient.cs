@@ -37,7 +37,7 @@ internal sealed class ObjectClient(int number, IReadOnlyList<IApiServer> masters
     {
         if (_name.Length == 0 || _random.Next(4) == 0)
         {
-            _name = $"o{_random.Next(Names)}";
+            _name = $"{caller.Label}-o{_random.Next(Names)}";
         }
 
         long version = _versions.GetValueOrDefault(_name);

@@ -1,6 +1,7 @@
 using Keelson.Chaos.Checking;
 using Keelson.Chaos.Clients;
 using Keelson.Chaos.Faults;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Kubernetes;
 
@@ -11,6 +12,7 @@ internal sealed class ObjectWorkload : IChaosWorkload
     private const int BriefWatchers = 2;
 
     private static readonly TimeSpan InsertInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly ObjectCall List = new(ObjectVerb.List, "");
 
     private readonly IReadOnlyList<IApiServer> _masters;
@@ -19,14 +21,21 @@ internal sealed class ObjectWorkload : IChaosWorkload
     private readonly ObjectClient[] _users;
     private readonly ObjectWatcher[] _watchers;
     private readonly List<ObjectCall> _finalReads = [];
+    private readonly List<Anomaly> _stuck = [];
+    private readonly TimeSpan _patience;
+    private readonly int _stretch;
+    private bool _isAllWatched;
     private int _numbers;
 
     /// <param name="ns">The only namespace that it may use; null if the cluster is the run's own.</param>
-    public ObjectWorkload(ChaosOptions options, IReadOnlyList<IApiServer> masters, RunClock clock, string? ns = null)
+    /// <param name="stretch">The number of its <see cref="Stretch"/>.</param>
+    public ObjectWorkload(
+        ChaosOptions options, IReadOnlyList<IApiServer> masters, RunClock clock, string? ns = null, int stretch = 0)
     {
-        _masters = masters;
-        _caller = new ObjectCaller(ns ?? "default", clock, options.HasStaleReads) { Patience = options.Patience };
-        _inserter = new ObjectCaller(ns ?? "kube-public", clock) { Label = "kept", Patience = options.Patience };
+        (_masters, _patience, _stretch) = (masters, options.Patience, stretch);
+        string[] labels = LabelsOf(stretch);
+        _caller = new(ns ?? "default", clock, options.HasStaleReads) { Label = labels[0], Patience = _patience };
+        _inserter = new(ns ?? "kube-public", clock) { Label = labels[1], Patience = _patience };
         // Pin one client to each master, since all roaming clients may be waiting for an unresponsive one.
         IReadOnlyList<IApiServer> MastersOf(int number) => number < masters.Count ? [masters[number]] : masters;
         _users =
@@ -55,12 +64,21 @@ internal sealed class ObjectWorkload : IChaosWorkload
     {
         Calls = [.. _caller.Calls],
         Watches = [.. _watchers.SelectMany(static watcher => watcher.Sessions)],
+        StuckWatches = _stuck,
+        WatchedUpTo = _isAllWatched ? null : _watchers.Max(static watcher => watcher.Reached),
         Inserts = [.. _inserter.Calls.Where(static call => call.Verb == ObjectVerb.Create)],
         FinalReads = _finalReads,
     };
 
     public async Task<(Task Calls, Task Watches)> StartAsync(CancellationToken calling, CancellationToken watching)
     {
+        // Lists without a selector would otherwise grow for as long as the run lasts.
+        foreach (string label in _stretch > 0 ? LabelsOf(_stretch - 1) : [])
+        {
+            await Polling.UntilAsync(
+                $"the ConfigMaps labelled {label} are gone", limit => DeleteAsync(label, limit), _patience, calling);
+        }
+
         long from = (await _caller.RetryAsync(_masters[0], static () => List, calling)).Version;
         return (
             Task.WhenAll(_users.Select(user => user.RunAsync(calling)).Append(InsertAsync(calling))),
@@ -69,27 +87,44 @@ internal sealed class ObjectWorkload : IChaosWorkload
 
     public async Task WaitForFinalWriteAsync(CancellationToken stopping)
     {
-        long last = 0;
+        ObjectCall last = null!;
         foreach (IApiServer master in _masters)
         {
-            last = (await _caller.RetryAsync(master, () => CreateNew("last"), stopping)).Objects[0].Version;
+            last = await _caller.RetryAsync(master, () => CreateNew("last"), stopping);
             await _caller.RetryAsync(master, static () => List, stopping);
             _finalReads.Add(await _inserter.RetryAsync(master, static () => List, stopping));
         }
 
-        foreach (ObjectWatcher watcher in _watchers)
+        bool IsBehind(ObjectWatcher watcher) => watcher.Reached < last.Objects[0].Version;
+
+        // A roaming watcher goes back now and then, so it is enough that each was up to date once.
+        List<ObjectWatcher> behind = [.. _watchers];
+        using var patience = new CancellationTokenSource(_patience);
+        while (behind.Count > 0 && !patience.IsCancellationRequested)
         {
-            await Polling.UntilAsync(
-                $"{watcher} brings version {last}",
-                _ => Task.FromResult(watcher.Reached >= last),
-                _caller.Patience,
-                stopping);
+            await Task.Delay(PollInterval, stopping);
+            _isAllWatched |= behind.RemoveAll(watcher => !IsBehind(watcher)) > 0;
         }
+
+        _stuck.AddRange(behind.Select(watcher => new Anomaly(
+            Guarantee.WatchCompleteness,
+            last.Ended,
+            $"a watch did not deliver a write within {_patience.TotalSeconds} s",
+            [$"{last}", $"{watcher} stands at version {watcher.Reached}"])));
+    }
+
+    private static string[] LabelsOf(int stretch) => [$"chaos{stretch}", $"kept{stretch}"];
+
+    private async Task<bool> DeleteAsync(string label, CancellationToken timeout)
+    {
+        await _masters[0].Api.DeleteCollectionAsync(
+            ConfigMap.Definition, _caller.NamespaceName, new() { LabelSelector = label }, null, timeout);
+        return true;
     }
 
     private ObjectCall CreateNew(string prefix)
     {
-        string name = $"{prefix}-{++_numbers}";
+        string name = $"{prefix}{_stretch}-{++_numbers}";
         return new ObjectCall(ObjectVerb.Create, name) { Value = name };
     }
 

@@ -1,3 +1,4 @@
+using Keelson.Chaos.Checking;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Reporting;
 
@@ -9,6 +10,12 @@ internal sealed record RunHistory
     public IReadOnlyList<ObjectCall> Calls { get; init; } = [];
 
     public IReadOnlyList<WatchSession> Watches { get; init; } = [];
+
+    /// <summary>The watches that did not deliver the last write in time.</summary>
+    public IReadOnlyList<Anomaly> StuckWatches { get; init; } = [];
+
+    /// <summary>The latest version that a watch has reached; null if one has delivered the last write.</summary>
+    public long? WatchedUpTo { get; init; }
 
     /// <summary>Creations of objects that nobody changes or deletes.</summary>
     public IReadOnlyList<ObjectCall> Inserts { get; init; } = [];

@@ -41,11 +41,24 @@ internal sealed class RunRecord
 
     public List<ChaosRecord> Chaos { get; init; } = [];
 
-    /// <summary>0 if the run is complete and all guarantees held, and 1 if one was violated.</summary>
-    public int ExitCode => Chaos.Exists(static each => each.Violations.Count > 0) ? 1
-        : Ending == RunEnding.Complete
-            && Chaos.SelectMany(static each => each.Guarantees).All(static each => each.State == GuaranteeState.Held)
-            ? 0 : Inconclusive;
+    /// <summary>Whether a fault that the user named could not be caused. A note says why.</summary>
+    public bool LacksNamedFault { get; set; }
+
+    /// <summary>0 if the run did all that was asked and all guarantees held, and 1 if one was violated.</summary>
+    public int ExitCode
+    {
+        get
+        {
+            if (Chaos.Exists(static each => each.Violations.Count > 0))
+            {
+                return 1;
+            }
+
+            bool haveAllHeld =
+                Chaos.SelectMany(static each => each.Guarantees).All(static each => each.State == GuaranteeState.Held);
+            return haveAllHeld && Ending == RunEnding.Complete && !LacksNamedFault ? 0 : Inconclusive;
+        }
+    }
 
     public void Begin(string folder)
     {
@@ -61,7 +74,12 @@ internal sealed class RunRecord
 
     public void End(bool isInterrupted)
     {
-        Ending = isInterrupted ? RunEnding.Interrupted : Errors.Count > 0 ? RunEnding.Failed : RunEnding.Complete;
+        Ending = Errors.Count > 0 ? RunEnding.Failed : RunEnding.Complete;
+        if (isInterrupted)
+        {
+            Ending = RunEnding.Interrupted;
+        }
+
         Save();
     }
 

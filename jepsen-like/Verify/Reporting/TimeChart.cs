@@ -85,7 +85,7 @@ internal sealed class TimeChart(ChaosRecord run)
     /// <summary>Plots the median and maximum latency of answered calls, and the share of unanswered ones.</summary>
     private void AddCalls(MemberRecord member)
     {
-        const double Step = (Right - Left) / ChaosRecord.Buckets;
+        double step = (Right - Left) / member.Buckets.Count;
         _top += 6;
         AddRow(member.Name, PlotHeight);
         foreach ((double milliseconds, string name) in ((double, string)[])[(1, "1 ms"), (1000, "1 s")])
@@ -96,14 +96,14 @@ internal sealed class TimeChart(ChaosRecord run)
 
         foreach ((int index, Latencies bucket) in member.Buckets.Index().Where(static each => each.Item.Calls > 0))
         {
-            double x = Left + (index * Step);
+            double x = Left + (index * step);
             double failed = PlotHeight * bucket.Unanswered / bucket.Calls;
-            AddBox("failed", x, _top + PlotHeight - failed, Step, failed);
+            AddBox("failed", x, _top + PlotHeight - failed, step, failed);
             if (bucket.Unanswered < bucket.Calls)
             {
                 double median = YOf(bucket.MedianMillis);
-                AddBox("slowest", x + 1, YOf(bucket.MaxMillis), Step - 2, median - YOf(bucket.MaxMillis));
-                AddBox("median", x, median - 1, Step, 2);
+                AddBox("slowest", x + 1, YOf(bucket.MaxMillis), step - 2, median - YOf(bucket.MaxMillis));
+                AddBox("median", x, median - 1, step, 2);
             }
         }
 

@@ -23,9 +23,7 @@ internal sealed class AttachedApi : IAttachedTarget, IApiServer
 
     public AttachedApi(string kubeconfig, string? context)
     {
-        ServerAccess access = ConfigurationFiles.ReadKubeconfig(kubeconfig, context);
-        _url = access.Server;
-        _handler = ServerConnector.PrepareHandlers(access, TimeProvider.System, TimeSpan.FromSeconds(10))(access);
+        (_url, _handler) = Connect(kubeconfig, context);
 
         // The regular connection retries requests. This one sends each once.
         Api = new ApiClient(new HttpConnection(new HttpMessageInvoker(_handler), _url, "keelson-verify"));
@@ -43,9 +41,16 @@ internal sealed class AttachedApi : IAttachedTarget, IApiServer
 
     public WriteBudget? Budget { get; set; }
 
+    public static (Uri Url, HttpMessageHandler Handler) Connect(string kubeconfig, string? context)
+    {
+        ServerAccess access = ConfigurationFiles.ReadKubeconfig(kubeconfig, context);
+        var createHandler = ServerConnector.PrepareHandlers(access, TimeProvider.System, TimeSpan.FromSeconds(10));
+        return (access.Server, createHandler(access));
+    }
+
     public async Task OpenAsync(RunRecord run, CancellationToken stopping)
     {
-        using var http = new HttpClient(_handler, disposeHandler: false) { Timeout = IAttachedTarget.CleanupTime };
+        using var http = new HttpClient(_handler, disposeHandler: false) { Timeout = TimeSpan.FromSeconds(30) };
         string version = await http.GetStringAsync(new Uri($"{_url.AbsoluteUri.TrimEnd('/')}/version"), stopping);
         run.Servers.Add(new ServerRecord(Name, $"Kubernetes {JsonNode.Parse(version)?["gitVersion"]}"));
         run.Note($"The run's objects are in the namespace {_namespace}");
@@ -63,29 +68,13 @@ internal sealed class AttachedApi : IAttachedTarget, IApiServer
         }
     }
 
-    public async Task CloseAsync(RunRecord run)
-    {
-        try
-        {
-            if (_ownsNamespace)
-            {
-                Console.WriteLine($"deleting the namespace {_namespace}");
-                await Polling.UntilAsync("it is gone", RemoveAsync, 2 * IAttachedTarget.CleanupTime);
-                run.Note("That namespace was deleted.");
-            }
-        }
-        catch (TimeoutException failure)
-        {
-            throw new IOException(
-                $"the namespace {_namespace} is left ({failure.Message}). Unless it is terminating, remove it with: "
-                + $"kubectl delete namespace {_namespace}",
-                failure);
-        }
-        finally
-        {
-            _handler.Dispose();
-        }
-    }
+    public Leftovers? FindLeftovers() => !_ownsNamespace ? null : new(
+        $"the namespace {_namespace}",
+        RemoveAsync,
+        "That namespace was deleted.",
+        $"Unless it is terminating, remove it with: kubectl delete namespace {_namespace}");
+
+    public void Disconnect() => _handler.Dispose();
 
     public async Task<bool> ServesAsync(int member) =>
         await Polling.TryAsync(timeout => Api.FindAsync<Namespace>("", _namespace, timeout)) is not null;
@@ -95,8 +84,8 @@ internal sealed class AttachedApi : IAttachedTarget, IApiServer
     public IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock) =>
         options.Commands.Select(fault => fault.RecipeFor([_url]));
 
-    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) =>
-        new ObjectWorkload(options, [this], clock, _namespace);
+    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock, Stretch stretch) =>
+        new ObjectWorkload(options, [this], clock, _namespace, stretch.Number);
 
     public Task<Measurement> MeasureAsync(WorkloadPlan plan, SessionOptions options) =>
         (_load ??= new ObjectLoad(Api, _namespace, Budget!)).MeasureAsync(plan, options);

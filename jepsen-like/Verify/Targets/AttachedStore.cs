@@ -25,6 +25,7 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
     private readonly OwnLeases _leases = new();
     private bool _ownsPrefix;
     private bool _isFilled;
+    private int _removals;
 
     public string Name => urls[0].Authority;
 
@@ -63,30 +64,14 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
         await _members[0].RequireAsync(Traffic.DeleteAt("began", _members[0].Require(first).Revision), Timeout);
     }
 
-    public async Task CloseAsync(RunRecord run)
-    {
-        try
-        {
-            if (_ownsPrefix)
-            {
-                int turn = 0;
-                await Polling.UntilAsync(
-                    "they are gone", _ => RemoveAsync(_members[turn++ % _members.Length]), IAttachedTarget.CleanupTime);
-                run.Note("Its keys and leases were removed. Their revisions stay until the store is next compacted.");
-            }
-        }
-        catch (TimeoutException failure)
-        {
-            throw new IOException(
-                $"keys may be left under {access.Prefix} ({failure.Message}). Remove them with: etcdctl del --prefix "
-                + $"'{access.Prefix}'. Up to {_leases.Open.Count} leases are left, and expire within an hour",
-                failure);
-        }
-        finally
-        {
-            Array.ForEach(_members, static member => member.Dispose());
-        }
-    }
+    public Leftovers? FindLeftovers() => !_ownsPrefix ? null : new(
+        $"the keys under {access.Prefix}",
+        _ => RemoveAsync(_members[_removals++ % _members.Length]),
+        "Its keys and leases were removed. Their revisions stay until the store is next compacted.",
+        $"Remove them with: etcdctl del --prefix '{access.Prefix}'. Up to {_leases.Open.Count} leases are left, and "
+        + "expire within an hour");
+
+    public void Disconnect() => Array.ForEach(_members, static member => member.Dispose());
 
     public Task<bool> ServesAsync(int member) => _members[member].ServesAsync();
 
@@ -95,8 +80,8 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
     public IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock) =>
         options.Commands.Select(fault => fault.RecipeFor(urls));
 
-    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) =>
-        new StoreWorkload(options, _members, _leases, clock);
+    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock, Stretch stretch) =>
+        new StoreWorkload(options, _members, _leases, clock, stretch);
 
     public async Task<Measurement> MeasureAsync(WorkloadPlan plan, SessionOptions options)
     {

@@ -31,7 +31,7 @@ internal interface ITarget
 
     IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock);
 
-    IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock);
+    IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock, Stretch stretch);
 
     /// <summary>Examines the members once more, after the last fault.</summary>
     Task ExamineAsync() => Task.CompletedTask;
@@ -40,9 +40,6 @@ internal interface ITarget
 /// <summary>A cluster that somebody else runs, and others use meanwhile.</summary>
 internal interface IAttachedTarget : ITarget, ILoadTarget
 {
-    /// <summary>How long cleaning up is retried.</summary>
-    static readonly TimeSpan CleanupTime = TimeSpan.FromSeconds(30);
-
     int DefaultKeys { get; }
 
     /// <summary>Set before it is opened for a benchmark.</summary>
@@ -50,4 +47,38 @@ internal interface IAttachedTarget : ITarget, ILoadTarget
 
     /// <summary>The seed has no part in it, so that two runs never share their keys.</summary>
     static string NewName() => $"keelson-verify-{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
+
+    /// <summary>Null if the run has created nothing.</summary>
+    Leftovers? FindLeftovers();
+
+    void Disconnect();
+
+    async Task ITarget.CloseAsync(RunRecord run)
+    {
+        Leftovers? left = FindLeftovers();
+        try
+        {
+            if (left is not null)
+            {
+                Console.WriteLine($"removing {left.Name}");
+                await Polling.UntilAsync("nothing is left", left.RemoveAsync, TimeSpan.FromMinutes(1));
+                run.Note(left.Removed);
+            }
+        }
+        catch (TimeoutException failure)
+        {
+            throw new IOException($"{left!.Name} may be left ({failure.Message}). {left.Advice}", failure);
+        }
+        finally
+        {
+            Disconnect();
+        }
+    }
 }
+
+/// <summary>What a run has created in somebody else's cluster.</summary>
+/// <param name="RemoveAsync">Makes one attempt, and returns whether nothing is left.</param>
+/// <param name="Removed">The report's note after that.</param>
+/// <param name="Advice">How the user can remove it if the run cannot.</param>
+internal sealed record Leftovers(
+    string Name, Func<CancellationToken, Task<bool>> RemoveAsync, string Removed, string Advice);

@@ -1,4 +1,5 @@
 using Keelson.Bench.Load.Servers;
+using Keelson.Chaos.Checking;
 using Keelson.Chaos.Clients;
 using Keelson.Chaos.Disks;
 using Keelson.Chaos.Faults;
@@ -22,12 +23,20 @@ internal sealed class LaunchedStore(ServerKind kind, ChaosOptions wanted) : ITar
 
     public async Task OpenAsync(RunRecord run, CancellationToken stopping)
     {
-        run.Servers.AddRange(new[] { kind, _possible.OtherServer }.OfType<ServerKind>().Select(ServerRecord.Of));
+        ServerKind[] programs = [.. new[] { kind, _possible.OtherServer }.OfType<ServerKind>()];
+        ServerRecord[] versions = [.. programs.Select(ServerRecord.Of)];
+        run.Servers.AddRange(versions);
+        TightenChecks(programs, versions);
         Console.WriteLine($"starting {_possible.Members} members of {Name}");
-        bool repairs = RandomDiskFaults.Repairs(kind) && RandomDiskFaults.Repairs(_possible.OtherServer ?? kind);
+        bool repairs = programs.All(RandomDiskFaults.Repairs);
         bool isMeasured = _possible.DataMebibytes > 0;
         FaultKind[] ofDisks = [.. FaultPlan.Damage, .. FaultPlan.Delays];
         Keep(_possible.Members >= 3, "three members", [.. ofDisks, .. FaultPlan.Cuts, FaultKind.Replace]);
+        Keep(!isMeasured, "a run without --measure-disks", [.. MemberFaults.Kinds.Except(ofDisks)]);
+        Keep(
+            _possible.Members == 1 || _possible.Aims.Any(static aim => aim != Aim.Majority),
+            "--aim leader or follower",
+            [.. MemberFaults.Kinds.Except(MemberFaults.Overlapping)]);
         Keep(repairs || isMeasured, "a server that repairs itself, or --measure-disks", FaultPlan.Damage);
         Keep(MachineDisk.IsSupported, "root, loop devices and mkfs.ext4", FaultPlan.Delays);
         _possible = _possible with
@@ -48,6 +57,7 @@ internal sealed class LaunchedStore(ServerKind kind, ChaosOptions wanted) : ITar
         {
             if (!isMet && _possible.Faults.Intersect(kinds).ToArray() is [_, ..] dropped)
             {
+                run.LacksNamedFault |= _possible.AreFaultsNamed;
                 run.Note($"{Name} gets no {string.Join(", ", dropped)}: that needs {need}.");
                 _possible = _possible with { Faults = [.. _possible.Faults.Except(kinds)] };
             }
@@ -76,9 +86,32 @@ internal sealed class LaunchedStore(ServerKind kind, ChaosOptions wanted) : ITar
     public IEnumerable<FaultRecipe> ListFaults(ChaosOptions options, RunClock clock) =>
         _bench?.ListFaults() ?? _possible.Faults.Select(new MemberFaults(_cluster!, _possible, clock).RecipeOf);
 
-    /// <summary>Only of <c>keelson store</c> without flags is it known that it never compacts by itself.</summary>
-    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock) => new StoreWorkload(
-        options with { IsOnlyCompactor = kind.Arguments is ["store"] }, Calls, new OwnLeases(), clock);
+    public IChaosWorkload CreateWorkload(ChaosOptions options, RunClock clock, Stretch stretch) =>
+        new StoreWorkload(_possible with { Seed = options.Seed }, Calls, new OwnLeases(), clock, stretch);
 
     public Task ExamineAsync() => _bench?.ReadAllAsync() ?? Task.CompletedTask;
+
+    /// <summary>
+    /// More is demanded of etcd and Keelson, whose ways are known. Other stores may compact by themselves, or skip
+    /// revisions as kine does (Fill in its generic driver).
+    /// </summary>
+    private void TightenChecks(ServerKind[] programs, ServerRecord[] versions)
+    {
+        if (!versions.All(static each => each.Version.StartsWith("etcd Version:", StringComparison.Ordinal)))
+        {
+            return;
+        }
+
+        bool isKeelson = versions.All(static each => each.Version.Contains("Keelson", StringComparison.Ordinal));
+        _possible = _possible with
+        {
+            // The measured disk faults write outside the prefix that the clients watch.
+            IsOnlyWriter = _possible.DataMebibytes == 0,
+            // A flag or a script may turn automatic compaction on.
+            IsOnlyCompactor = programs.All(static each =>
+                (Path.GetFileName(each.Program), each.Arguments)
+                    is (_, ["store"]) or ("dotnet", [_, "store"]) or ("etcd", [])),
+            WatchHeaders = isKeelson ? HeaderRule.NeverFall : HeaderRule.CoverEvents,
+        };
+    }
 }
