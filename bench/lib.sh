@@ -6,8 +6,11 @@ rounds=${ROUNDS:-5}
 seconds=${ROUND_SECONDS:-3}
 only=${ONLY:-}
 report=${REPORT:-.state/bench/$(basename "$0" .sh)-$(date +%Y%m%d-%H%M%S)}
+results=${RESULTS:-bench/results}
 fast_timers="--heartbeat-interval 20 --election-timeout 200"
 failed=()
+# The tool handles Ctrl+C itself, so without this the next part would begin.
+trap 'exit 130' INT
 
 # $1: the path of an etcd. Prints it as NAME=COMMAND.
 etcd_at() { echo "etcd-$("$1" --version | sed -n 's/^etcd Version: //p')=$1"; }
@@ -28,16 +31,40 @@ verify() {
     [ -n "${tool:-}" ] || build_without_analyzers jepsen-like/Verify
     tool=$(output_folder Keelson.Chaos)/Keelson.Chaos.dll
     say "$*"
-    # The tool handles Ctrl+C itself, so without this the next part would begin.
-    trap 'exit 130' INT
     # A violated guarantee, with exit code 1, is a result.
     dotnet "$tool" "$@" "${servers[@]/#/--server=}" --report "$report" || [ $? = 1 ] || failed+=("$*")
 }
 
-compare() { verify bench "$@" --rounds "$rounds" --seconds "$seconds" --results "${RESULTS:-bench/results}"; }
+compare() { verify bench "$@" --rounds "$rounds" --seconds "$seconds" --results "$results"; }
 
 # The tail of puts under the same load. A round is long enough for several new log segments.
 paced() { seconds=12 compare put --rate 1000 --warmup-seconds 1 "$@"; }
+
+# Sets program, and work: a folder that is removed at the end, when all background jobs are stopped too.
+prepare_work() {
+    find_program
+    work=$(mktemp -d)
+    export PATH=$PWD/.peers/bin:$PATH KUBECONFIG=$work/data/admin.kubeconfig
+    trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+}
+
+# $@: flags of keelson up, whose data is in $work/data. Sets server, its process, and address. Its token is "bench".
+start_up() {
+    echo 'bench,bench,1,"system:masters"' >"$work/tokens.csv"
+    : >"$work/up.log"
+    "$program" up --data-dir "$work/data" --api-port 0 --token-auth-file "$work/tokens.csv" "$@" >"$work/up.log" 2>&1 &
+    server=$!
+    until grep -q 'Ctrl+C stops it;' "$work/up.log"; do
+        kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
+        sleep 0.2
+    done
+    address=$(awk '/^ *API server/ { print $3 }' "$work/up.log")
+}
+
+stop_up() { kill "$server" && wait "$server"; }
+
+# The CPU time of that server, in hundredths of a second.
+used() { awk '{ print $14 + $15 }' "/proc/$server/stat"; }
 
 finish() {
     [ "${#failed[@]}" = 0 ] || fail "${#failed[@]} parts failed:$(printf '\n    %s' "${failed[@]}")"

@@ -4,10 +4,7 @@
 source "$(dirname "$0")/../lib.sh"
 
 count=${COUNT:-1000}
-find_program
-work=$(mktemp -d)
-export PATH=$PWD/.peers/bin:$PATH KUBECONFIG=$work/admin.kubeconfig
-trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work"' EXIT
+prepare_work
 
 # Each has 200 described fields and 30 kB. No part of one but the single values is equal to a part of another.
 definitions() {
@@ -48,20 +45,7 @@ waits() {
             what, all[int(NR / 2)], all[int(NR * 0.99)], all[NR] }'
 }
 
-start() {
-    : >"$work/up.log"
-    "$program" up --data-dir "$work" --api-port 0 --token-auth-file "$work/tokens.csv" "$@" >"$work/up.log" 2>&1 &
-    server=$!
-    until grep -q 'Ctrl+C' "$work/up.log"; do
-        kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
-        sleep 0.2
-    done
-}
-
-echo 'bench,bench,1,"system:masters"' >"$work/tokens.csv"
-start "$@"
-
-address=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
+start_up "$@"
 definitions >"$work/definitions.json"
 ask "$work/idle" &
 before=$(memory)
@@ -79,6 +63,6 @@ TIMEFORMAT="kubectl's discovery without a cache: %R s"
 time kubectl --cache-dir "$work/cache" api-resources >/dev/null
 
 # Any writes of this size fill the buffers of recent events and values, which have a limit. A start empties them.
-kill "$server" && wait "$server"
-start "$@"
+stop_up
+start_up "$@"
 echo "memory after a restart: $(memory) MB"

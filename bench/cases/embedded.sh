@@ -7,7 +7,7 @@ build_without_analyzers bench/Embedded
 program=artifacts/bin/Keelson.Bench.Embedded/release
 say "compiling the store ahead of time, as in its package"
 eng/ready-to-run.sh "$program"
-arguments=(--rounds "${ROUNDS:-5}")
+arguments=(--rounds "$rounds" --results "$results")
 for word in $only; do
     arguments+=(--case "$word")
 done

@@ -6,9 +6,8 @@ find_program
 [ -n "${KEELSON_OWN_NETWORK:-}" ] || KEELSON_OWN_NETWORK=1 exec unshare --net "$0" "$@"
 
 count=${SERVICES:-10000}
-work=$(mktemp -d)
-export PATH=$PWD/.peers/bin:$PATH KUBECONFIG=$work/admin.kubeconfig
-trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work"' EXIT
+[ "$count" -gt 20 ] || fail "expected more than 20 SERVICES, since the first 20 are changed, but found $count"
+prepare_work
 
 # Every endpoint is a server at one of these addresses, which answers with its name.
 declare -A backends=([first]=192.0.2.1 [second]=192.0.2.2 [third]=192.0.2.3)
@@ -86,7 +85,7 @@ measure() {
     kill "$proxy" && wait "$proxy" || true
 }
 
-"$program" up --data-dir "$work" --simulated-nodes 0 --disable-controllers >"$work/up.log" 2>&1 &
+start_up --simulated-nodes 0 --disable-controllers
 until kubectl get service kubernetes >/dev/null 2>&1; do sleep 0.2; done
 say "creating $count services with two endpoints each"
 {

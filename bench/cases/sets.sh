@@ -4,13 +4,7 @@
 source "$(dirname "$0")/../lib.sh"
 
 nodes=${NODES:-1000}
-find_program
-work=$(mktemp -d)
-export PATH=$PWD/.peers/bin:$PATH KUBECONFIG=$work/admin.kubeconfig
-trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work"' EXIT
-
-# In hundredths of a second.
-used() { awk '{ print $14 + $15 }' "/proc/$server/stat"; }
+prepare_work
 
 # $1: the kind, $2: how many, $3: more fields of the spec.
 sets() {
@@ -47,21 +41,12 @@ idle() {
     awk -v used=$(($(used) - before)) -v what="$1" 'BEGIN { printf "idle, %s: %.1f %% of a core\n", what, used / 30 }'
 }
 
-start() {
-    "$program" up --data-dir "$work" --api-port 0 --simulated-nodes "$1" >"$work/up.log" 2>&1 &
-    server=$!
-    until grep -q ^ready "$work/up.log"; do
-        kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
-        sleep 0.2
-    done
-}
-
-start 3
+start_up --simulated-nodes 3
 idle "3 nodes"
-kill "$server" && wait "$server" && rm "$work/up.log"
-start "$nodes"
+stop_up
+start_up --simulated-nodes "$nodes"
 idle "$nodes nodes"
-daemons=$((nodes / 10 < 100 ? nodes / 10 : 100))
+daemons=$((nodes < 1000 ? (nodes + 9) / 10 : 100))
 measure StatefulSet "$nodes" $((3 * nodes)) readyReplicas '"replicas":3,'
 measure DaemonSet "$daemons" $((daemons * nodes)) numberReady ''
 idle "with these pods"

@@ -3,9 +3,7 @@
 # ROUNDS=5 KUBERNETES=folder (with etcd and kube-apiserver)
 source "$(dirname "$0")/../lib.sh"
 
-find_program
-work=$(mktemp -d)
-trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
+prepare_work
 folders=("$("$program" envtest --assets-dir "$work/keelson" 2>/dev/null)" ${KUBERNETES:+"$KUBERNETES"})
 store=http://127.0.0.1:23790 api=https://127.0.0.1:26443
 

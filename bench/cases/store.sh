@@ -8,5 +8,11 @@ compare memory
 servers+=("$old_etcd")
 compare get put
 compare curve --warmup-seconds 1
-verify chaos --seed 1 --fault Kill Pause Isolate Mute CutLink --aim leader
+faults=(Kill Pause)
+if unshare --net ip link add probe type bridge 2>/dev/null; then
+    faults+=(Isolate Mute CutLink)
+else
+    warn "no links are cut: that needs root and ip"
+fi
+verify chaos --seed 1 --fault "${faults[@]}" --aim leader
 finish
