@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Keelson.Client.Caches;
 using Keelson.Objects.CoreV1;
 
@@ -6,6 +7,8 @@ namespace Keelson.Bench.Scheduler;
 /// <summary>Counts pods that have got a node.</summary>
 internal sealed class BoundPods : IObjectHandler<Pod>
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
     private int _count;
 
     public void Added(Pod value) => Count(value, before: null);
@@ -18,9 +21,18 @@ internal sealed class BoundPods : IObjectHandler<Pod>
 
     public async Task WaitAsync(int count)
     {
-        while (Volatile.Read(ref _count) < count)
+        var idle = Stopwatch.StartNew();
+        while (Volatile.Read(ref _count) is var bound && bound < count)
         {
             await Task.Delay(5);
+            if (Volatile.Read(ref _count) > bound)
+            {
+                idle.Restart();
+            }
+            else if (idle.Elapsed > Patience)
+            {
+                throw new TimeoutException($"expected {count} pods with a node, but it stays at {bound}: raise NODES");
+            }
         }
     }
 
