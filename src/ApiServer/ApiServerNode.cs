@@ -52,6 +52,7 @@ public sealed class ApiServerNode : IAsyncDisposable
             StreamsPerConnectionMax = StreamsPerConnectionMax,
             ResponseHeaderEncoding = Encoding.UTF8,
             UnsentAnswers = options.UnsentAnswers,
+            UsesSpareSocketThreads = true,
         });
         KubeconfigPath = Path.Combine(Path.GetFullPath(options.DataDirectory), "admin.kubeconfig");
     }

@@ -111,7 +111,7 @@ internal sealed class TestApiServer : IAsyncDisposable
     };
 
     /// <summary>Opens a raw connection as administrator, for malformed requests.</summary>
-    public async Task<Stream> ConnectAsync()
+    public async Task<Stream> ConnectAsync(bool isHttp2 = false)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(IPAddress.Loopback, Admin.BaseAddress!.Port);
@@ -119,6 +119,7 @@ internal sealed class TestApiServer : IAsyncDisposable
         await connection.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
         {
             TargetHost = Admin.BaseAddress.Host,
+            ApplicationProtocols = isHttp2 ? [SslApplicationProtocol.Http2] : null,
             ClientCertificates = [Certificates.LoadAdmin()],
             RemoteCertificateValidationCallback = IsOurs,
         });

@@ -85,6 +85,26 @@ internal sealed class ApiApplication(
         {
             Audit?.End(context, hasFailed);
         }
+
+        if (!response.HasStarted && HttpProtocol.IsHttp2(context.Request.Protocol))
+        {
+            await CompleteAsync(context);
+        }
+    }
+
+    /// <summary>Sends a response that was not flushed. A client that does not take it cannot keep its stream.</summary>
+    private async Task CompleteAsync(HttpContext context)
+    {
+        Task sending = context.Response.CompleteAsync();
+        try
+        {
+            await sending.WaitAsync(RequestTimeout, Time);
+        }
+        catch (TimeoutException)
+        {
+            context.Abort();
+            await sending;
+        }
     }
 
     private static async Task FailAsync(HttpContext context, StatusError error)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Compression;
 using Keelson.ApiServer.Requests;
 using Microsoft.AspNetCore.Http;
@@ -8,6 +9,9 @@ namespace Keelson.ApiServer.Serializers;
 /// <summary>A response that is complete in memory.</summary>
 internal sealed class DocumentResponse : Response
 {
+    /// <summary>The content of one TLS record.</summary>
+    private const int SmallBytesMax = 16 << 10;
+
     private readonly ReadOnlyMemory<byte> _content;
     private readonly PooledBuffer? _owned;
 
@@ -84,11 +88,26 @@ internal sealed class DocumentResponse : Response
             response.ContentLength = _content.Length;
             if (!HttpMethods.IsHead(http.Request.Method))
             {
-                await response.BodyWriter.WriteAsync(_content, cancellation);
+                await WriteAsync(http, cancellation);
             }
         }
 
         _owned?.Release();
+    }
+
+    /// <summary>
+    /// HTTP/2 ends a response with a frame of its own. A small document is not flushed, so that it leaves together with
+    /// that frame when the request ends: in one TLS record and one system call instead of two.
+    /// </summary>
+    private async ValueTask WriteAsync(HttpContext http, CancellationToken cancellation)
+    {
+        if (_content.Length <= SmallBytesMax && HttpProtocol.IsHttp2(http.Request.Protocol))
+        {
+            http.Response.BodyWriter.Write(_content.Span);
+            return;
+        }
+
+        await http.Response.BodyWriter.WriteAsync(_content, cancellation);
     }
 
     private async Task CompressAsync(HttpContext http, CancellationToken cancellation)

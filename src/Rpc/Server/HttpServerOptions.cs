@@ -61,7 +61,13 @@ public record HttpServerOptions
 
     /// <summary>
     /// Whether most calls run on the thread that reads them, as gRPC's do. Such a server reads TLS on our own socket
-    /// threads and gathers its sends. For one whose requests all go to the thread pool, that only adds a wake-up.
+    /// threads and gathers its sends.
     /// </summary>
     internal virtual bool HasBriefCalls => false;
+
+    /// <summary>
+    /// Whether a request of any length may run on the socket thread that has read it, once the connection waits again.
+    /// That saves the wake-ups of three threads. If no socket thread is spare, the request goes to the thread pool.
+    /// </summary>
+    internal bool UsesSpareSocketThreads { get; init; }
 }

@@ -25,7 +25,8 @@ internal static class TlsConnection
     {
         HttpServerOptions options = protocols.Options;
         var own = (SocketConnection)connection.Features.GetRequiredFeature<IConnectionSocketFeature>();
-        NetworkStream encrypted = options.HasBriefCalls ? own.OpenStream() : new NetworkStream(own.Socket);
+        NetworkStream encrypted =
+            options.HasBriefCalls || options.UsesSpareSocketThreads ? own.OpenStream() : new NetworkStream(own.Socket);
         await using var stream = new SslStream(encrypted, leaveInnerStreamOpen: false);
         try
         {

@@ -186,7 +186,7 @@ internal sealed partial class Http2Connection
                 Sender.ExpectResponse(stream);
                 stream.Execute();
             }
-            else
+            else if (!Options.UsesSpareSocketThreads || !PolledStream.TryDefer(stream))
             {
                 ThreadPool.UnsafeQueueUserWorkItem(stream, preferLocal: false);
             }
