@@ -23,6 +23,19 @@ public static class ObjectJson
     internal static ApiDocument ReadOwn(KindDescription kind, ReadOnlySpan<byte> json) =>
         JsonDocumentReader.ReadOwn(json, kind.ReadJson, skipsDetails: false);
 
+    /// <summary>Reads such an object for a caller that does not change it.</summary>
+    /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
+    internal static ApiDocument ReadOwn(KindDescription kind, ReadOnlySpan<byte> json, CacheDecoding cache)
+    {
+        return JsonDocumentReader.ReadOwn(json, ReadObject, skipsDetails: false);
+
+        ApiDocument ReadObject(ref JsonObjectReader reader)
+        {
+            reader.DecodeFor(cache);
+            return kind.ReadJson(ref reader);
+        }
+    }
+
     /// <summary>Reads only what table columns show of such an object.</summary>
     /// <inheritdoc cref="ReadList(KindDescription, ReadOnlySpan{byte})" path="/exception"/>
     internal static ApiDocument ReadForTable(KindDescription kind, ReadOnlySpan<byte> json) =>

@@ -78,8 +78,10 @@ public static class ObjectProtobuf
     /// <param name="kind">The object's kind.</param>
     /// <param name="json">As <see cref="ObjectJson.Write"/> writes it, or known to decode.</param>
     /// <param name="version">The resourceVersion, if the JSON lacks it.</param>
+    /// <param name="recent">What earlier calls have converted; may be null.</param>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
-    internal static void Convert(ProtoBuffer output, KindDescription kind, ReadOnlySpan<byte> json, long version = 0)
+    internal static void Convert(
+        ProtoBuffer output, KindDescription kind, ReadOnlySpan<byte> json, long version = 0, RecentParts? recent = null)
     {
         if (kind.HasJsonByHand)
         {
@@ -93,15 +95,16 @@ public static class ObjectProtobuf
             return;
         }
 
-        Convert(output, kind.Table, json, version);
+        Convert(output, kind.Table, json, version, recent);
     }
 
     /// <summary>Converts JSON to protobuf for a part of an object.</summary>
-    internal static void Convert(ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json, long version = 0)
+    internal static void Convert(
+        ProtoBuffer output, TypeTable type, ReadOnlySpan<byte> json, long version = 0, RecentParts? recent = null)
     {
         try
         {
-            MessageConversion.Write(output, type.Message, json, version);
+            MessageConversion.Write(output, type.Message, json, version, recent);
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {

@@ -8,17 +8,38 @@ namespace Keelson.Objects;
 public static class PodObjects
 {
     /// <summary>Names may come more than once.</summary>
-    public static IEnumerable<string> SecretsOf(PodSpec spec) =>
-        (spec.ImagePullSecrets ?? []).Select(static reference => reference.Name)
-            .Concat(VariablesOf(spec).SelectMany(static entry => SecretsIn(entry.From, entry.Env)))
-            .Concat((spec.Volumes ?? []).SelectMany(SecretsIn))
-            .Where(static name => name?.Length > 0)!;
+    public static IEnumerable<string> SecretsOf(PodSpec spec)
+    {
+        List<string> names = [];
+        spec.ImagePullSecrets?.ForEach(reference => Add(names, reference.Name));
+        foreach ((List<EnvFromSource>? sources, List<EnvVar>? variables) in VariablesOf(spec))
+        {
+            sources?.ForEach(source => Add(names, source.SecretRef?.Name));
+            variables?.ForEach(variable => Add(names, variable.ValueFrom?.SecretKeyRef?.Name));
+        }
+
+        spec.Volumes?.ForEach(volume => AddSecrets(names, volume));
+        return names;
+    }
 
     /// <inheritdoc cref="SecretsOf"/>
-    public static IEnumerable<string> ConfigMapsOf(PodSpec spec) =>
-        VariablesOf(spec).SelectMany(static entry => ConfigMapsIn(entry.From, entry.Env))
-            .Concat((spec.Volumes ?? []).SelectMany(ConfigMapsIn))
-            .Where(static name => name?.Length > 0)!;
+    public static IEnumerable<string> ConfigMapsOf(PodSpec spec)
+    {
+        List<string> names = [];
+        foreach ((List<EnvFromSource>? sources, List<EnvVar>? variables) in VariablesOf(spec))
+        {
+            sources?.ForEach(source => Add(names, source.ConfigMapRef?.Name));
+            variables?.ForEach(variable => Add(names, variable.ValueFrom?.ConfigMapKeyRef?.Name));
+        }
+
+        foreach (Volume volume in spec.Volumes ?? [])
+        {
+            Add(names, volume.ConfigMap?.Name);
+            volume.Projected?.Sources?.ForEach(source => Add(names, source.ConfigMap?.Name));
+        }
+
+        return names;
+    }
 
     /// <summary>The names of persistent volume claims, those that belong to the pod included.</summary>
     public static IEnumerable<string> VolumeClaimsOf(Pod pod) => (pod.Spec.Volumes ?? []).Select(volume =>
@@ -50,35 +71,35 @@ public static class PodObjects
         _ => null,
     };
 
-    private static IEnumerable<(List<EnvFromSource>? From, List<EnvVar>? Env)> VariablesOf(PodSpec spec) =>
-        (spec.InitContainers ?? []).Concat(spec.Containers ?? [])
-            .Select(static container => (container.EnvFrom, container.Env))
-            .Concat((spec.EphemeralContainers ?? []).Select(static container => (container.EnvFrom, container.Env)));
+    private static List<(List<EnvFromSource>? From, List<EnvVar>? Env)> VariablesOf(PodSpec spec)
+    {
+        List<(List<EnvFromSource>?, List<EnvVar>?)> all = [];
+        spec.InitContainers?.ForEach(container => all.Add((container.EnvFrom, container.Env)));
+        spec.Containers?.ForEach(container => all.Add((container.EnvFrom, container.Env)));
+        spec.EphemeralContainers?.ForEach(container => all.Add((container.EnvFrom, container.Env)));
+        return all;
+    }
 
-    private static IEnumerable<string?> SecretsIn(List<EnvFromSource>? from, List<EnvVar>? variables) =>
-        (from ?? []).Select(static source => source.SecretRef?.Name)
-            .Concat((variables ?? []).Select(static variable => variable.ValueFrom?.SecretKeyRef?.Name));
+    private static void AddSecrets(List<string> names, Volume volume)
+    {
+        Add(names, volume.Secret?.SecretName);
+        Add(names, volume.AzureFile?.SecretName);
+        Add(names, volume.Cephfs?.SecretRef?.Name);
+        Add(names, volume.Cinder?.SecretRef?.Name);
+        Add(names, volume.Csi?.NodePublishSecretRef?.Name);
+        Add(names, volume.FlexVolume?.SecretRef?.Name);
+        Add(names, volume.Iscsi?.SecretRef?.Name);
+        Add(names, volume.Rbd?.SecretRef?.Name);
+        Add(names, volume.ScaleIO?.SecretRef?.Name);
+        Add(names, volume.Storageos?.SecretRef?.Name);
+        volume.Projected?.Sources?.ForEach(source => Add(names, source.Secret?.Name));
+    }
 
-    private static IEnumerable<string?> ConfigMapsIn(List<EnvFromSource>? from, List<EnvVar>? variables) =>
-        (from ?? []).Select(static source => source.ConfigMapRef?.Name)
-            .Concat((variables ?? []).Select(static variable => variable.ValueFrom?.ConfigMapKeyRef?.Name));
-
-    private static IEnumerable<string?> SecretsIn(Volume volume) =>
-    [
-        volume.Secret?.SecretName,
-        volume.AzureFile?.SecretName,
-        volume.Cephfs?.SecretRef?.Name,
-        volume.Cinder?.SecretRef?.Name,
-        volume.Csi?.NodePublishSecretRef?.Name,
-        volume.FlexVolume?.SecretRef?.Name,
-        volume.Iscsi?.SecretRef?.Name,
-        volume.Rbd?.SecretRef?.Name,
-        volume.ScaleIO?.SecretRef?.Name,
-        volume.Storageos?.SecretRef?.Name,
-        .. (volume.Projected?.Sources ?? []).Select(static projection => projection.Secret?.Name),
-    ];
-
-    private static IEnumerable<string?> ConfigMapsIn(Volume volume) =>
-        [volume.ConfigMap?.Name, .. (volume.Projected?.Sources ?? [])
-            .Select(static projection => projection.ConfigMap?.Name)];
+    private static void Add(List<string> names, string? name)
+    {
+        if (name is { Length: > 0 })
+        {
+            names.Add(name);
+        }
+    }
 }

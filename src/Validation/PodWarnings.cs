@@ -54,12 +54,7 @@ public static class PodWarnings
             ? [$"{field.Child("terminationGracePeriodSeconds")}: must be >= 0; negative values are invalid and will be "
                 + "treated as 1"]
             : Array.Empty<string>(),
-        .. OfAffinity(spec.Affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
-            spec.Affinity?.PodAffinity?.PreferredDuringSchedulingIgnoredDuringExecution,
-            field.Child("affinity").Child("podAffinity")),
-        .. OfAffinity(spec.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
-            spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution,
-            field.Child("affinity").Child("podAntiAffinity")),
+        .. spec.Affinity is { } affinity ? OfPods(affinity, field.Child("affinity")) : [],
         .. AddressWarnings.Of(spec.DnsConfig?.Nameservers, field.Child("dnsConfig").Child("nameservers")),
         .. (spec.HostAliases ?? []).SelectMany(
             (alias, index) => AddressWarnings.Of(alias.Ip, field.Child("hostAliases").At(index).Child("ip"))),
@@ -99,13 +94,18 @@ public static class PodWarnings
 
     private static IEnumerable<string> OfNodes(NodeAffinity? affinity, FieldPath field)
     {
+        if (affinity is null)
+        {
+            return [];
+        }
+
         FieldPath required = field.Child("requiredDuringSchedulingIgnoredDuringExecution").Child("nodeSelectorTerms");
         FieldPath preferred = field.Child("preferredDuringSchedulingIgnoredDuringExecution");
         return
         [
-            .. (affinity?.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? []).SelectMany(
+            .. (affinity.RequiredDuringSchedulingIgnoredDuringExecution?.NodeSelectorTerms ?? []).SelectMany(
                 (term, index) => NodeLabelWarnings.Of(term, false, required.At(index))),
-            .. (affinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? []).SelectMany(
+            .. (affinity.PreferredDuringSchedulingIgnoredDuringExecution ?? []).SelectMany(
                 (term, index) => NodeLabelWarnings.Of(
                     term.Preference, true, preferred.At(index).Child("preference"))),
         ];
@@ -114,6 +114,11 @@ public static class PodWarnings
     /// <summary>Duplicate hosts and secrets.</summary>
     private static IEnumerable<string> OfNames(PodSpec spec, FieldPath field)
     {
+        if (spec is { HostAliases: null, ImagePullSecrets: null })
+        {
+            return [];
+        }
+
         List<string> hosts = (spec.HostAliases ?? []).ConvertAll(static alias => alias.Ip);
         List<string> secrets = (spec.ImagePullSecrets ?? []).ConvertAll(static secret => secret.Name);
         return
@@ -134,6 +139,16 @@ public static class PodWarnings
         HashSet<string> seen = new(StringComparer.Ordinal);
         return [.. Enumerable.Range(0, names.Count).Where(index => !seen.Add(names[index]))];
     }
+
+    private static IEnumerable<string> OfPods(Affinity affinity, FieldPath field) =>
+    [
+        .. OfAffinity(affinity.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+            affinity.PodAffinity?.PreferredDuringSchedulingIgnoredDuringExecution,
+            field.Child("podAffinity")),
+        .. OfAffinity(affinity.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+            affinity.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution,
+            field.Child("podAntiAffinity")),
+    ];
 
     private static IEnumerable<string> OfAffinity(
         List<PodAffinityTerm>? required, List<WeightedPodAffinityTerm>? preferred, FieldPath field)

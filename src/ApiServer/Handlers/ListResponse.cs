@@ -70,16 +70,19 @@ internal sealed class ListResponse : Response
             }
         }
 
-        Serializer.EndList(_content, Cursor.BuildMetadata());
-        _content.Write(Serializer.Terminator);
+        PooledBuffer[] pieces = [_content, .. Serializer.EndListInPieces(_content, Cursor.BuildMetadata())];
+        pieces[^1].Write(Serializer.Terminator);
         if (!http.Response.HasStarted)
         {
             http.Response.ContentType = Serializer.ContentType;
-            http.Response.ContentLength = _content.Length;
+            http.Response.ContentLength = pieces.Sum(static piece => (long)piece.Length);
         }
 
-        await http.Response.BodyWriter.WriteAsync(_content.WrittenMemory, cancellation);
-        _content.Release();
+        foreach (PooledBuffer piece in pieces)
+        {
+            await http.Response.BodyWriter.WriteAsync(piece.WrittenMemory, cancellation);
+            piece.Release();
+        }
     }
 
     /// <summary>False if the client has gone: the writer learns that before the token is cancelled.</summary>

@@ -19,8 +19,14 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
     private const int EventObjectField = 2;
     private const int RawField = 1;
 
-    private readonly ProtoBuffer _items = new();
+    /// <summary>A list is buffered in pieces, because one buffer would be copied each time that it grows.</summary>
+    private const int PieceBytes = 256 << 10;
+
     private readonly ProtoBuffer _document = new();
+    private ProtoBuffer _items = new();
+
+    /// <summary>The full pieces that precede <see cref="_items"/>.</summary>
+    private List<PooledBuffer>? _pieces;
     private TypeMeta _listType;
     private ListMode _mode;
     private Serializer? _activeFallback;
@@ -44,7 +50,7 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
     public override string? SharedFormat => source is ObjectMessages ? MediaRange.Protobuf : null;
 
-    public override long BufferedBytes => _items.Length;
+    public override long BufferedBytes => _items.Length + (_pieces?.Sum(static piece => (long)piece.Length) ?? 0);
 
     public override bool IsStreamed => _mode == ListMode.Streaming;
 
@@ -52,7 +58,9 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
     {
         _activeFallback = Fallback;
         _mode = Fallback is null ? ListMode.Measuring : ListMode.Streaming;
-        _measured = _items.Length;
+        _measured = BufferedBytes;
+        _pieces?.ForEach(static piece => piece.Release());
+        _pieces = null;
         _items.Release();
     }
 
@@ -88,22 +96,44 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
         // Encoded apart, so that an object that fails leaves nothing in the list.
         _document.Clear();
         source.Write(_document, value);
+        if (_items.Length > 0 && _items.Length + _document.Length + (2 * ProtoSize.VarintBytesMax) > PieceBytes)
+        {
+            (_pieces ??= []).Add(_items);
+            _items = new ProtoBuffer();
+            _items.GetSpan(PieceBytes);
+        }
+
         _items.Message(ListItemField, _document.Written);
         Drain(output);
     }
 
     public override void EndList(PooledBuffer output, ListMetadata facts)
     {
+        foreach (PooledBuffer piece in EndListInPieces(output, facts))
+        {
+            Copy(piece.Written, output);
+            piece.Release();
+        }
+    }
+
+    public override IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts)
+    {
         if (_activeFallback is not null)
         {
-            _activeFallback.EndList(output, facts);
-            return;
+            return _activeFallback.EndListInPieces(output, facts);
         }
 
+        PooledBuffer[] rest = [];
         ListMeta.WriteProto(_items, ListMetadataField, facts.ToMetadata());
         Drain(output);
         switch (_mode)
         {
+            case ListMode.Buffering when _pieces is not null:
+                ProtobufDocument.Begin(output, _listType, BufferedBytes);
+                ProtobufDocument.End(_items);
+                rest = [.. _pieces, _items];
+                (_pieces, _items) = (null, new ProtoBuffer());
+                break;
             case ListMode.Buffering:
                 ProtobufDocument.Write(output, _listType, _items.Written);
                 break;
@@ -119,6 +149,7 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
         _items.Release();
         _document.Release();
+        return rest;
     }
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value)

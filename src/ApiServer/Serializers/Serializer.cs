@@ -56,6 +56,16 @@ internal abstract class Serializer
 
     public abstract void EndList(PooledBuffer output, ListMetadata facts);
 
+    /// <summary>
+    /// Like <see cref="EndList"/>, but may hand over what it has buffered instead of copying it. The pieces follow the
+    /// output, and the caller releases them.
+    /// </summary>
+    public virtual IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts)
+    {
+        EndList(output, facts);
+        return [];
+    }
+
     /// <param name="type">"ADDED", "MODIFIED" or "DELETED".</param>
     /// <param name="value">The object, with the event's revision.</param>
     public abstract void WriteEvent(PooledBuffer output, string type, in StoredObject value);

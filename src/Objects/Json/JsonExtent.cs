@@ -1,16 +1,18 @@
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Text.Json;
 
 namespace Keelson.Objects.Json;
 
 /// <summary>
-/// Finds the end of an object or array by counting brackets outside strings, sixteen bytes at a time. That is ten times
+/// Finds the end of an object or array by counting brackets outside strings, 64 bytes at a time. That is ten times
 /// as fast as reading tokens, but checks nothing: it is for JSON that was checked before it was stored.
 /// </summary>
 internal static class JsonExtent
 {
-    private const int BlockBytes = 16;
+    private const int BlockBytes = 64;
 
     /// <summary>The only bit in which square and curly brackets differ.</summary>
     private const byte Curly = 0x20;
@@ -23,21 +25,28 @@ internal static class JsonExtent
     /// <summary>The length of an object or array; 0 if its bracket is not closed.</summary>
     public static int FindLength(ReadOnlySpan<byte> json)
     {
-        (int depth, uint escaped, uint inString) = (0, 0, 0);
+        Span<byte> padded = stackalloc byte[BlockBytes];
+        (int depth, ulong escapesNext, ulong inString) = (0, 0, 0);
         for (int start = 0; start < json.Length; start += BlockBytes)
         {
-            Vector128<byte> block = Load(json[start..]);
-            escaped = FindEscaped(Find(block, '\\'), escaped >> BlockBytes);
-            inString = FindStrings((Find(block, '"') & ~escaped) ^ ((inString >> (BlockBytes - 1)) & 1));
-            block |= Vector128.Create(Curly);
-            (uint opening, uint closing) = (Find(block, '{') & ~inString, Find(block, '}') & ~inString);
+            scoped ReadOnlySpan<byte> block = json[start..];
+            if (block.Length < BlockBytes)
+            {
+                padded.Clear();
+                block.CopyTo(padded);
+                block = padded;
+            }
+
+            ulong escaped = FindEscaped(Find(block, '\\'), ref escapesNext);
+            inString = FindStrings((Find(block, '"') & ~escaped) ^ (inString >> (BlockBytes - 1)));
+            (ulong opening, ulong closing) = (Find(block, '{', Curly) & ~inString, Find(block, '}', Curly) & ~inString);
             if (BitOperations.PopCount(closing) < depth)
             {
                 depth += BitOperations.PopCount(opening) - BitOperations.PopCount(closing);
                 continue;
             }
 
-            for (uint left = opening | closing; left != 0; left &= left - 1)
+            for (ulong left = opening | closing; left != 0; left &= left - 1)
             {
                 int index = BitOperations.TrailingZeroCount(left);
                 depth += ((opening >> index) & 1) != 0 ? 1 : -1;
@@ -71,39 +80,42 @@ internal static class JsonExtent
         reader.Read();
     }
 
-    private static Vector128<byte> Load(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= BlockBytes ? Vector128.Create(bytes) : LoadLast(bytes);
-
-    private static Vector128<byte> LoadLast(ReadOnlySpan<byte> bytes)
+    /// <summary>A bit for each byte that is this character, once the ignored bit is set.</summary>
+    /// <remarks>Wider vectors are not used, because the native program is compiled for any processor.</remarks>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong Find(ReadOnlySpan<byte> block, char character, byte ignored = 0)
     {
-        Span<byte> padded = stackalloc byte[BlockBytes];
-        padded.Clear();
-        bytes.CopyTo(padded);
-        return Vector128.Create<byte>(padded);
+        ReadOnlySpan<Vector128<byte>> parts = MemoryMarshal.Cast<byte, Vector128<byte>>(block[..BlockBytes]);
+        (Vector128<byte> wanted, Vector128<byte> bit) = (Vector128.Create((byte)character), Vector128.Create(ignored));
+        return Vector128.Equals(parts[0] | bit, wanted).ExtractMostSignificantBits()
+            | ((ulong)Vector128.Equals(parts[1] | bit, wanted).ExtractMostSignificantBits() << 16)
+            | ((ulong)Vector128.Equals(parts[2] | bit, wanted).ExtractMostSignificantBits() << 32)
+            | ((ulong)Vector128.Equals(parts[3] | bit, wanted).ExtractMostSignificantBits() << 48);
     }
 
-    /// <summary>A bit for each byte that is this character.</summary>
-    private static uint Find(Vector128<byte> block, char character) =>
-        Vector128.Equals(block, Vector128.Create((byte)character)).ExtractMostSignificantBits();
-
-    /// <summary>A bit for each byte that a backslash escapes; the first of the next block may be one.</summary>
-    private static uint FindEscaped(uint backslashes, uint escaped)
+    /// <summary>A bit for each byte that a backslash escapes.</summary>
+    /// <param name="escapesNext">1 if a block escapes the first byte of the next: the previous, then this one.</param>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static ulong FindEscaped(ulong backslashes, ref ulong escapesNext)
     {
-        while ((backslashes &= ~escaped) != 0)
+        ulong escaped = escapesNext;
+        for (ulong left = backslashes; (left &= ~escaped) != 0; left &= left - 1)
         {
-            escaped |= 2u << BitOperations.TrailingZeroCount(backslashes);
-            backslashes &= backslashes - 1;
+            escaped |= 2UL << BitOperations.TrailingZeroCount(left);
         }
 
+        escapesNext = (backslashes & ~escaped) >> (BlockBytes - 1);
         return escaped;
     }
 
     /// <summary>A bit for each byte with an odd number of quotes up to it.</summary>
-    private static uint FindStrings(uint quotes)
+    private static ulong FindStrings(ulong quotes)
     {
         quotes ^= quotes << 1;
         quotes ^= quotes << 2;
         quotes ^= quotes << 4;
-        return quotes ^ (quotes << 8);
+        quotes ^= quotes << 8;
+        quotes ^= quotes << 16;
+        return quotes ^ (quotes << 32);
     }
 }

@@ -14,6 +14,12 @@ internal ref struct JsonScanner(ReadOnlySpan<byte> json)
     private readonly ReadOnlySpan<byte> _json = json;
     private int _position;
 
+    /// <summary>What is not consumed yet.</summary>
+    public readonly ReadOnlySpan<byte> Rest => _json[_position..];
+
+    /// <summary>Consumes a value whose length is known.</summary>
+    public void Skip(int length) => _position += length;
+
     /// <summary>Advances to the next token, and returns its first byte.</summary>
     /// <exception cref="JsonException">There is none.</exception>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -14,6 +14,8 @@ internal ref struct MessageWriter(ProtoBuffer output)
     private Span<byte> _bytes = output.GetSpan();
     private int _length;
 
+    public readonly ReadOnlySpan<byte> Written => _bytes[.._length];
+
     /// <summary>Makes what was written part of the buffer. Further writes need <see cref="Resume"/> first.</summary>
     public readonly ProtoBuffer Commit()
     {

@@ -18,6 +18,9 @@ internal sealed class ConversionField(FieldRow row, int[] wrappers)
 
     public int[] Wrappers { get; } = wrappers;
 
+    /// <summary>The field of a single item; only for lists. Protobuf repeats it for each.</summary>
+    public ConversionField Item => field ??= new(row with { Shape = FieldShape.Single }, Wrappers);
+
     /// <summary>The fields of the object; only for objects.</summary>
     public ConversionLayout Object => field ??= row.Object!.Message;
 

@@ -21,24 +21,28 @@ internal ref struct MessageConversion
     /// <summary>The only field in the message of a quantity or of raw JSON.</summary>
     private const int Content = 1;
 
+    private readonly RecentParts? _recent;
     private JsonScanner _json;
     private MessageWriter _output;
 
     /// <summary>The resourceVersion that is still to be written; 0 for none.</summary>
     private long _version;
 
-    private MessageConversion(ProtoBuffer output, ReadOnlySpan<byte> json)
+    private MessageConversion(ProtoBuffer output, ReadOnlySpan<byte> json, RecentParts? recent = null)
     {
+        _recent = recent;
         _json = new JsonScanner(json);
         _output = new MessageWriter(output);
     }
 
     /// <summary>Writes the fields of an object.</summary>
     /// <param name="version">A resourceVersion for the metadata, which must be the first field; 0 for none.</param>
-    public static void Write(ProtoBuffer output, ConversionLayout layout, ReadOnlySpan<byte> json, long version)
+    /// <param name="recent">Saves work, and does not change the result; may be null.</param>
+    public static void Write(
+        ProtoBuffer output, ConversionLayout layout, ReadOnlySpan<byte> json, long version, RecentParts? recent)
     {
-        var conversion = new MessageConversion(output, json) { _version = version };
-        conversion.WriteFields(layout, seen: 0);
+        var conversion = new MessageConversion(output, json, recent) { _version = version };
+        conversion.WriteFields(layout, seen: 0, place: unchecked((uint)layout.GetHashCode()));
         conversion._output.Commit();
     }
 
@@ -46,12 +50,13 @@ internal ref struct MessageConversion
     public static void WriteNull(ProtoBuffer output, ConversionField field)
     {
         var conversion = new MessageConversion(output, "null"u8);
-        conversion.WriteValue(field, field.Number);
+        conversion.WriteValue(field, field.Number, place: 0);
         conversion._output.Commit();
     }
 
     /// <param name="seen">A bit for each field that is written already.</param>
-    private void WriteFields(ConversionLayout layout, ulong seen)
+    /// <param name="place">Where the object is in the document, for <see cref="RecentParts"/>.</param>
+    private void WriteFields(ConversionLayout layout, ulong seen, uint place)
     {
         ReadOnlySpan<ConversionField> fields = layout.Fields;
         var wrappers = new WrapperMessages();
@@ -70,7 +75,7 @@ internal ref struct MessageConversion
             next = index + 1;
             seen |= 1UL << index;
             wrappers.MoveTo(fields[index].Wrappers, ref _output);
-            WriteField(fields[index]);
+            CopyOrWriteField(fields[index], RecentParts.PlaceBelow(place, index));
         }
 
         for (ulong missing = layout.AlwaysEncoded & ~seen; missing != 0; missing &= missing - 1)
@@ -83,15 +88,37 @@ internal ref struct MessageConversion
         wrappers.MoveTo([], ref _output);
     }
 
-    private void WriteField(ConversionField field)
+    private void CopyOrWriteField(ConversionField field, uint place)
+    {
+        // The message that gets the resourceVersion does not follow from its JSON alone.
+        if (_recent is null || _version != 0 || _json.Peek() is not ((byte)'{' or (byte)'['))
+        {
+            WriteField(field, place);
+            return;
+        }
+
+        ReadOnlySpan<byte> json = _json.Rest;
+        if (_recent.Match(place, field, json, out ReadOnlySpan<byte> known) is > 0 and var length)
+        {
+            _json.Skip(length);
+            _output.Raw(known);
+            return;
+        }
+
+        int start = _output.Written.Length;
+        WriteField(field, place);
+        _recent.Keep(place, field, json[..^_json.Rest.Length], _output.Written[start..]);
+    }
+
+    private void WriteField(ConversionField field, uint place)
     {
         switch (field.Shape)
         {
             case FieldShape.List:
                 bool isArray = _json.TryEnter('[');
-                while (isArray && !_json.TryRead(']'))
+                for (int index = 0; isArray && !_json.TryRead(']'); index++)
                 {
-                    WriteValue(field, field.Number);
+                    CopyOrWriteField(field.Item, RecentParts.PlaceBelow(place, index));
                 }
 
                 break;
@@ -101,26 +128,26 @@ internal ref struct MessageConversion
                 {
                     int mark = _output.BeginMessage(field.Number);
                     _output.Bytes(MapKey, _json.ReadText());
-                    WriteValue(field, MapValue);
+                    WriteValue(field, MapValue, place);
                     _output.EndMessage(mark);
                 }
 
                 break;
             default:
-                WriteValue(field, field.Number);
+                WriteValue(field, field.Number, place);
                 break;
         }
     }
 
     /// <summary>Writes one value, whatever the shape of its field.</summary>
-    private void WriteValue(ConversionField field, int number)
+    private void WriteValue(ConversionField field, int number, uint place)
     {
         byte first = _json.Peek();
         switch (field.Type)
         {
             case FieldType.Object:
                 int mark = _output.BeginMessage(number);
-                WriteFields(field.Object, _version == 0 ? 0 : WriteVersion(field.Object));
+                WriteFields(field.Object, _version == 0 ? 0 : WriteVersion(field.Object), place);
                 _output.EndMessage(mark);
                 break;
             case FieldType.Text when first == '"':

@@ -29,10 +29,15 @@ internal static class ContainerWarnings
         for (int index = 0; index < variables.Count; index++)
         {
             EnvVar variable = variables[index];
+            if (names.Add(variable.Name))
+            {
+                continue;
+            }
+
             string earlier = $"$({variable.Name})";
             bool buildsOn = variable.ValueFrom is null && variable.Value != earlier
                 && variable.Value.Contains(earlier, StringComparison.Ordinal);
-            if (!names.Add(variable.Name) && !buildsOn)
+            if (!buildsOn)
             {
                 yield return $"{field.At(index)}: hides previous definition of {GoStrings.Quote(variable.Name)}, which "
                     + "may be dropped when using apply";

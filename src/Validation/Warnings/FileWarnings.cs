@@ -10,21 +10,42 @@ internal static class FileWarnings
 {
     public static IEnumerable<string> Of(Volume volume)
     {
-        (string Kind, IEnumerable<(string Path, string Source)> Files)[] sources =
-        [
-            ($"ConfigMap {GoStrings.Quote(volume.ConfigMap?.Name ?? "")}", Of(volume.ConfigMap?.Items, "")),
-            ($"Secret {GoStrings.Quote(volume.Secret?.SecretName ?? "")}", Of(volume.Secret?.Items, "")),
-            ("DownwardAPI", Of(volume.DownwardAPI?.Items, "")),
-            ("Projected", (volume.Projected?.Sources ?? []).SelectMany(Of)),
-        ];
-        string name = GoStrings.Quote(volume.Name);
-        int empty = (volume.Projected?.Sources ?? []).Count(static source => source.DeepEquals(new VolumeProjection()));
-        return
-        [
-            .. Enumerable.Repeat($"volume {name} (Projected) has no sources provided", empty),
-            .. sources.SelectMany(source => Overlaps([.. source.Files]).Select(
-                both => $"volume {name} ({source.Kind}): overlapping paths: {both}")),
-        ];
+        List<string> warnings = [];
+        List<(string Path, string Source)> projected = [];
+        foreach (VolumeProjection source in volume.Projected?.Sources ?? [])
+        {
+            projected.AddRange(Of(source));
+            if (source.DeepEquals(new VolumeProjection()))
+            {
+                warnings.Add($"volume {GoStrings.Quote(volume.Name)} (Projected) has no sources provided");
+            }
+        }
+
+        if (volume.ConfigMap is { } map)
+        {
+            AddOverlaps($"ConfigMap {GoStrings.Quote(map.Name)}", [.. Of(map.Items, "")]);
+        }
+
+        if (volume.Secret is { } secret)
+        {
+            AddOverlaps($"Secret {GoStrings.Quote(secret.SecretName)}", [.. Of(secret.Items, "")]);
+        }
+
+        if (volume.DownwardAPI is { } pod)
+        {
+            AddOverlaps("DownwardAPI", [.. Of(pod.Items, "")]);
+        }
+
+        AddOverlaps("Projected", [.. projected]);
+        return warnings;
+
+        void AddOverlaps(string kind, (string Path, string Source)[] files)
+        {
+            foreach (string both in Overlaps(files))
+            {
+                warnings.Add($"volume {GoStrings.Quote(volume.Name)} ({kind}): overlapping paths: {both}");
+            }
+        }
     }
 
     private static IEnumerable<(string Path, string Source)> Of(VolumeProjection source) =>

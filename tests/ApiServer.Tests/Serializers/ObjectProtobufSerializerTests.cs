@@ -97,6 +97,33 @@ public sealed class ObjectProtobufSerializerTests
     }
 
     [Test]
+    public void List_BufferedInPieces_EqualsTheStreamedOne()
+    {
+        static byte[] Write(Serializer serializer, int stopsBufferingAt = -1)
+        {
+            var output = new PooledBuffer();
+            serializer.BeginList(output, First.Kind);
+            for (int index = 0; index < 10_000; index++)
+            {
+                serializer.WriteItem(output, First with { Revision = new Revision(index + 1) });
+                if (index == stopsBufferingAt)
+                {
+                    serializer.StopBuffering();
+                }
+            }
+
+            serializer.EndList(output, new ListMetadata(new Revision(9)));
+            return output.Written.ToArray();
+        }
+
+        ObjectProtobufSerializer twice = Objects();
+        Assert.That(Write(twice, stopsBufferingAt: 9000), Is.Empty);
+        byte[] streamed = Write(twice);
+        Assert.That(streamed, Has.Length.GreaterThan(600_000));
+        Assert.That(Write(Objects()).SequenceEqual(streamed), Is.True);
+    }
+
+    [Test]
     public void Stream_OfEvents_IsFramesWithLengths()
     {
         var output = new PooledBuffer();

@@ -27,6 +27,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     private readonly ServedKind[] _kinds = [.. kinds.All.Where(static kind => Kinds.Contains(kind.Description))];
     private readonly Lock _gate = new();
     private readonly NodeLinks _links = new();
+    private readonly SharedValues _parts = new();
 
     /// <summary>Keys that changed while the graph was being read; null until the graph is first needed.</summary>
     private HashSet<string>? _changed;
@@ -148,7 +149,7 @@ internal sealed class NodeGraph(ObjectStorage storage, ServedKinds kinds, ILogge
     {
         try
         {
-            _links.Put(key, stored.Decode());
+            _links.Put(key, stored.Kind.Codec.DecodeShared(stored.Value.Span, _parts));
         }
         catch (ObjectFormatException exception)
         {

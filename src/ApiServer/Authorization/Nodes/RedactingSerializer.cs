@@ -69,6 +69,9 @@ internal sealed class RedactingSerializer : Serializer
 
     public override void EndList(PooledBuffer output, ListMetadata facts) => _inner.EndList(output, facts);
 
+    public override IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts) =>
+        _inner.EndListInPieces(output, facts);
+
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>
         _inner.WriteEvent(output, type, Redact(value, _reader));
 

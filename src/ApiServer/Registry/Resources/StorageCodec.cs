@@ -3,6 +3,7 @@ using System.Text.Json;
 using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
 using Keelson.Objects.Json;
+using Keelson.Objects.Tables;
 
 namespace Keelson.ApiServer.Registry.Resources;
 
@@ -163,6 +164,14 @@ internal class StorageCodec
         return value;
     }
 
+    /// <summary>
+    /// Decodes an object that is only read. It has no version, may lack managedFields, and shares parts with others.
+    /// </summary>
+    /// <inheritdoc cref="Decode" path="/exception"/>
+    public KubernetesObject DecodeShared(ReadOnlySpan<byte> stored, SharedValues shared) => IsOwn(stored)
+        ? RequireName((KubernetesObject)ObjectJson.ReadOwn(_kind, stored, new(SkipsManagedFields: true, shared)))
+        : Decode(stored, default);
+
     /// <summary>Decodes the metadata of a stored object; managedFields and the rest may be missing.</summary>
     /// <inheritdoc cref="Decode" path="/exception"/>
     public KubernetesObject DecodeMetadata(ReadOnlySpan<byte> stored, Revision revision)
@@ -250,8 +259,20 @@ internal class StorageCodec
 
     /// <summary>Writes the fields of a stored object's protobuf message.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
-    public void Serve(ProtoBuffer message, ReadOnlySpan<byte> stored, Revision revision) => ObjectProtobuf.Convert(
-        message, _kind, IsOwn(stored) ? Verify(stored) : Encode(Decode(stored, revision)).Span, revision.Value);
+    public void Serve(ProtoBuffer message, ReadOnlySpan<byte> stored, Revision revision)
+    {
+        ReadOnlySpan<byte> own = IsOwn(stored) ? Verify(stored) : Encode(Decode(stored, revision)).Span;
+        // The time that a response takes must not depend on how much its Secret resembles another user's.
+        RecentParts? recent = _kind == Objects.CoreV1.Secret.Definition ? null : RecentParts.TryTake();
+        try
+        {
+            ObjectProtobuf.Convert(message, _kind, own, revision.Value, recent);
+        }
+        finally
+        {
+            recent?.GiveBack();
+        }
+    }
 
     /// <summary>Writes only the metadata, copied from the stored value.</summary>
     /// <exception cref="ObjectFormatException">The value is no object of this kind.</exception>
