@@ -25,6 +25,16 @@ internal static class CaseTable
         new CreateCase(),
         new MemoryCase(),
         new RequestCase("get", "GET", 60) { Request = (index, _) => Pods.Get(index), InFlight = 50 },
+        new RequestCase("get-protobuf", "GET, protobuf", 80)
+        {
+            Request = (index, _) => Pods.Get(index) with { Accept = Protobuf },
+            InFlight = 50,
+        },
+        new RequestCase("get-alone", "GET, one at a time", 100)
+        {
+            Request = (index, _) => Pods.Get(index),
+            InFlight = 1,
+        },
         new RequestCase("patch", "strategic merge patch", 400) { Request = Pods.Patch, InFlight = 50 },
         new RequestCase("list-500", "LIST of 500", 4_000) { Request = (_, _) => Page },
         new RequestCase("list-all", "LIST of 10,000", 75_000) { Request = (_, _) => Everything },

@@ -13,6 +13,8 @@ internal static class Pods
 
     public const string All = "/api/v1/pods";
 
+    private const int Nodes = 333;
+
     private const string Template = """
         {"kind":"Pod","apiVersion":"v1","metadata":{"name":"NAME","generateName":"web-7d4b9c6f5d-",
         "labels":{"app":"APP","pod-template-hash":"7d4b9c6f5d"},"annotations":{"prometheus.io/scrape":"true",
@@ -54,7 +56,10 @@ internal static class Pods
     public static ApiRequest Create(long number)
     {
         string text = Compact.Replace("NAME", NameOf(number), StringComparison.Ordinal)
-            .Replace("APP", ApplicationOf(number), StringComparison.Ordinal);
+            .Replace("APP", ApplicationOf(number), StringComparison.Ordinal)
+            // As in a cluster, no two pods have the same spec: a server could profit from that.
+            .Replace("x2x4v", $"{number:x5}", StringComparison.Ordinal)
+            .Replace("node-17", $"node-{number % Nodes}", StringComparison.Ordinal);
         return new ApiRequest("POST", $"/api/v1/namespaces/{NamespaceOf(number)}/pods")
         {
             Body = Encoding.UTF8.GetBytes(text),
