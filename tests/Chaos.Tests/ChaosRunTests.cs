@@ -161,6 +161,17 @@ public sealed class ChaosRunTests
 
     [Test]
     [Category("Native")]
+    public async Task Bench_OfALargeCluster_GetsToTheRepair_AndPlotsIt()
+    {
+        ToolRun run = await ToolRun.OfAsync(
+            ["bench", "large", $"--server={Server}", "--members=3", "--keys=300000", "--rounds=1", "--seconds=0.1"]);
+
+        Assert.That(run.Report!.Bench.Warnings, Has.None.Contain("got to"));
+        Assert.That(run.Files, Does.Contain("aria-label='repair, s'"));
+    }
+
+    [Test]
+    [Category("Native")]
     public void Cluster_ThatIsBuiltInPart_LeavesNoMount()
     {
         Assume.That(MachineDisk.IsSupported, "this machine cannot cause all of these faults");

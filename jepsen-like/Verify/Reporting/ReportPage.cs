@@ -18,6 +18,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
     private readonly List<string> _servers =
     [
         .. runs.SelectMany(static run => run.Chaos.Select(static each => each.Server)
+            .Concat(run.Bench.Sizes.Select(static each => each.Server))
             .Concat(run.Bench.Costs.Select(static each => each.Server))
             .Concat(run.Bench.Points.Select(static each => each.Server))).Distinct(),
     ];
@@ -53,6 +54,7 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
         AddPauses();
         AddCosts();
         AddCurves();
+        AddSizes();
         AddTables();
         foreach ((int index, ChaosRecord server) in _chaos.Index().Where(static each => each.Item.Members.Count > 0))
         {
@@ -187,10 +189,12 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             _page.Add($"<h2>Latency against offered load</h2><p>{points.Key}. ");
             _page.Add($"Latency counts from when a call was due. Both axes are logarithmic. ");
             _page.Add($"At a hollow point, the server fell behind the load.<div class='plots'>");
-            var chart = new LoadChart(_page, [.. points], ColourOf);
-            chart.Add("median latency, ms", static round => round.P50Micros / 1000);
-            chart.Add("99th percentile, ms", static round => round.P99Micros / 1000);
-            chart.Add("CPU per call, µs", static round => round.CpuMicrosPerOperation);
+            var chart = new LineChart(_page, "offered calls per second", ColourOf);
+            IEnumerable<ChartPoint> Of(Func<Measurement, double> figureOf) =>
+                points.Select(each => new ChartPoint(each.Server, each.Offered, figureOf(each.Round), !each.IsServed));
+            chart.Add("median latency, ms", Of(static round => round.P50Micros / 1000));
+            chart.Add("99th percentile, ms", Of(static round => round.P99Micros / 1000));
+            chart.Add("CPU per call, µs", Of(static round => round.CpuMicrosPerOperation));
             _page.Add($"</div><p class='legend'>");
             _page.AddEach(
                 points.DistinctBy(static point => point.Server),
@@ -206,6 +210,21 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
                     round.CpuMicrosPerOperation,
                 ]).Select(Screen.Number).Prepend(point.Server));
             _page.Add($"</details>");
+        }
+    }
+
+    private void AddSizes()
+    {
+        foreach (RunRecord run in runs.Where(static run => run.Bench.Sizes.Count > 0))
+        {
+            _page.Add($"<h2>Costs against size</h2><p>Both axes are logarithmic.<div class='plots'>");
+            var chart = new LineChart(_page, "keys", ColourOf);
+            foreach (IGrouping<string, SizeFigure> plot in run.Bench.Sizes.GroupBy(static figure => figure.Name))
+            {
+                chart.Add(plot.Key, plot.Select(static each => new ChartPoint(each.Server, each.Keys, each.Value)));
+            }
+
+            _page.Add($"</div>");
         }
     }
 

@@ -22,7 +22,7 @@ public readonly record struct ChangeRevision(long Main, int Sub) : IComparable<C
 
     public bool Equals(ChangeRevision other) => Main == other.Main && Sub == other.Sub;
 
-    public override int GetHashCode() => Main.GetHashCode() ^ Sub;
+    public override int GetHashCode() => unchecked(Main.GetHashCode() + (Sub * 1_000_003));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int CompareTo(ChangeRevision other)
