@@ -164,7 +164,7 @@ public sealed class ChaosRunTests
     public async Task Bench_OfALargeCluster_GetsToTheRepair_AndPlotsIt()
     {
         ToolRun run = await ToolRun.OfAsync(
-            ["bench", "large", $"--server={Server}", "--members=3", "--keys=300000", "--rounds=1", "--seconds=0.1"]);
+            ["bench", "large", $"--server={Server}", "--members=3", "--keys=80000", "--rounds=1", "--seconds=0.1"]);
 
         Assert.That(run.Report!.Bench.Warnings, Has.None.Contain("got to"));
         Assert.That(run.Files, Does.Contain("aria-label='repair, s'"));

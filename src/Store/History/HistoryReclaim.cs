@@ -81,18 +81,18 @@ internal sealed class HistoryReclaim
         return run.IsEmpty ? null : new HistoryReclaim(history, [.. run], compactRevision, isLive);
     }
 
-    /// <summary>The next write; false when there is none left.</summary>
+    /// <summary>The next write, which is empty after a piece of garbage; false when there is none left.</summary>
     /// <exception cref="StoreDamageException">A frame to copy is damaged. The pass cannot continue.</exception>
     public bool TryTake(out HistoryWrite write)
     {
         _written += _buffered;
         _buffered = 0;
-        while (_buffered < _buffer.Length && _sourceIndex < _sources.Length)
+        bool hasFrames = _sourceIndex < _sources.Length;
+        if (hasFrames)
         {
             CopyPiece();
         }
-
-        if (_buffered == 0 && _target is not null)
+        else if (_target is not null)
         {
             FillFooter();
         }
@@ -105,7 +105,7 @@ internal sealed class HistoryReclaim
                 Offset = _written,
                 Bytes = _buffer.AsSpan(0, _buffered),
             };
-        return _buffered > 0;
+        return hasFrames || _buffered > 0;
     }
 
     /// <summary>Replaces the old segments by the new one. Called when all writes are durable.</summary>

@@ -39,7 +39,8 @@ internal sealed partial class ClusterNode
     protected override void OnDamaged(StoreDamageException damage)
     {
         base.OnDamaged(damage);
-        if (Engine?.Failure is not null)
+        // Without rot, a read has failed because the disk died, which ends with the process.
+        if (HasRot && Engine?.Failure is not null)
         {
             _fatalDamage = damage;
         }

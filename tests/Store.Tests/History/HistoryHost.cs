@@ -40,6 +40,11 @@ internal sealed class HistoryHost(IDisk disk)
 
     public void Write(HistoryWrite write)
     {
+        if (write.Bytes.IsEmpty)
+        {
+            return;
+        }
+
         DiskOpenMode mode = write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing;
         using IDiskFile file = disk.Open(write.FileName, mode);
         file.Write(write.Offset, write.Bytes);

@@ -1,6 +1,7 @@
 using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
+using Keelson.Store.Host;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Engine;
 
@@ -42,6 +43,41 @@ public sealed class ReclaimPassTests
         Assert.That(StoreVerification.Run(_disk, static _ => { }), Is.Empty);
         await using StoreEngine again = Open();
         Assert.That(again.ReadAll(), Is.EqualTo(expected));
+    }
+
+    // Goal: checkpoints and the slices of a copy take turns, and no checkpoint takes the unfinished file for garbage.
+    [Test]
+    public async Task Reclaim_WhileACheckpointIsAlwaysDue_FreesSpace()
+    {
+        await using (StoreEngine filling = Open())
+        {
+            await FillAsync(filling);
+        }
+
+        string oldest = _disk.List().Where(static name => NumberedFile.Matches(name, "history-")).Min()!;
+        var disk = new GatedDisk(_disk);
+        StoreOptions options = SimulatedEngine.Options with { Tuning = new EngineTuning { CheckpointRequests = 4 } };
+        await using (StoreEngine engine = SimulatedEngine.Open(disk, new SystemClock(), options))
+        {
+            // Each checkpoint ends with enough puts for the next one.
+            Task WriteAsync() => Task.WhenAll("abcd".Select(key => engine.PutAsync($"{key}", "")));
+            var freed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            disk.Removing = () =>
+            {
+                if (_disk.List().Contains(oldest))
+                {
+                    WriteAsync().Wait(TimeSpan.FromSeconds(1));
+                    return;
+                }
+
+                freed.TrySetResult();
+            };
+            await WriteAsync();
+            await engine.CompactAsync();
+            await freed.Task.WaitAsync(TestWait.Limit);
+        }
+
+        Assert.That(StoreVerification.Run(_disk, static _ => { }), Is.Empty);
     }
 
     [Test]

@@ -94,7 +94,7 @@ internal sealed class MaintenanceLoop
     /// <summary>Whether this loop has to be woken by the next write. Any thread.</summary>
     public bool IsAsleep => _isAsleep;
 
-    private bool IsTrimmed => _apply.Trimming.TrimmedTo == _apply.State.CompactRevision;
+    private bool MayReclaim => _reclaimer.IsCopying || _apply.Trimming.TrimmedTo == _apply.State.CompactRevision;
 
     /// <summary>One round; how long to sleep unless woken.</summary>
     public TimeSpan Step()
@@ -108,7 +108,7 @@ internal sealed class MaintenanceLoop
             Write(start);
             _requested = false;
             // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
-            if (_limits.IsCheckpointDue && !_pass.IsRunning && IsTrimmed)
+            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && MayReclaim)
             {
                 Reclaim();
             }
@@ -119,7 +119,7 @@ internal sealed class MaintenanceLoop
             IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
             _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
         }
-        else if (!_requested && IsTrimmed)
+        else if (!_requested && MayReclaim)
         {
             Reclaim();
         }
@@ -135,7 +135,7 @@ internal sealed class MaintenanceLoop
 
     private void Reclaim()
     {
-        if (_pass.IsRunning && _parts.History.IsCloseRequested)
+        if (_pass.IsRunning && _parts.History.IsCloseRequested && !_reclaimer.IsCopying)
         {
             // The checkpoint was requested and the apply thread has not started it yet.
             return;
@@ -144,6 +144,11 @@ internal sealed class MaintenanceLoop
         // A compaction may have come since the caller looked. Only trimming waits for the pins of state transfers.
         var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
         bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning);
+        if (_reclaimer.IsCopying)
+        {
+            return;
+        }
+
         if (_pass.IsRunning && _parts.History.RequestClose())
         {
             WantBatch();
@@ -237,12 +242,13 @@ internal sealed class MaintenanceLoop
 
     /// <summary>Files are removed only after a checkpoint, which a lagging member would not write otherwise.</summary>
     private bool WantsRoot() =>
-        _limits.IsCheckpointDue || _pass.WantsCheckpoint || _recovery.WantsRoot(_reclaimer.Passes)
+        _limits.IsCheckpointDue || _pass.WantsCheckpoint
+        || (!_reclaimer.IsCopying && _recovery.WantsRoot(_reclaimer.Passes))
         || (_isIdle && _reclaimer.AwaitsCheckpoints) || _parts.HasDiscardedFiles;
 
     private TimeSpan SleepTime()
     {
-        if (_requested || (_pass.WantsCheckpoint && _reserve.Fits(0)))
+        if (_requested || _reclaimer.IsCopying || (_pass.WantsCheckpoint && _reserve.Fits(0)))
         {
             return CheckpointPoll;
         }

@@ -37,8 +37,10 @@ internal sealed class Reclaimer
     private readonly DiskReserve _reserve;
     private readonly VersionFinder _versions;
     private readonly SegmentFiles _files;
+    private HistoryReclaim? _copying;
     private HistoryReclaim? _replaced;
     private int _rootsSinceReplaced;
+    private long _lookups;
 
     /// <param name="reserve">Whether the disk has space for a copy.</param>
     /// <param name="betweenPieces">Called between pieces, for work that must not wait for a whole pass.</param>
@@ -55,8 +57,11 @@ internal sealed class Reclaimer
     /// <summary>Passes completed.</summary>
     public int Passes { get; private set; }
 
+    /// <summary>Whether a pass has paused, and the next <see cref="ReclaimHistory"/> continues it.</summary>
+    public bool IsCopying => _copying is not null;
+
     /// <summary>
-    /// Runs one pass over the history, once the files of the last pass are gone. Returns true when it replaced
+    /// Begins a pass once the files of the last one are gone, or continues it. Returns true when it has replaced
     /// segments; the next checkpoint makes that durable. All compacted versions must be trimmed before, since the tree
     /// decides which frames are live.
     /// </summary>
@@ -64,24 +69,29 @@ internal sealed class Reclaimer
     /// <param name="thorough">Also copies segments with little garbage.</param>
     public bool ReclaimHistory(Revision readableFrom, bool thorough)
     {
-        HistoryReclaim? pass = readableFrom.Value <= 0 || _replaced is not null
-            ? null
-            : HistoryReclaim.TryBegin(_parts.History, readableFrom, IsLive, thorough);
-        if (pass is null || !_reserve.Fits(pass.BytesExpected))
+        _copying ??= TryBegin(readableFrom, thorough);
+        if (_copying is not { } pass)
         {
             return false;
         }
 
         try
         {
-            Copy(pass);
+            if (!CopySlice(pass))
+            {
+                return false;
+            }
         }
         catch (DiskException) when (_files.IsFull)
         {
             _files.Abandon();
+            // An earlier slice may have made the file.
+            Array.ForEach([.. pass.Files.Intersect(_parts.Disk.List())], _parts.Disk.Delete);
+            _copying = null;
             return false;
         }
 
+        _copying = null;
         WaitForOlderReaders();
         pass.Complete();
         _replaced = pass;
@@ -90,15 +100,38 @@ internal sealed class Reclaimer
         return true;
     }
 
-    private void Copy(HistoryReclaim pass)
+    private HistoryReclaim? TryBegin(Revision readableFrom, bool thorough)
     {
-        while (pass.TryTake(out HistoryWrite write))
+        if (readableFrom.Value <= 0 || _replaced is not null)
         {
-            _files.Write(write.FileName, write.Offset, write.Bytes);
+            return null;
+        }
+
+        HistoryReclaim? pass = HistoryReclaim.TryBegin(_parts.History, readableFrom, IsLive, thorough);
+        return pass is not null && _reserve.Fits(pass.BytesExpected) ? pass : null;
+    }
+
+    /// <summary>
+    /// Returns whether the copy is complete. In a large tree each lookup reads a leaf, so a whole pass can take a
+    /// minute, in which writes would wait for their checkpoint.
+    /// </summary>
+    private bool CopySlice(HistoryReclaim pass)
+    {
+        _lookups = 0;
+        bool hasMore = true;
+        while (hasMore && _lookups <= _parts.Tuning.CheckpointRequests / 2)
+        {
+            hasMore = pass.TryTake(out HistoryWrite write);
+            if (!write.Bytes.IsEmpty)
+            {
+                _files.Write(write.FileName, write.Offset, write.Bytes);
+            }
+
             _betweenPieces();
         }
 
         _files.Sync();
+        return !hasMore;
     }
 
     /// <summary>
@@ -113,8 +146,8 @@ internal sealed class Reclaimer
     /// <summary>Whether further checkpoints free the files that the last pass replaced.</summary>
     public bool AwaitsCheckpoints => _replaced is { IsUnread: true };
 
-    /// <summary>Replaced files that readers of an older view may still open.</summary>
-    public IEnumerable<string> GuardedFiles => _replaced?.OldFiles ?? [];
+    /// <summary>The unfinished copy, or replaced files that readers of an older view may still open.</summary>
+    public IEnumerable<string> GuardedFiles => _copying?.Files ?? _replaced?.OldFiles ?? [];
 
     /// <summary>
     /// Called after each checkpoint. After the second one since a pass, no root refers to the replaced files. Once no
@@ -154,6 +187,7 @@ internal sealed class Reclaimer
 
     private bool IsLive(HistoryFrame frame)
     {
+        _lookups++;
         bool read = KeyValueView.TryRead(frame.KeyValue, out KeyValueView keyValue);
         return read && _versions.Exists(_published().Keys, keyValue.Key, frame.Revision);
     }

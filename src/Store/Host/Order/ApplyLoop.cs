@@ -31,6 +31,7 @@ internal sealed class ApplyLoop
     /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
     private const long PendingBytesMax = 64 << 20;
 
+    /// <summary>The end of a checkpoint may not wake this loop. One that batches wait for takes far longer.</summary>
     private static readonly TimeSpan CheckpointPoll = TimeSpan.FromMilliseconds(10);
 
     private readonly StateMachine _machine;

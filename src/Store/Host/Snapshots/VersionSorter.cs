@@ -1,7 +1,6 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
-using Keelson.Base.Memory;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Tree;
