@@ -59,7 +59,10 @@ public sealed class RequestAllocationTests
                 context.Request.Headers.Accept = accept;
                 long bytes = await MeasureAsync(core, context, time);
                 // The first renewal creates the lease.
-                least = number == Repeats ? least : Math.Min(least, bytes);
+                if (number > Repeats)
+                {
+                    least = Math.Min(least, bytes);
+                }
             }
 
             Assert.That(least, Is.AtMost(bytesMax));
