@@ -13,6 +13,7 @@ namespace Keelson.Store.Mvcc;
 /// </summary>
 internal sealed class StateMachine
 {
+    private readonly PageStore _pages;
     private readonly WorkingState _state;
     private readonly LeaseApplier _leases;
     private readonly PutApplier _puts;
@@ -23,6 +24,7 @@ internal sealed class StateMachine
     private readonly SettingsApplier _settings;
     private readonly LeaseConditions _leaseConditions;
     private long _appliedRequests;
+    private long _copiedLeafBytes;
 
     public StateMachine(PageStore pages, HistoryStore history, StoreState state)
         : this(pages, history, new WorkingState(pages, history, state))
@@ -31,6 +33,7 @@ internal sealed class StateMachine
 
     public StateMachine(PageStore pages, HistoryStore history, WorkingState state)
     {
+        _pages = pages;
         _state = state;
         var leaseTable = new LeaseTable(_state);
         _puts = new PutApplier(_state, leaseTable);
@@ -68,6 +71,12 @@ internal sealed class StateMachine
     /// </summary>
     public long AppliedRequests => Volatile.Read(ref _appliedRequests);
 
+    /// <summary>
+    /// The part of <see cref="PageStore.CopiedLeafBytes"/> that batches caused. Delaying those would not slow down
+    /// trimming or a large deletion. Any thread.
+    /// </summary>
+    public long CopiedLeafBytes => Volatile.Read(ref _copiedLeafBytes);
+
     /// <summary>The numbers of operations since the start.</summary>
     public OperationCounts Operations => _state.Operations;
 
@@ -101,6 +110,7 @@ internal sealed class StateMachine
         var reader = new BatchReader(batch);
         reader.RequireKnown(index);
         _state.ClusterTimeMilliseconds = Math.Max(_state.ClusterTimeMilliseconds, reader.ClusterTimeMilliseconds);
+        long copiedBefore = _pages.CopiedLeafBytes;
         int requests = 0;
         for (; !_state.HasReachedEnd && reader.Next(); requests++)
         {
@@ -125,6 +135,7 @@ internal sealed class StateMachine
         Invariant.Require(!reader.Malformed);
         Volatile.Write(ref _appliedRequests, _appliedRequests + Math.Max(1, requests));
         _leases.Expire();
+        Volatile.Write(ref _copiedLeafBytes, _copiedLeafBytes + _pages.CopiedLeafBytes - copiedBefore);
         return Publish(index, term, batch);
     }
 

@@ -27,7 +27,6 @@ internal sealed partial class PageStore : IDisposable
     private readonly OpenFiles<int> _files;
     private long _residentBytes;
     private long _dirtyBytes;
-    private long _copiedLeafBytes;
 
     public PageStore(PageStoreOptions options, EpochGate epochs, IDisk disk)
     {
@@ -58,10 +57,8 @@ internal sealed partial class PageStore : IDisposable
     /// <summary>Bytes of dirty pages, which is about what a checkpoint would write. Any thread.</summary>
     public long DirtyBytes => Interlocked.Read(ref _dirtyBytes);
 
-    /// <summary>
-    /// Bytes of leaves that were changed for the first time after a checkpoint began, since the start. Any thread.
-    /// </summary>
-    public long CopiedLeafBytes => Volatile.Read(ref _copiedLeafBytes);
+    /// <summary>The total bytes of leaves that were changed for the first time after a checkpoint began.</summary>
+    public long CopiedLeafBytes { get; private set; }
 
     /// <summary>Bytes of the page table.</summary>
     public long FrameTableBytes => _frames.Bytes;
@@ -160,7 +157,7 @@ internal sealed partial class PageStore : IDisposable
         PageLayout.CopyTo(source, block.Span);
         if (PageLayout.Level(source) == 0 && IsOlder(frame, _lastCheckpointBatch))
         {
-            Volatile.Write(ref _copiedLeafBytes, _copiedLeafBytes + block.Length);
+            CopiedLeafBytes += block.Length;
         }
 
         Drop(frame);

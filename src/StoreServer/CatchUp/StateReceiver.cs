@@ -258,6 +258,7 @@ internal sealed class StateReceiver : IDisposable
         try
         {
             _build ??= _target.ReceiveState(_own);
+            _build.Finishing ??= KeepSender;
             return _build.Add(piece);
         }
         catch (StoreDamageException damage)
@@ -265,6 +266,29 @@ internal sealed class StateReceiver : IDisposable
             // This member's own state is damaged, so everything is requested.
             return damage.Message;
         }
+    }
+
+    /// <summary>Asks for the last piece again, since only a sender that hears requests keeps its log for us.</summary>
+    private string? KeepSender()
+    {
+        StateMessage request;
+        lock (_lock)
+        {
+            if (_isClosed)
+            {
+                return "this member is stopping";
+            }
+
+            if (IsWaitingLocked(_source))
+            {
+                return null;
+            }
+
+            request = RequestLocked() with { Number = _number - 1 };
+        }
+
+        _options.Send(request);
+        return null;
     }
 
     private bool IsWaitingLocked(MemberId leader)

@@ -55,7 +55,8 @@ internal sealed class LeaseRenewals(ServedStore store)
             return await FindRemainderAsync(lease);
         }
 
-        if (leader.Value == 0 || store.Disk.Calls.LongestWait < 2 * Patience)
+        bool isSlow = store.Disk.Calls.LongestWait >= 2 * Patience || store.Engine.Apply.WaitsForCheckpoint;
+        if (leader.Value == 0 || !isSlow)
         {
             return null;
         }

@@ -393,6 +393,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         new(_parts, Apply, segments, _limits, () => Watches.CompactRevision)
         {
             WantBatch = WantBatch,
+            Clock = clock,
             Scrubber = new Scrubber(
                 Disk, clock, _options, Damage, () => new ScrubPass(Disk, () => _maintenance.Roots, segments)),
         };

@@ -15,6 +15,6 @@ internal sealed record CheckpointStart(StoreState State, HistoryPosition History
     /// <summary>Bytes recorded so far.</summary>
     public required long RecordedBytes { get; init; }
 
-    /// <inheritdoc cref="PageStore.CopiedLeafBytes"/>
+    /// <inheritdoc cref="StateMachine.CopiedLeafBytes"/>
     public long CopiedLeafBytes { get; init; }
 }

@@ -86,7 +86,7 @@ internal sealed class Checkpointer
     {
         AppliedRequests = _machine.AppliedRequests,
         RecordedBytes = _machine.RecordedBytes,
-        CopiedLeafBytes = _pages.CopiedLeafBytes,
+        CopiedLeafBytes = _machine.CopiedLeafBytes,
     };
 
     /// <summary>Writes the checkpoint; returns when the new root is durable.</summary>

@@ -77,6 +77,8 @@ internal sealed class MaintenanceLoop
 
     public required Scrubber Scrubber { get; init; }
 
+    public required IClock Clock { get; init; }
+
     /// <inheritdoc cref="Checkpointer.Roots"/>
     public IReadOnlyList<RootRecord> Roots => _checkpointer.Roots;
 
@@ -143,7 +145,7 @@ internal sealed class MaintenanceLoop
 
         // A compaction may have come since the caller looked. Only trimming waits for the pins of state transfers.
         var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
-        bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning);
+        bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning, Clock);
         if (_reclaimer.IsCopying)
         {
             return;
@@ -187,6 +189,12 @@ internal sealed class MaintenanceLoop
         if (Interlocked.Exchange(ref _started, null) is { } begun)
         {
             Write(begun);
+        }
+
+        // A program that runs only briefly would otherwise begin the same pass each time.
+        while (_reclaimer.IsCopying && _parts.Tuning.SleepsWhenIdle)
+        {
+            _reclaimer.ReclaimHistory(readableFrom: default, thorough: false, Clock);
         }
 
         StoreState state = _apply.State;

@@ -31,6 +31,9 @@ internal sealed class Reclaimer
 
     private const int RootSlotCount = 2;
 
+    /// <summary>Well below a request's timeout, also on a disk that reads leaves slowly.</summary>
+    private const long SliceMillisecondsMax = 1000;
+
     private readonly StoreParts _parts;
     private readonly Func<StoreState> _published;
     private readonly Action _betweenPieces;
@@ -67,7 +70,7 @@ internal sealed class Reclaimer
     /// </summary>
     /// <param name="readableFrom">The oldest revision that a reader or a watch may still want.</param>
     /// <param name="thorough">Also copies segments with little garbage.</param>
-    public bool ReclaimHistory(Revision readableFrom, bool thorough)
+    public bool ReclaimHistory(Revision readableFrom, bool thorough, IClock clock)
     {
         _copying ??= TryBegin(readableFrom, thorough);
         if (_copying is not { } pass)
@@ -77,7 +80,7 @@ internal sealed class Reclaimer
 
         try
         {
-            if (!CopySlice(pass))
+            if (!CopySlice(pass, clock))
             {
                 return false;
             }
@@ -115,11 +118,12 @@ internal sealed class Reclaimer
     /// Returns whether the copy is complete. In a large tree each lookup reads a leaf, so a whole pass can take a
     /// minute, in which writes would wait for their checkpoint.
     /// </summary>
-    private bool CopySlice(HistoryReclaim pass)
+    private bool CopySlice(HistoryReclaim pass, IClock clock)
     {
         _lookups = 0;
+        long end = clock.MonotonicMilliseconds + SliceMillisecondsMax;
         bool hasMore = true;
-        while (hasMore && _lookups <= _parts.Tuning.CheckpointRequests / 2)
+        while (hasMore && _lookups <= _parts.Tuning.CheckpointRequests / 2 && clock.MonotonicMilliseconds < end)
         {
             hasMore = pass.TryTake(out HistoryWrite write);
             if (!write.Bytes.IsEmpty)

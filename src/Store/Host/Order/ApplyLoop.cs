@@ -84,8 +84,28 @@ internal sealed class ApplyLoop
     /// <summary>How many versions of a large deletion one slice writes.</summary>
     public required int DeletionStepVersions { get; init; }
 
-    /// <summary>False while batches must wait for a checkpoint, which is due or being written.</summary>
+    /// <summary>False while other members' batches must wait for a checkpoint, which is due or being written.</summary>
     public Func<bool> MayApply { get; init; } = static () => true;
+
+    /// <summary>
+    /// Whether the next batch waits. This member's own never do: their number is limited already, and linearizable
+    /// reads would wait with them. Any thread.
+    /// </summary>
+    public bool WaitsForCheckpoint
+    {
+        get
+        {
+            if (MayApply())
+            {
+                return false;
+            }
+
+            lock (_lock)
+            {
+                return _waiting.TryPeek(out Batch? next) && !next.IsExpected;
+            }
+        }
+    }
 
     /// <summary>True when all proposed batches are completed and written.</summary>
     public bool IsIdle =>
@@ -157,7 +177,7 @@ internal sealed class ApplyLoop
     {
         // All waiting batches are applied before the next slice: with one batch per slice, up to 64 batches would queue
         // up behind a long compaction.
-        for (int count = 0; count < ExpectedBatchesMax && MayApply() && TryTake(out Batch? batch); count++)
+        for (int count = 0; count < ExpectedBatchesMax && !WaitsForCheckpoint && TryTake(out Batch? batch); count++)
         {
             Apply(batch!);
             if (_state.Before is not null && count >= BatchesPerDeletionSlice - 1)
@@ -180,7 +200,7 @@ internal sealed class ApplyLoop
 
         if (Volatile.Read(ref _queued) > 0)
         {
-            return MayApply() ? TimeSpan.Zero : CheckpointPoll;
+            return WaitsForCheckpoint ? CheckpointPoll : TimeSpan.Zero;
         }
 
         // Reading the oldest pin also expires pins that are overdue, so it is read again even without new writes.

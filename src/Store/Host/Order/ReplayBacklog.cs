@@ -31,7 +31,7 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     /// times as large as the write, and stays in memory until the checkpoint.
     /// </summary>
     public double Leaves =>
-        (double)(parts.Pages.CopiedLeafBytes - Volatile.Read(ref _leafBytesAtCheckpoint)) / parts.LeafBytesDue;
+        (double)(_machine.CopiedLeafBytes - Volatile.Read(ref _leafBytesAtCheckpoint)) / parts.LeafBytesDue;
 
     private double Replay => Math.Max(
         (double)(_machine.AppliedRequests - Volatile.Read(ref _requestsAtCheckpoint)) / _tuning.CheckpointRequests,

@@ -62,6 +62,11 @@ internal sealed class StateBuild : IDisposable
     /// <summary>The position reached in the history. The transfer can continue from here with another sender.</summary>
     public StatePosition Position { get; private set; }
 
+    /// <summary>
+    /// Called between the portions of the last piece, which can take a minute. Returns a reason to give up, or null.
+    /// </summary>
+    public Func<string?>? Finishing { get; set; }
+
     /// <summary>Bytes received so far.</summary>
     public long ReceivedBytes => _state.RecordedBytes;
 
@@ -339,7 +344,7 @@ internal sealed class StateBuild : IDisposable
 
         while (!_sorter.IsEmpty)
         {
-            if (CheckSpace() is { } error)
+            if ((CheckSpace() ?? Finishing?.Invoke()) is { } error)
             {
                 return error;
             }
