@@ -21,6 +21,7 @@ internal sealed class BatchPutWorkload : IWorkload
         _next = first;
         _keys = keys;
         _putsPerTxn = Math.Clamp(TargetBytes / PutBytes, 1, PutsMax);
+        Calls = (keys.Count - first + _putsPerTxn - 1) / _putsPerTxn;
     }
 
     /// <summary>What every other key is attached to; 0 for nothing.</summary>
@@ -32,8 +33,8 @@ internal sealed class BatchPutWorkload : IWorkload
 
     public int RequestBytesMax => (_putsPerTxn * PutBytes) + EtcdRequest.OverheadBytesMax;
 
-    /// <summary>How many calls load the rest.</summary>
-    public long Calls => (_keys.Count - _next + _putsPerTxn - 1) / _putsPerTxn;
+    /// <summary>How many calls load everything.</summary>
+    public long Calls { get; }
 
     /// <summary>With tags and lengths, generously.</summary>
     private int PutBytes => _keys.KeyBytes + _keys.Value.Length + 16;
