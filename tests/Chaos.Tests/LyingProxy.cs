@@ -81,12 +81,22 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         try
         {
             Task responding = RespondAsync();
-            await await Task.WhenAny(SendAsync(context.Request.Body), responding);
+            // A write may fail because the store has answered already, so only a status ends the call early.
+            Task first = await Task.WhenAny(SendAsync(context.Request.Body), responding);
+            if (first.Exception?.InnerException is not (IOException or InvalidOperationException))
+            {
+                await first;
+            }
+
             await responding;
         }
         catch (RpcException failure)
         {
             status = failure.Status;
+        }
+        catch (Exception failure) when (!context.RequestAborted.IsCancellationRequested)
+        {
+            status = new Status(StatusCode.Internal, $"the proxy failed: {failure.GetType().Name}: {failure.Message}");
         }
 
         context.Response.AppendTrailer("grpc-status", $"{(int)status.StatusCode}");
