@@ -4,7 +4,7 @@ namespace Keelson.Chaos.Reporting;
 /// <param name="axis">The title of the horizontal axis.</param>
 internal sealed class LineChart(Html page, string axis, Func<string, string> colourOf)
 {
-    private const double Left = 46;
+    private const double Left = 54;
     private const double Right = 330;
     private const double Top = 30;
     private const double Bottom = 220;
