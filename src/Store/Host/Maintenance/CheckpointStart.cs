@@ -16,5 +16,5 @@ internal sealed record CheckpointStart(StoreState State, HistoryPosition History
     public required long RecordedBytes { get; init; }
 
     /// <inheritdoc cref="StateMachine.CopiedLeafBytes"/>
-    public long CopiedLeafBytes { get; init; }
+    public required long CopiedLeafBytes { get; init; }
 }

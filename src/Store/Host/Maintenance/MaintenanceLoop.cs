@@ -194,7 +194,7 @@ internal sealed class MaintenanceLoop
         // A program that runs only briefly would otherwise begin the same pass each time.
         while (_reclaimer.IsCopying && _parts.Tuning.SleepsWhenIdle)
         {
-            _reclaimer.ReclaimHistory(readableFrom: default, thorough: false, Clock);
+            _reclaimer.ContinuePass(Clock);
         }
 
         StoreState state = _apply.State;

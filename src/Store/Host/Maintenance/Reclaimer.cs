@@ -13,8 +13,8 @@ namespace Keelson.Store.Host.Maintenance;
 /// <remarks>
 /// <para>
 /// Files are append-only, so removed versions leave garbage in them. A history segment that is more than half garbage
-/// is copied into a new segment without it, together with its small neighbours. A sparse tree segment is
-/// passed to the next checkpoint, which writes its live pages elsewhere.
+/// is copied into a new segment without it, together with its small neighbours. A sparse tree segment is passed to the
+/// next checkpoint, which writes its live pages elsewhere.
 /// </para>
 /// <para>
 /// Example: segments 4 and 5 hold 64 MiB each, of which 10 and 20 MiB are live. The pass writes a new segment of 30
@@ -73,6 +73,12 @@ internal sealed class Reclaimer
     public bool ReclaimHistory(Revision readableFrom, bool thorough, IClock clock)
     {
         _copying ??= TryBegin(readableFrom, thorough);
+        return ContinuePass(clock);
+    }
+
+    /// <summary>Copies the next slice, if a pass has begun. Returns true when it has replaced segments.</summary>
+    public bool ContinuePass(IClock clock)
+    {
         if (_copying is not { } pass)
         {
             return false;
