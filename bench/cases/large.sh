@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Millions of random keys in members with 1 GiB of memory each, beside etcd (as root; 0.4 GB of disk per million)
+# Millions of random keys in 1 GiB of memory, beside etcd (needs root, and about 6 GB of disk for each member)
 # KEYS=10000000 MEMBERS=1 ROUNDS=5 SECONDS=3
 source "$(dirname "$0")/../lib.sh"
 
