@@ -42,18 +42,20 @@ internal sealed class Trimmer(WorkingState state)
 
         int removed = 0;
         TreeCursor cursor = state.Cursor;
-        bool more = SeekDead(cursor);
+        bool more = cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last);
         for (int visited = 0; more && visited < entriesMax; visited++)
         {
-            RememberKey(cursor);
+            int passed = PassLive(cursor);
+            cursor.CopyKey(_position);
             removed += TrimKey(cursor, entriesMax - visited, out bool whole);
             if (!whole)
             {
                 return removed > 0;
             }
 
+            visited += passed;
             AppendZero();
-            more = SeekDead(cursor);
+            more = cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last);
         }
 
         if (!more)
@@ -66,15 +68,10 @@ internal sealed class Trimmer(WorkingState state)
 
     /// <summary>
     /// Moves on to a key that may have versions to remove. Most keys of a large store have only their live version, so
-    /// the cursor passes them within the leaf, without a search for each.
+    /// the cursor passes them within the leaf, without a search for each. Returns how many it has passed.
     /// </summary>
-    private bool SeekDead(TreeCursor cursor)
+    private static int PassLive(TreeCursor cursor)
     {
-        if (!cursor.SeekLeafWithDead(state.Keys.Root, _position.Written, ChangeRevision.Last))
-        {
-            return false;
-        }
-
         LeafPage leaf = cursor.Page(out int first);
         int slot = first;
         while (slot < leaf.Count - 1 && leaf.Live(slot))
@@ -82,7 +79,12 @@ internal sealed class Trimmer(WorkingState state)
             slot++;
         }
 
-        return slot == first || cursor.MoveAfter(slot - 1);
+        if (slot > first)
+        {
+            cursor.MoveAfter(slot - 1);
+        }
+
+        return slot - first;
     }
 
     /// <summary>
@@ -133,14 +135,6 @@ internal sealed class Trimmer(WorkingState state)
         state.Keys.Remove(key, entry.Modified);
         state.History.MarkDead(entry.Modified, entry.KeyValueBytes(key.Length));
         Volatile.Write(ref _removedVersions, _removedVersions + 1);
-    }
-
-    private void RememberKey(TreeCursor cursor)
-    {
-        int length = cursor.KeyLength;
-        _position.Clear();
-        cursor.CopyKey(_position.GetSpan(length)[..length]);
-        _position.Advance(length);
     }
 
     private void AppendZero()

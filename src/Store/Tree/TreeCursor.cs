@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Base;
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store.Tree;
@@ -46,6 +47,14 @@ internal sealed partial class TreeCursor
     private LeafPage Leaf => new(PageStore.BytesAt(_leaf));
 
     public void CopyKey(Span<byte> target) => Key.CopyTo(target);
+
+    /// <summary>Replaces the buffer's content with the key.</summary>
+    public void CopyKey(PooledBuffer target)
+    {
+        target.Clear();
+        CopyKey(target.GetSpan(KeyLength));
+        target.Advance(KeyLength);
+    }
 
     public byte[] CopyKey()
     {

@@ -87,10 +87,7 @@ internal sealed class VersionSorter : IDisposable
             Invariant.Require(_cursor.SeekFirst(_waiting.Root));
         }
 
-        _key.Clear();
-        _cursor.CopyKey(_key.GetSpan(_cursor.KeyLength));
-        _key.Advance(_cursor.KeyLength);
-
+        _cursor.CopyKey(_key);
         var entry = VersionEntry.Read(Reverse(_cursor.Revision), _cursor.Payload);
         _state.TryFindNewest(_key.Written, records: true, out VersionEntry previous);
         _state.Keys.InsertFound(_key.Written, entry.Modified, _cursor.Payload, live: !entry.Tombstone);
