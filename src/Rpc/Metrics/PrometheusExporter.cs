@@ -16,11 +16,15 @@ public sealed class PrometheusExporter : IDisposable
     private readonly MeterListener _listener = new();
     private readonly Meter _meter;
 
-    /// <summary>Instruments that the meter makes later are exported too.</summary>
+    /// <summary>
+    /// Instruments that the meter makes later are exported too. So are those of meters that have this one as their
+    /// scope, until such a meter is disposed.
+    /// </summary>
     public PrometheusExporter(Meter meter)
     {
         _meter = meter;
         _listener.InstrumentPublished = Publish;
+        _listener.MeasurementsCompleted = Withdraw;
         _listener.SetMeasurementEventCallback<long>(
             static (_, value, labels, series) => ((MetricSeries)series!).Add(value, labels));
         _listener.SetMeasurementEventCallback<double>(
@@ -58,7 +62,7 @@ public sealed class PrometheusExporter : IDisposable
 
     private void Publish(Instrument instrument, MeterListener listener)
     {
-        if (!ReferenceEquals(instrument.Meter, _meter))
+        if (instrument.Meter != _meter && instrument.Meter.Scope != _meter)
         {
             return;
         }
@@ -75,5 +79,22 @@ public sealed class PrometheusExporter : IDisposable
         }
 
         listener.EnableMeasurementEvents(instrument, series);
+    }
+
+    private void Withdraw(Instrument instrument, object? series)
+    {
+        if (instrument.Meter == _meter)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_families.TryGetValue(instrument.Name, out List<MetricSeries>? family)
+                && family.Remove((MetricSeries)series!) && family.Count == 0)
+            {
+                _families.Remove(instrument.Name);
+            }
+        }
     }
 }

@@ -75,14 +75,53 @@ public sealed class ServerMetricsTests
     }
 
     [Test]
+    public async Task Series_OfADeletedDefinition_End_AndBeginAnewWithIt()
+    {
+        const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+        const string Definition = """
+            {"metadata":{"name":"things.example.com"},"spec":{"group":"example.com","scope":"Cluster",
+            "names":{"plural":"things","kind":"Thing"},"versions":[{"name":"v1","served":true,"storage":true,
+            "schema":{"openAPIV3Schema":{"type":"object"}}}]}}
+            """;
+        const string Created = "apiserver_request_total{code=\"201\",component=\"apiserver\",dry_run=\"\",group=";
+        const string Rest = "scope=\"resource\",subresource=\"\",verb=\"POST\",version=\"v1\"}";
+        async Task CreateAsync(string path, string body)
+        {
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(25));
+            while ((await _server.SendAsync(HttpMethod.Post, path, body)).Code != 201)
+            {
+                await Task.Delay(10, timeout.Token);
+            }
+        }
+
+        for (int round = 0; round < 2; round++)
+        {
+            await CreateAsync(Definitions, Definition);
+            await CreateAsync(
+                "/apis/example.com/v1/things",
+                """{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"one"}}""");
+            await ExpectAsync($"{Created}\"example.com\",resource=\"things\",{Rest}", 1);
+
+            await _server.SendAsync(HttpMethod.Delete, $"{Definitions}/things.example.com");
+
+            await ScrapeUntilAsync(static scrape =>
+                !scrape.Samples.Keys.Any(static name => name.Contains("\"things\",scope", StringComparison.Ordinal)));
+        }
+
+        await ExpectAsync($"{Created}\"apiextensions.k8s.io\",resource=\"customresourcedefinitions\",{Rest}", 2);
+    }
+
+    [Test]
     public async Task Objects_OfEachKind_AreCounted()
     {
         const string Group = "rbac.authorization.k8s.io";
         ScrapeText scrape = await ScrapeUntilAsync(
-            static scrape => scrape.Samples[$"apiserver_storage_objects{{resource=\"clusterroles.{Group}\"}}"] > 0);
+            static scrape => scrape.Samples.Keys.Count(static name =>
+                name.Contains("_objects{", StringComparison.Ordinal)
+                && name.Contains("\"clusterroles", StringComparison.Ordinal)) == 2);
         Assert.That(
             scrape.Samples[$"apiserver_resource_objects{{group=\"{Group}\",resource=\"clusterroles\"}}"],
-            Is.EqualTo(scrape.Samples[$"apiserver_storage_objects{{resource=\"clusterroles.{Group}\"}}"]));
+            Is.EqualTo(scrape.Samples[$"apiserver_storage_objects{{resource=\"clusterroles.{Group}\"}}"]).And.Positive);
     }
 
     [Test]

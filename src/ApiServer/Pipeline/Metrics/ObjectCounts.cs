@@ -12,7 +12,7 @@ namespace Keelson.ApiServer.Pipeline.Metrics;
 /// The number of objects of each kind. Counted once a minute, not at each scrape (apiserver,
 /// pkg/registry/generic/registry/store.go: startObservingCount).
 /// </summary>
-internal sealed class ObjectCounts(Meter meter, ObjectStorage storage, KindCatalog kinds)
+internal sealed class ObjectCounts
 {
     private const string Help =
         "Number of stored objects at the time of last check split by kind. In case of a fetching error, the value "
@@ -20,8 +20,21 @@ internal sealed class ObjectCounts(Meter meter, ObjectStorage storage, KindCatal
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>By key prefix; null while the kind is not served.</summary>
-    private readonly ConcurrentDictionary<string, long?> _counts = new();
+    private readonly ObjectStorage _storage;
+    private readonly KindCatalog _kinds;
+
+    /// <summary>By key prefix.</summary>
+    private readonly ConcurrentDictionary<string, (KindDescription Kind, long Count)> _counts = new();
+
+    public ObjectCounts(Meter meter, ObjectStorage storage, KindCatalog kinds)
+    {
+        (_storage, _kinds) = (storage, kinds);
+        // The first name is deprecated, but dashboards use it.
+        Add(meter, "apiserver_storage_objects", static kind =>
+            [new("resource", kind.Group.Length == 0 ? kind.Plural : $"{kind.Plural}.{kind.Group}")]);
+        Add(meter, "apiserver_resource_objects", static kind =>
+            [new("group", kind.Group), new("resource", kind.Plural)]);
+    }
 
     public async Task RunAsync(TimeProvider time, CancellationToken cancellation)
     {
@@ -35,36 +48,27 @@ internal sealed class ObjectCounts(Meter meter, ObjectStorage storage, KindCatal
 
     private async ValueTask CountAsync(CancellationToken cancellation)
     {
-        Dictionary<string, KindDescription> stored = kinds.Current.All.Select(static kind => kind.Description)
+        Dictionary<string, KindDescription> stored = _kinds.Current.All.Select(static kind => kind.Description)
             .DistinctBy(ObjectKeys.PrefixOf, StringComparer.Ordinal).ToDictionary(ObjectKeys.PrefixOf);
         foreach (string prefix in _counts.Keys.Where(prefix => !stored.ContainsKey(prefix)))
         {
-            _counts[prefix] = null;
+            _counts.TryRemove(prefix, out _);
         }
 
         foreach ((string prefix, KindDescription kind) in stored)
         {
-            if (_counts.TryAdd(prefix, -1))
-            {
-                Add(kind, prefix);
-            }
-
             var keys = KeyBounds.Prefix(ObjectKeys.All(kind, ""));
             ApiResult<RangeReply> read =
-                await storage.ReadAsync(new RangeCommand(keys) { CountOnly = true }, cancellation);
-            _counts[prefix] = read.IsOK ? read.Value.Count : -1;
+                await _storage.ReadAsync(new RangeCommand(keys) { CountOnly = true }, cancellation);
+            _counts[prefix] = (kind, read.IsOK ? read.Value.Count : -1);
             read.Value?.Dispose();
         }
     }
 
-    private void Add(KindDescription kind, string prefix)
-    {
-        IEnumerable<Measurement<long>> Read() => _counts[prefix] is { } count ? [new(count)] : [];
-        string name = kind.Group.Length == 0 ? kind.Plural : $"{kind.Plural}.{kind.Group}";
-        // The first name is deprecated, but dashboards use it.
-        meter.CreateObservableGauge("apiserver_storage_objects", Read, null, Help, [new("resource", name)]);
+    private void Add(Meter meter, string name, Func<KindDescription, KeyValuePair<string, object?>[]> labelsOf) =>
         meter.CreateObservableGauge(
-            "apiserver_resource_objects", Read, null, Help,
-            Labels.Of(new("group", kind.Group), new("resource", kind.Plural)));
-    }
+            name,
+            () => _counts.Values.Select(each => new Measurement<long>(each.Count, labelsOf(each.Kind))),
+            null,
+            Help);
 }

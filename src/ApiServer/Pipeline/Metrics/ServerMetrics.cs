@@ -22,6 +22,10 @@ internal sealed class ServerMetrics : IDisposable
     private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
     private readonly ConcurrentDictionary<(string, string, string, string), bool> _deprecated = new();
     private readonly ComponentMetrics _page;
+    private readonly Lock _lock = new();
+
+    /// <summary>A series ends only with its meter, so each resource that can be withdrawn needs its own.</summary>
+    private readonly Dictionary<(string Group, string Version, string Resource), Meter> _resources = [];
 
     public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
     {
@@ -29,6 +33,7 @@ internal sealed class ServerMetrics : IDisposable
         _page = new ComponentMetrics(meter, KubernetesVersion.Newest.ToGitVersion());
         AddSlots("readOnly", limits.Reads);
         AddSlots("mutating", limits.Writes);
+        kinds.Withdrawn += ForgetWithdrawn;
     }
 
     /// <inheritdoc cref="ApiServerOptions.ComponentPorts"/>
@@ -41,9 +46,20 @@ internal sealed class ServerMetrics : IDisposable
     public RequestSeries? Find(RequestInfo info, HttpRequest request)
     {
         var labels = RequestLabels.Of(info, request);
-        return _series.TryGetValue(labels, out RequestSeries? found) ? found
-            : !IsServed(info) ? null
-            : _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), _meter);
+        if (_series.TryGetValue(labels, out RequestSeries? found))
+        {
+            return found;
+        }
+
+        if (!IsServed(info))
+        {
+            return null;
+        }
+
+        lock (_lock)
+        {
+            return _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), MeterOf(info));
+        }
     }
 
     public void RecordIfDeprecated(HttpContext context, RequestInfo info)
@@ -76,7 +92,51 @@ internal sealed class ServerMetrics : IDisposable
             _ => DocumentResponse.OfText("404 page not found\n", StatusCodes.Status404NotFound),
         };
 
-    public void Dispose() => _page.Dispose();
+    public void Dispose()
+    {
+        _page.Dispose();
+        ForgetWithdrawn(new ServedKinds([]));
+    }
+
+    private Meter MeterOf(RequestInfo info)
+    {
+        // The group of a custom resource has a dot.
+        if (!info.Group.Contains('.', StringComparison.Ordinal) || IsReview(info))
+        {
+            return _meter;
+        }
+
+        (string, string, string) resource = (info.Group, info.Version, info.Resource);
+        if (!_resources.TryGetValue(resource, out Meter? meter))
+        {
+            meter = _resources[resource] = new Meter(_meter.Name, _meter.Version, tags: null, scope: _meter);
+        }
+
+        return meter;
+    }
+
+    /// <summary>Otherwise each definition that ever existed would add 40 kB to the page, and stay in memory.</summary>
+    private void ForgetWithdrawn(ServedKinds served)
+    {
+        lock (_lock)
+        {
+            HashSet<(string, string, string)> withdrawn =
+                [.. _resources.Keys.Where(each => served.Find(each.Group, each.Version, each.Resource) is null)];
+            foreach (RequestLabels labels in _series.Keys)
+            {
+                if (withdrawn.Contains((labels.Group, labels.Version, labels.Resource)))
+                {
+                    _series.TryRemove(labels, out _);
+                }
+            }
+
+            foreach ((string, string, string) resource in withdrawn)
+            {
+                _resources[resource].Dispose();
+                _resources.Remove(resource);
+            }
+        }
+    }
 
     private bool IsServed(RequestInfo info) => !info.IsResource
         ? info.Path is "/healthz" or "/livez" or "/readyz" or Path
