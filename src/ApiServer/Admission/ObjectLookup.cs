@@ -16,9 +16,13 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
     /// <summary>The cache is cleared when it grows beyond this.</summary>
     private const int CachedMax = 10_000;
 
+    /// <summary>It is also cleared when it grows after this long, since nothing else removes deleted objects.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromMinutes(10);
+
     private static readonly StorageCodec Codec = new(T.Definition);
 
     private readonly ConcurrentDictionary<string, Known> _known = new(StringComparer.Ordinal);
+    private long _clearedAt = storage.Time.GetTimestamp();
 
     public async ValueTask<ApiResult<Found<T>>> FindAsync(AdmissionRequest request, string ns, string name)
     {
@@ -60,8 +64,9 @@ internal sealed class ObjectLookup<T>(ObjectStorage storage)
 
     private void Remember(string text, Known known)
     {
-        if (_known.Count >= CachedMax)
+        if (_known.Count >= CachedMax || storage.Time.GetElapsedTime(_clearedAt) > AgeMax)
         {
+            _clearedAt = storage.Time.GetTimestamp();
             _known.Clear();
         }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
@@ -265,10 +266,12 @@ internal sealed class Cacher : IAsyncDisposable
                 continue;
             }
 
-            StoreEvent storeEvent = batch.Events.Count > 1 ? StoreEvent.CopyOf(change) : new(change);
-            UnreadableObjects.Forget(_logger, storeEvent.KeyText);
-            if (FindCache(storeEvent.KeyText) is { } cache)
+            string key = Encoding.UTF8.GetString(change.Current.Key.Span);
+            UnreadableObjects.Forget(_logger, key);
+            if (FindCache(key) is { } cache)
             {
+                StoreEvent storeEvent =
+                    batch.Events.Count > 1 ? StoreEvent.CopyOf(change, cache.Log, key) : new(change, key);
                 storeEvent = storeEvent.DecryptNow(_storage.Transformer);
                 _late.Take(cache, storeEvent, _stopping.Token);
                 cache.Log.Add(storeEvent);
@@ -327,6 +330,7 @@ internal sealed class Cacher : IAsyncDisposable
         while (await timer.WaitForNextTickAsync(cancellation))
         {
             Deadlines.WakeDue(Now);
+            _window.Age(Now, Reached);
         }
     }
 }

@@ -1,3 +1,5 @@
+using Keelson.Etcd;
+
 namespace Keelson.ApiServer.WatchCache;
 
 /// <summary>
@@ -23,7 +25,7 @@ internal sealed class EventLog
 
     public long Bytes { get; private set; }
 
-    /// <summary>Whether the log begins where memory ran out, rather than where the watch cache began.</summary>
+    /// <summary>Whether the log begins after dropped events, rather than where the watch cache began.</summary>
     public bool HasDropped { get; private set; }
 
     /// <inheritdoc cref="EventRing.Collect"/>
@@ -38,6 +40,18 @@ internal sealed class EventLog
             }
 
             return ring.Collect(after, reached, into);
+        }
+    }
+
+    /// <summary>The log's own copy of a version of an object; null if it has none, or only a decrypted one.</summary>
+    public StoredValue? FindValue(StoredValue version)
+    {
+        lock (_lock)
+        {
+            StoredValue? own = _all.FindLast(version.ModRevision)?.Change.Current;
+            bool isSame = own?.ModRevision == version.ModRevision && own.Key.Span.SequenceEqual(version.Key.Span)
+                && own.Value.Span.SequenceEqual(version.Value.Span);
+            return isSame ? own : null;
         }
     }
 
@@ -68,11 +82,13 @@ internal sealed class EventLog
     }
 
     /// <summary>Drops the oldest events, until that has freed this much.</summary>
-    public void Drop(long bytes)
+    /// <param name="through">Later events stay.</param>
+    public void Drop(long bytes, Revision? through = null)
     {
         lock (_lock)
         {
-            for (long left = Bytes - bytes; Bytes > left && _all.Count > 0;)
+            long left = Bytes - bytes;
+            while (Bytes > left && _all.Count > 0 && (through is null || _all[0].Revision <= through))
             {
                 DropFirst(_all[0]);
             }

@@ -66,6 +66,13 @@ internal sealed class EventRing(Revision completeAfter)
         }
     }
 
+    /// <summary>The last event up to a revision; null if there is none.</summary>
+    public StoreEvent? FindLast(Revision revision)
+    {
+        long next = FindAfter(revision);
+        return next > _first ? At(next - 1) : null;
+    }
+
     public void Add(StoreEvent storeEvent)
     {
         if (Count == _ring.Length)

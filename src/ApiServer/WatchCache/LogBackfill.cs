@@ -77,7 +77,7 @@ internal sealed class LogBackfill(ObjectStorage storage, SelectorIndex index, Ev
     {
         foreach (WatchEvent change in batch.Events.TakeWhile(change => change.Current.ModRevision <= end))
         {
-            earlier.Add(StoreEvent.CopyOf(change).DecryptNow(storage.Transformer));
+            earlier.Add(StoreEvent.CopyOf(change, earlier).DecryptNow(storage.Transformer));
         }
 
         earlier.Drop(earlier.Bytes - (window.BytesMax / 2));

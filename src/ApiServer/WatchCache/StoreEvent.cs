@@ -12,10 +12,10 @@ internal sealed class StoreEvent
     private readonly WatchEvent _change;
     private bool? _changesView;
 
-    public StoreEvent(WatchEvent change)
+    public StoreEvent(WatchEvent change, string? keyText = null)
     {
         _change = change;
-        KeyText = System.Text.Encoding.UTF8.GetString(change.Current.Key.Span);
+        KeyText = keyText ?? System.Text.Encoding.UTF8.GetString(change.Current.Key.Span);
     }
 
     public string KeyText { get; }
@@ -54,17 +54,23 @@ internal sealed class StoreEvent
     /// <summary>Set by <see cref="SelectorIndex.NodesOf"/>, which every node that resumes asks.</summary>
     public Tuple<string, string>? Nodes { get; set; }
 
-    /// <summary>Memory that the event takes.</summary>
+    /// <summary>Memory that the event takes, or shares with others.</summary>
     public int Bytes =>
         _change.Current.Value.Length + (_change.Previous?.Value.Length ?? 0) + _change.Current.Key.Length;
 
     /// <summary>With bytes of its own: those of a batch would keep the whole batch in memory.</summary>
-    public static StoreEvent CopyOf(WatchEvent change)
+    /// <param name="log">If it has the object's previous change, the two events share those bytes.</param>
+    public static StoreEvent CopyOf(WatchEvent change, EventLog? log = null, string? keyText = null)
     {
-        byte[] key = change.Current.Key.ToArray();
-        StoredValue Copy(StoredValue stored) => stored with { Key = key, Value = stored.Value.ToArray() };
-        return new(
-            new WatchEvent(change.IsDelete, Copy(change.Current), change.Previous is { } old ? Copy(old) : null));
+        StoredValue? previous = change.Previous is { } old
+            ? log?.FindValue(old) ?? old with { Key = old.Key.ToArray(), Value = old.Value.ToArray() }
+            : null;
+        StoredValue current = change.Current with
+        {
+            Key = previous?.Key ?? change.Current.Key.ToArray(),
+            Value = change.Current.Value.ToArray(),
+        };
+        return new(new WatchEvent(change.IsDelete, current, previous), keyText);
     }
 
     /// <summary>

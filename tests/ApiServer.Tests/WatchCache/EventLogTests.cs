@@ -110,6 +110,42 @@ public sealed class EventLogTests
         Assert.That(logs.Select(static log => log.CompleteAfter.Value), Is.EqualTo([10, 14]));
     }
 
+    [Test]
+    public void Window_AsTimePasses_DropsOldEventsOfLargeLogs()
+    {
+        EventLog[] logs = [Fill([11]), Fill(Enumerable.Sequence(12L, 100, 1))];
+        var window = new EventWindow(long.MaxValue, () => logs);
+        long ageMax = (long)EventWindow.AgeMax.TotalMilliseconds;
+        IEnumerable<long> BeginsAt(long now, long reached)
+        {
+            window.Age(now, new Revision(reached));
+            return logs.Select(static log => log.CompleteAfter.Value);
+        }
+
+        Assert.That(BeginsAt(0, reached: 50), Is.EqualTo([10, 10]));
+        Assert.That(BeginsAt(ageMax - 1, reached: 100), Is.EqualTo([10, 10]));
+        Assert.That(BeginsAt(ageMax, reached: 100), Is.EqualTo([10, 50]));
+        Assert.That(BeginsAt(2 * ageMax, reached: 100), Is.EqualTo([10, 94]));
+    }
+
+    [TestCase(11, false, true)]
+    [TestCase(11, true, false)]
+    [TestCase(10, false, false)]
+    [TestCase(12, false, false)]
+    public void Copy_OfAChange_SharesItsPreviousValue_IfTheLogHasThat(long revision, bool differs, bool isShared)
+    {
+        StoreEvent first = CreateEvent(11);
+        EventLog log = Fill([]);
+        log.Add(first);
+        StoredValue previous = CreateEvent(revision).Change.Current;
+        previous = differs ? previous with { Value = "encrypted"u8.ToArray() } : previous;
+
+        var copy = StoreEvent.CopyOf(new(IsDelete: false, previous with { ModRevision = new(13) }, previous), log);
+
+        Assert.That(ReferenceEquals(copy.Change.Previous, first.Change.Current), Is.EqualTo(isShared));
+        Assert.That(copy.Change.Previous!.Value.ToArray(), Is.EqualTo(previous.Value.ToArray()));
+    }
+
     private static EventLog Fill(IEnumerable<long> revisions)
     {
         var log = new EventLog(new SelectorIndex(new ServedKind(Pod.Definition, ObjectStrategy.Default), null!), Begin);
