@@ -4,17 +4,21 @@ namespace Keelson.ApiServer.FlowControl;
 
 /// <summary>
 /// Lets the lease renewals of many nodes wait for each other. They are nearly all that a quiet cluster does, and one at
-/// a time each costs a sync of the log and the wake-ups of several threads. A node has seconds to spare.
+/// a time each costs a sync of the log and the wake-ups of several threads.
 /// </summary>
 internal sealed class HeartbeatBatches(TimeProvider time)
 {
     /// <summary>A larger batch saves little more, and other requests would wait behind it.</summary>
     public const int SizeMax = 25;
 
-    public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(100);
+    /// <summary>
+    /// Less than a renewal takes at kube-apiserver's 99th percentile. A longer wait would save a few hundredths of a
+    /// core, however large the cluster is.
+    /// </summary>
+    public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(8);
 
     /// <summary>A batch begins only this soon after another node's renewal, so a lone writer never waits.</summary>
-    public static readonly TimeSpan GapMax = TimeSpan.FromMilliseconds(25);
+    public static readonly TimeSpan GapMax = 2 * WaitMax;
 
     private readonly Lock _lock = new();
     private TaskCompletionSource? _batch;
