@@ -86,6 +86,15 @@ public class PooledBuffer : IBufferWriter<byte>
         return _bytes.AsMemory(Length);
     }
 
+    /// <summary>Replaces the content by that of another buffer, without a copy. The other is empty then.</summary>
+    internal void TakeOver(PooledBuffer other)
+    {
+        (_bytes, other._bytes) = (other._bytes, _bytes);
+        Clear();
+        Length = other.Length;
+        other.Clear();
+    }
+
     /// <summary>Gives the memory back; the buffer is empty and may be used again.</summary>
     public void Release()
     {

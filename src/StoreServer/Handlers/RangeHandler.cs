@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Etcd.Messages;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Store;
@@ -59,7 +60,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         IBufferWriter<byte> response)
     {
         long keys = CountKeys(range);
-        return !gates.IsWide(keys) && TryRead(range, ReadGates.NarrowBytesMax, response, out RpcStatus status)
+        return !gates.IsWide(keys) && TryRead(call, range, ReadGates.NarrowBytesMax, response, out RpcStatus status)
             ? new ValueTask<RpcStatus>(status)
             : ReadWideAsync(call, keys, request, response);
     }
@@ -71,7 +72,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         () => Measure(request.Span),
         () =>
         {
-            TryRead(Parse(call, request.Span), Array.MaxLength, response, out RpcStatus status);
+            TryRead(call, Parse(call, request.Span), Array.MaxLength, response, out RpcStatus status);
             return status;
         });
 
@@ -114,7 +115,11 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
 
     /// <summary>False if the response exceeds the given size; nothing was written then.</summary>
     private bool TryRead(
-        scoped in Store.Requests.RangeRequest range, int bytesMax, IBufferWriter<byte> response, out RpcStatus status)
+        RpcCall call,
+        scoped in Store.Requests.RangeRequest range,
+        int bytesMax,
+        IBufferWriter<byte> response,
+        out RpcStatus status)
     {
         ProtoBuffer body = store.Buffers.Rent();
         if (bytesMax < Array.MaxLength)
@@ -131,7 +136,13 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
                 return false;
             }
 
-            if (error == StoreError.None)
+            if (error == StoreError.None && call is LocalCall && response is PooledBuffer { Length: 0 } own)
+            {
+                // A caller in this process reads the fields in any order, so the values need no copy.
+                own.TakeOver(body);
+                ResponseWriter.Header(own, store.Header(current));
+            }
+            else if (error == StoreError.None)
             {
                 ServedStore.Respond(response, store.Header(current), body.Written);
             }
