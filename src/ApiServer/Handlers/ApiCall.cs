@@ -101,7 +101,7 @@ internal sealed record ApiCall(HttpContext Http, RequestInfo Info, UserInfo User
     }
 
     /// <summary>All values of the dryRun parameter, not checked.</summary>
-    public string[] ReadDryRun() => [.. Http.Request.Query["dryRun"].OfType<string>()];
+    public string[] ReadDryRun() => Http.Request.Parameters("dryRun");
 
     /// <summary>Reads a boolean query parameter.</summary>
     public bool IsTrue(string name) => Http.Request.IsTrue(name);

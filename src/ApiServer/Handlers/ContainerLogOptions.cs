@@ -46,7 +46,7 @@ internal static class ContainerLogOptions
         }
 
         // The choice of a stream is an alpha feature, and off.
-        if (call.Http.Request.Query.ContainsKey("stream"))
+        if (call.Http.Request.HasParameter("stream"))
         {
             causes.Add(new StatusCause
             {

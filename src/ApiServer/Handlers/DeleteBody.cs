@@ -39,7 +39,7 @@ internal static class DeleteBody
     /// <exception cref="FormatException">A parameter's value is invalid.</exception>
     private static DeleteOptions Read(ApiCall call)
     {
-        string? Optional(string name) => call.Http.Request.Query.ContainsKey(name) ? call.Query(name) : null;
+        string? Optional(string name) => call.Http.Request.HasParameter(name) ? call.Query(name) : null;
         string? Filled(string name) => call.Query(name) is { Length: > 0 } value ? value : null;
         string? period = Optional("gracePeriodSeconds");
         // For a collection, resourceVersion says how fresh its list must be.

@@ -90,7 +90,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
     /// "watch", which the old paths do not need (apimachinery, meta/internalversion/defaults.go).
     /// </summary>
     private static bool? ReadInitialEvents(ApiCall call) =>
-        call.Http.Request.Query.ContainsKey(InitialEvents) ? call.IsTrue(InitialEvents)
+        call.Http.Request.HasParameter(InitialEvents) ? call.IsTrue(InitialEvents)
         : call.IsTrue("watch") && call.Query("resourceVersion") is "" or "0" ? true
         : null;
 
@@ -109,7 +109,7 @@ internal sealed record ListParameters(SelectionPredicate Selection)
     private static List<StatusCause> Check(ApiCall call)
     {
         string match = call.Query("resourceVersionMatch");
-        bool hasInitial = call.Http.Request.Query.ContainsKey(InitialEvents);
+        bool hasInitial = call.Http.Request.HasParameter(InitialEvents);
         List<StatusCause> causes = [];
         void Forbid(bool holds, string field, string why) => causes.AddRange(holds
             ? [new StatusCause { Reason = "FieldValueForbidden", Message = $"Forbidden: {why}", Field = field }]

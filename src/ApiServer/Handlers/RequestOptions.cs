@@ -42,7 +42,7 @@ internal static class RequestOptions
                 DryRun = stages,
                 FieldManager = manager,
                 FieldValidation = validation,
-                Force = call.Http.Request.Query.ContainsKey("force") ? call.IsTrue("force") : null,
+                Force = call.Http.Request.HasParameter("force") ? call.IsTrue("force") : null,
             },
             _ => null,
         };
@@ -120,7 +120,7 @@ internal static class RequestOptions
 
     /// <summary>Only server-side apply accepts "force".</summary>
     private static StatusCause? CheckForce(ApiCall call) =>
-        call.Info.Verb != "patch" || IsApply(call) || !call.Http.Request.Query.ContainsKey("force")
+        call.Info.Verb != "patch" || IsApply(call) || !call.Http.Request.HasParameter("force")
         ? null
         : new StatusCause
         {

@@ -66,7 +66,7 @@ internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAd
                 Stderr = errors,
                 Tty = tty,
                 Container = container,
-                Command = [.. request.Query["command"].OfType<string>()],
+                Command = [.. request.Parameters("command")],
             },
             ("attach", _) => new PodAttachOptions
             {

@@ -117,7 +117,8 @@ internal sealed class WatchResponse(WatchSource source, ApiCall call, ListParame
 
     private async Task FollowAsync(WatchSignal watcher, EventOutput output, CancellationToken cancellation)
     {
-        await using CancellationTokenRegistration ending = cancellation.Register(watcher.Wake);
+        await using CancellationTokenRegistration ending =
+            cancellation.UnsafeRegister(static signal => ((WatchSignal)signal!).Wake(), watcher);
         if (Failure is not null)
         {
             await FailAsync(Failure, output, cancellation);

@@ -24,6 +24,9 @@ internal sealed class ApiApplication(
     Dispatcher dispatcher, AccessControl access, InFlightLimits limits, HttpServer server, ILogger logger)
     : IHttpApplication<HttpContext>
 {
+    private readonly Func<UserInfo, RequestInfo, CancellationToken, ValueTask<StatusError?>> _authorize =
+        access.CheckAsync;
+
     /// <summary>Does not apply to long-running requests.</summary>
     public required TimeSpan RequestTimeout { get; init; }
 
@@ -138,26 +141,16 @@ internal sealed class ApiApplication(
         CancellationToken cancellation = ending.Token;
         HttpRequest request = context.Request;
         RequestInfo info = RequestPath.Read(request);
-        // The token source's own timer would use the system clock, not that of a simulation.
-        await using ITimer limit = Time.CreateTimer(
-            static request => ((CancellationTokenSource)request!).Cancel(),
-            ending,
-            Timeout.InfiniteTimeSpan,
-            Timeout.InfiniteTimeSpan);
         await using CancellationTokenRegistration outage = Gate.EndAtOutage(info, ending);
         TimeSpan timeout = RequestTimeout;
         bool isLongRunning = InFlightLimits.IsLongRunning(info);
-        if (!isLongRunning)
+        if (!isLongRunning && RequestDeadline.Read(request, RequestTimeout, out timeout) is { } error)
         {
-            if (RequestDeadline.Read(request, RequestTimeout, out timeout) is { } error)
-            {
-                await Response.OfError(error).SendAsync(context, cancellation);
-                return;
-            }
-
-            limit.Change(timeout, Timeout.InfiniteTimeSpan);
+            await Response.OfError(error).SendAsync(context, cancellation);
+            return;
         }
 
+        await using ITimer? limit = isLongRunning ? null : CancelAfter(ending, timeout);
         ApiResult<UserInfo> client =
             await RequestLatency.MeasureAsync("authentication", access.AuthenticateAsync(context, cancellation));
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
@@ -187,6 +180,10 @@ internal sealed class ApiApplication(
             : await RequestLatency.MeasureAsync("apf-queue-wait", Flows.EnterAsync(context, user.Value, info, timeout));
         await AuthorizeAsync(new Arrival(context, info, user.Value, ticket), audited, cancellation);
     }
+
+    /// <summary>The token source's own timer would use the system clock, not that of a simulation.</summary>
+    private ITimer CancelAfter(CancellationTokenSource ending, TimeSpan timeout) => Time.CreateTimer(
+        static ending => ((CancellationTokenSource)ending!).Cancel(), ending, timeout, Timeout.InfiniteTimeSpan);
 
     private async Task AuthorizeAsync(Arrival arrival, AuditedRequest? audited, CancellationToken cancellation)
     {
@@ -293,7 +290,7 @@ internal sealed class ApiApplication(
         {
             Cancellation = cancellation,
             Unsent = server.UnsentAnswers,
-            Authorize = access.CheckAsync,
+            Authorize = _authorize,
             Turns = arrival.Turns,
             Features = Features.Current,
             Logger = logger,

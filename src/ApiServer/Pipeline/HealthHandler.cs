@@ -49,7 +49,7 @@ internal sealed class HealthHandler(ObjectStorage storage)
 
     private async ValueTask<Response> HandleAsync(string root, IReadOnlyList<string> checks, ApiCall call)
     {
-        List<string> excluded = [.. call.Http.Request.Query["exclude"].OfType<string>().Distinct()];
+        List<string> excluded = [.. call.Http.Request.Parameters("exclude").Distinct()];
         var text = new StringBuilder();
         bool isHealthy = true;
         foreach (string check in checks)
@@ -72,7 +72,7 @@ internal sealed class HealthHandler(ObjectStorage storage)
 
         // A failed check always lists the details.
         return !isHealthy ? Fail($"{text}{root} check failed\n")
-            : call.Http.Request.Query.ContainsKey("verbose") ? DocumentResponse.OfText($"{text}{root} check passed\n")
+            : call.Http.Request.HasParameter("verbose") ? DocumentResponse.OfText($"{text}{root} check passed\n")
             : DocumentResponse.OfText("ok");
     }
 

@@ -1,16 +1,42 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Keelson.ApiServer.Requests;
 
-/// <summary>Query parameters, read as Kubernetes reads them (apimachinery, runtime/conversion.go).</summary>
+/// <summary>
+/// Query parameters, read as Kubernetes reads them (apimachinery, runtime/conversion.go). They are searched in the
+/// query's text: <see cref="HttpRequest.Query"/> takes a kilobyte, which a watch would hold for as long as it runs.
+/// </summary>
 internal static class RequestQuery
 {
     /// <summary>Empty if missing; the first of several values.</summary>
     public static string Parameter(this HttpRequest request, string name) =>
-        request.Query[name] is [{ } first, ..] ? first : "";
+        TryFind(request, name, out ReadOnlyMemory<char> value) ? value.ToString() : "";
+
+    public static bool HasParameter(this HttpRequest request, string name) => TryFind(request, name, out _);
+
+    /// <summary>All values of a parameter that may be repeated.</summary>
+    public static string[] Parameters(this HttpRequest request, string name) =>
+        request.HasParameter(name) ? [.. request.Query[name].OfType<string>()] : [];
 
     /// <summary>Anything but "false" and "0" counts as true: Python clients send "True".</summary>
-    public static bool IsTrue(this HttpRequest request, string name) => request.Query.ContainsKey(name)
-        && request.Parameter(name) is var value && value != "0"
-        && !value.Equals("false", StringComparison.OrdinalIgnoreCase);
+    public static bool IsTrue(this HttpRequest request, string name) =>
+        TryFind(request, name, out ReadOnlyMemory<char> value)
+        && value.Span is not "0" && !value.Span.Equals("false", StringComparison.OrdinalIgnoreCase);
+
+    private static bool TryFind(HttpRequest request, string name, out ReadOnlyMemory<char> value)
+    {
+        var pairs = new QueryStringEnumerable(request.QueryString.Value);
+        foreach (QueryStringEnumerable.EncodedNameValuePair pair in pairs)
+        {
+            if (pair.DecodeName().Span.Equals(name, StringComparison.OrdinalIgnoreCase))
+            {
+                value = pair.DecodeValue();
+                return true;
+            }
+        }
+
+        value = default;
+        return false;
+    }
 }

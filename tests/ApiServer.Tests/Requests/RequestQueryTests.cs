@@ -24,4 +24,21 @@ public sealed class RequestQueryTests
         http.Request.QueryString = new QueryString(query);
         Assert.That(http.Request.IsTrue("watch"), Is.EqualTo(expected));
     }
+
+    [TestCase("")]
+    [TestCase("?")]
+    [TestCase("?watch")]
+    [TestCase("?watch=&watch=1")]
+    [TestCase("?&&=1&watches=1&a=watch")]
+    [TestCase("?a=1&WATCH=a+b%3Dc=d")]
+    [TestCase("?%77atch=%zz%C3%A4&watch=2")]
+    [TestCase("??watch=1")]
+    public void Parameter_IsWhatAspNetParses(string query)
+    {
+        HttpRequest request = new DefaultHttpContext().Request;
+        request.QueryString = new QueryString(query);
+
+        Assert.That(request.HasParameter("watch"), Is.EqualTo(request.Query.ContainsKey("watch")));
+        Assert.That(request.Parameter("watch"), Is.EqualTo(request.Query["watch"].FirstOrDefault() ?? ""));
+    }
 }

@@ -17,6 +17,7 @@ public sealed class RequestAllocationTests
     private const int Repeats = 100;
     private const string Json = "application/json";
     private const string Pods = "/api/v1/namespaces/default/pods";
+    private const string Watch = "watch=true&allowWatchBookmarks=true&fieldSelector=spec.nodeName%3Dnode";
     private const string Lease = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node";
 
     private const string Pod = """
@@ -39,6 +40,7 @@ public sealed class RequestAllocationTests
     [TestCase("create", DirectHandler.Protobuf, 78_000)]
     [TestCase("patch", DirectHandler.Protobuf, 76_500)]
     [TestCase("renew", DirectHandler.Protobuf, 23_000)]
+    [TestCase("watch", DirectHandler.Protobuf, 1)]
     public void Request_AllocatesWithinItsLimit(string verb, string accept, int bytesMax) =>
         VirtualThread.Run(async time =>
         {
@@ -71,10 +73,12 @@ public sealed class RequestAllocationTests
     private static async Task<long> MeasureAsync(ApiServerCore core, HttpContext context, VirtualTime time)
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
-        await core.Application.ProcessRequestAsync(context);
+        Task serving = core.Application.ProcessRequestAsync(context);
         // Time passes only when the watch cache has handled the change too.
         await Task.Delay(TimeSpan.FromMilliseconds(1), time);
         long bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+        // A watch goes on, and holds most of what it has allocated.
+        Assert.That(serving.IsCompletedSuccessfully, Is.Not.EqualTo(context.Request.Query.ContainsKey("watch")));
         Assert.That(context.Response.StatusCode, Is.AnyOf(200, 201));
         return bytes;
     }
@@ -85,6 +89,7 @@ public sealed class RequestAllocationTests
         {
             "get" => (HttpMethod.Get, $"{Pods}/web-000000", ""),
             "list" => (HttpMethod.Get, $"{Pods}?limit=500", ""),
+            "watch" => (HttpMethod.Get, $"{Pods}?{Watch}&resourceVersion={version}", ""),
             "create" => (HttpMethod.Post, Pods, Pod),
             "renew" => (HttpMethod.Put, Lease, Renewal),
             _ => (HttpMethod.Patch, $"{Pods}/web-000000",

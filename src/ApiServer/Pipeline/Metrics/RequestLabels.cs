@@ -40,8 +40,10 @@ internal readonly record struct RequestLabels(
         : info.Namespace.Length > 0 ? "namespace"
         : "cluster";
 
-    private static string DryRunOf(HttpRequest request) =>
-        !request.Query.TryGetValue("dryRun", out var value) || value.ToString().Length == 0 ? ""
-            : value.ToString() == "All" ? "All"
-            : "invalid";
+    private static string DryRunOf(HttpRequest request) => request.Parameters("dryRun") switch
+    {
+        [] or [""] => "",
+        ["All"] => "All",
+        _ => "invalid",
+    };
 }

@@ -11,7 +11,7 @@ namespace Keelson.Rpc.Server.Headers;
 /// </summary>
 internal sealed class HeaderList : IHeaderDictionary
 {
-    private const int FirstCapacity = 12;
+    private const int FirstCapacity = 6;
 
     private KeyValuePair<string, StringValues>[] _fields = [];
 

@@ -16,9 +16,6 @@ namespace Keelson.Rpc.Server.Http2;
 /// </summary>
 internal sealed partial class Http2Connection
 {
-    /// <summary>Streams that are kept for later requests.</summary>
-    private const int FreeStreamsMax = 32;
-
     private readonly Func<Http2Connection, Http2Stream> _create;
     private readonly IncomingFrames _incoming;
     private readonly List<Http2Stream> _begun = [];
@@ -73,6 +70,9 @@ internal sealed partial class Http2Connection
     public ConnectionMemory Memory { get; }
 
     public FrameSender Sender { get; }
+
+    /// <summary>Streams that are kept for later requests. Only brief calls notice the cost of a new one.</summary>
+    private int FreeStreamsMax => Options.HasBriefCalls ? 32 : 2;
 
     /// <summary>Serves the connection until it ends.</summary>
     /// <param name="first">Bytes that were read already.</param>

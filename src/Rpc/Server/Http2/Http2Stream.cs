@@ -20,11 +20,17 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         ConnectionMemory memory = connection.Memory;
         Head = new RequestHead { BytesMax = connection.Options.HeaderBytesMax };
         Received = new ReceiveWindow(connection.Options.StreamWindowBytes);
-        Body = new ReceivedBody(memory) { Examined = count => connection.Read(this, count) };
+        Body = new ReceivedBody(this, memory);
         Response = new ResponseBody(this, _sender, memory);
     }
 
     public Http2Connection Connection { get; }
+
+    /// <summary>
+    /// Whether small buffers stay with the stream between uses. Only brief calls gain by that, and the idle watches of
+    /// an API server would hold them by the hundred thousand.
+    /// </summary>
+    public bool KeepsBuffers => Connection.Options.HasBriefCalls;
 
     public int Id { get; private set; }
 

@@ -9,7 +9,8 @@ namespace Keelson.Rpc.Server.Http2;
 /// The bytes that a client has sent on a stream and nobody has read yet. The connection appends, the call reads; both
 /// may happen at the same time. The client's window limits the size.
 /// </summary>
-internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValueTaskSource<ReadResult>
+internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
+    : PipeReader, IValueTaskSource<ReadResult>
 {
     /// <summary>A stream that is kept for reuse keeps its buffer up to this size.</summary>
     private const int KeptBytesMax = 1024;
@@ -35,9 +36,6 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
 
     /// <summary>Whether the call has ended.</summary>
     public bool IsClosed { get; private set; }
-
-    /// <summary>Called with the number of bytes that were read; any thread.</summary>
-    public required Action<int> Examined { get; init; }
 
     /// <summary>Prepares the body for the next request on the same object.</summary>
     public void Clear()
@@ -81,7 +79,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
             int unread = _end - _start - _examined;
             IsClosed = true;
             _start = _end = _examined = 0;
-            Replace(_bytes.Length > KeptBytesMax ? [] : _bytes);
+            Replace(stream.KeepsBuffers && _bytes.Length <= KeptBytesMax ? _bytes : []);
             return unread;
         }
     }
@@ -150,7 +148,7 @@ internal sealed class ReceivedBody(ConnectionMemory memory) : PipeReader, IValue
 
         if (count > 0)
         {
-            Examined(count);
+            stream.Connection.Read(stream, count);
         }
     }
 

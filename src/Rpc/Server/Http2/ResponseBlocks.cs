@@ -7,14 +7,14 @@ namespace Keelson.Rpc.Server.Http2;
 /// The bytes of a response that are not sent yet. They do not move while they are written: a message's length is filled
 /// in last. One user at a time, the call or the sender.
 /// </summary>
-internal sealed class ResponseBlocks(ConnectionMemory memory)
+internal sealed class ResponseBlocks(ConnectionMemory memory, bool hasOwnBlock)
 {
     /// <summary>
     /// The size of the stream's own block: enough for most responses, which then need none from the pool.
     /// </summary>
     private const int OwnBytes = 1024;
 
-    private readonly List<ResponseBlock> _blocks = [];
+    private readonly List<ResponseBlock> _blocks = new(capacity: 1);
     private byte[]? _own;
     private int _sent;
 
@@ -83,7 +83,7 @@ internal sealed class ResponseBlocks(ConnectionMemory memory)
 
     private ResponseBlock Next(int sizeHint)
     {
-        if (_blocks.Count == 0 && sizeHint <= OwnBytes)
+        if (hasOwnBlock && _blocks.Count == 0 && sizeHint <= OwnBytes)
         {
             return new ResponseBlock { Memory = _own ??= new byte[OwnBytes] };
         }

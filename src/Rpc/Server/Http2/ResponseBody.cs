@@ -11,6 +11,9 @@ namespace Keelson.Rpc.Server.Http2;
 internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, ConnectionMemory memory)
     : PipeWriter, IValueTaskSource<FlushResult>
 {
+    /// <summary>A larger block would be on the large object heap.</summary>
+    private const int CopiedBytesMax = 64 << 10;
+
     private static readonly FlushResult Flushed = new(isCanceled: false, isCompleted: false);
     private static readonly FlushResult Ended = new(isCanceled: false, isCompleted: true);
 
@@ -21,7 +24,7 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
     private byte[] _discarded = [];
 
     /// <summary>Written, but not sent.</summary>
-    public ResponseBlocks Blocks { get; } = new(memory);
+    public ResponseBlocks Blocks { get; } = new(memory, stream.KeepsBuffers);
 
     /// <summary>After a cancelled flush the sender may still use the blocks, so nothing can be added.</summary>
     public bool IsAbandoned { get; private set; }
@@ -46,6 +49,22 @@ internal sealed class ResponseBody(Http2Stream stream, FrameSender sender, Conne
         {
             Blocks.Advance(bytes);
         }
+    }
+
+    /// <summary>Copies a long source into a few large blocks, instead of hundreds of the pool's.</summary>
+    public override ValueTask<FlushResult> WriteAsync(
+        ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default)
+    {
+        for (ReadOnlySpan<byte> rest = source.Span; !rest.IsEmpty;)
+        {
+            Span<byte> block = GetSpan(rest.Length >= CopiedBytesMax ? CopiedBytesMax : 0);
+            int count = Math.Min(rest.Length, block.Length);
+            rest[..count].CopyTo(block);
+            Advance(count);
+            rest = rest[count..];
+        }
+
+        return FlushAsync(cancellationToken);
     }
 
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) =>
