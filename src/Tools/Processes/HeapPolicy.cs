@@ -1,0 +1,100 @@
+namespace Keelson.Tools.Processes;
+
+/// <summary>
+/// Keeps the heap in proportion to what is live. The runtime lets the oldest generation double before it collects it
+/// (dotnet/runtime, gc.cpp: static_data_table), and in a quiet server it keeps the memory of a burst for hours.
+/// </summary>
+internal sealed class HeapPolicy
+{
+    /// <summary>Between two calls of <see cref="Decide"/>.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
+
+    /// <summary>Compacting more live bytes would stop requests for several tenths of a second.</summary>
+    public const long MovedBytesMax = 256 << 20;
+
+    /// <summary>A process that allocates more than this in an interval is busy.</summary>
+    private const long BusyBytes = 512 << 20;
+
+    /// <summary>So is one that uses more CPU time than this.</summary>
+    private static readonly TimeSpan BusyTime = TimeSpan.FromSeconds(0.75);
+
+    /// <summary>A large heap may grow by this fraction of its live bytes between two background collections.</summary>
+    private const int GrowthDivisor = 4;
+
+    private const long BackgroundBytesMin = 128 << 20;
+    private const long CompactingBytesMin = 24 << 20;
+
+    /// <summary>The runtime would first fill at least 32 MB, which then stay resident.</summary>
+    private const long YoungBytesMin = 2 << 20;
+
+    /// <summary>Array pools release unused arrays only after several collections.</summary>
+    private const int CompactionsInRow = 4;
+
+    private const int SkippedChecksMax = 32;
+
+    private HeapSample _last = new(0, TimeSpan.Zero, 0, 0, 0);
+    private bool _wasDue;
+    private long _collectedAt;
+    private long _compactedBytes;
+    private int _compactionsLeft;
+    private int _skippedChecks = 1;
+    private int _checks;
+
+    /// <summary>Whether the last interval had so few requests that a short stall would hardly be noticed.</summary>
+    public bool IsQuiet { get; private set; }
+
+    public HeapStep Decide(HeapSample now)
+    {
+        IsQuiet = now.Allocated - _last.Allocated <= BusyBytes && now.Computed - _last.Computed <= BusyTime;
+        if (_wasDue)
+        {
+            _compactedBytes = now.Live;
+        }
+
+        _last = now;
+        _wasDue = IsQuiet && IsCompactionDue(now);
+        HeapStep step = Choose(now, _wasDue);
+        if (step != HeapStep.None)
+        {
+            _collectedAt = now.Allocated;
+        }
+
+        return step;
+    }
+
+    private HeapStep Choose(HeapSample now, bool isCompactionDue)
+    {
+        if (isCompactionDue)
+        {
+            // What was live under load may be garbage now, and a background collection finds that out.
+            return now.Live <= MovedBytesMax ? HeapStep.Compacting : HeapStep.Background;
+        }
+
+        if (now.Used - now.Live > Math.Max(BackgroundBytesMin, now.Live / GrowthDivisor))
+        {
+            return HeapStep.Background;
+        }
+
+        return IsQuiet && now.Allocated - _collectedAt > YoungBytesMin ? HeapStep.Young : HeapStep.None;
+    }
+
+    private bool IsCompactionDue(HeapSample now)
+    {
+        if (_compactionsLeft > 0)
+        {
+            _compactionsLeft--;
+            return true;
+        }
+
+        if (++_checks >= _skippedChecks)
+        {
+            _checks = 0;
+            bool isGrown = now.Committed - _compactedBytes > Math.Max(CompactingBytesMin, _compactedBytes);
+            _compactionsLeft = isGrown ? CompactionsInRow : 0;
+            // If the memory grows again at once it is needed, so the next compactions come less often.
+            _skippedChecks = isGrown ? Math.Min(2 * _skippedChecks, SkippedChecksMax) : 1;
+        }
+
+        return false;
+    }
+}

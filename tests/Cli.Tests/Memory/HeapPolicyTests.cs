@@ -1,0 +1,47 @@
+using Keelson.Tools.Processes;
+
+namespace Keelson.Cli.Tests.Memory;
+
+/// <summary>Goal: memory stays in proportion to what is live, and only a small, quiet process is stopped.</summary>
+public sealed class HeapPolicyTests
+{
+    private const int ChecksPerHour = 240;
+
+    [TestCase(2000, 2400, false)]
+    [TestCase(2000, 2600, true)]
+    [TestCase(20, 100, false)]
+    [TestCase(20, 200, true)]
+    public void BusyProcess_IsOnlyCollectedInTheBackground(long live, long used, bool isCollected) => Assert.That(
+        RunAnHour(cores: 1, live, used, committed: 10 * used),
+        Is.All.EqualTo(isCollected ? HeapStep.Background : HeapStep.None));
+
+    [Test]
+    public void QuietProcess_ThatDoesNotGrow_IsNotCompactedAgain()
+    {
+        HeapStep[] steps = RunAnHour(cores: 0.01, live: 100, used: 110, committed: 150);
+
+        Assert.That(steps[..4], Does.Contain(HeapStep.Compacting));
+        Assert.That(steps[8..].Distinct(), Is.EquivalentTo([HeapStep.None, HeapStep.Young]));
+    }
+
+    [Test]
+    public void QuietProcess_ThatAlwaysGrowsBack_IsCompactedRarely() => Assert.That(
+        RunAnHour(cores: 0.01, live: 20, used: 30, committed: 100).Count(static step => step == HeapStep.Compacting),
+        Is.InRange(ChecksPerHour / 20, ChecksPerHour / 5));
+
+    [Test]
+    public void QuietProcess_WithALargeHeap_IsNeverCompacted() => Assert.That(
+        RunAnHour(cores: 0.01, live: 1000, used: 1100, committed: 3000),
+        Does.Contain(HeapStep.Background).And.No.Member(HeapStep.Compacting));
+
+    /// <summary>Sizes are in MiB, and one is allocated in each interval.</summary>
+    private static HeapStep[] RunAnHour(double cores, long live, long used, long committed)
+    {
+        var policy = new HeapPolicy();
+        return
+        [
+            .. Enumerable.Range(1, ChecksPerHour).Select(check => policy.Decide(new HeapSample(
+                check << 20, check * cores * HeapPolicy.Interval, live << 20, used << 20, committed << 20))),
+        ];
+    }
+}
