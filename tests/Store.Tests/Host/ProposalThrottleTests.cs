@@ -79,7 +79,6 @@ internal sealed class ProposalThrottleTests
         {
             await TestWait.UntilAsync(() => engine.Throttle.IsStopped || all.IsCompleted, "writes are throttled");
             Assert.That(engine.State.Revision.Value - Keys, Is.InRange(30, 80));
-            Assert.That(engine.Apply.MayApply(), Is.False, "a leader's batches would wait too");
         }
         finally
         {

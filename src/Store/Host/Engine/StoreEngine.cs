@@ -77,6 +77,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             parts.Machine, parts.State, parts.Epochs, batches,
             new ApplyEvents(parts.Pages, OnPublished, WakeCommit, revisionPins.Oldest)
             {
+                MayApply = () => _limits.MayApply,
                 MayTrim = () => _limits.MayTrim,
                 Threads = _threads,
                 Observer = options.Observer,
@@ -84,7 +85,6 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             })
         {
             DeletionStepVersions = options.Tuning.DeletionStepVersions,
-            MayApply = () => _limits.MayApply,
         };
         // From now on a large request would delay others; during the replay of the log there were none.
         parts.Machine.PostponeFrom(options.Tuning.LargeRequestKeys);

@@ -15,6 +15,9 @@ namespace Keelson.Store.Host.Order;
 internal sealed record ApplyEvents(
     PageStore Pages, Action<StoreState> Published, Action CommitIsAwaited, Func<long> OldestReader)
 {
+    /// <summary>False while other members' batches must wait for a checkpoint, which is due or being written.</summary>
+    public Func<bool> MayApply { get; init; } = static () => true;
+
     /// <summary>False while so many pages are dirty that trimming waits for a checkpoint.</summary>
     public Func<bool> MayTrim { get; init; } = static () => true;
 

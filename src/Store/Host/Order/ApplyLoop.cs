@@ -49,6 +49,7 @@ internal sealed class ApplyLoop
     private Action<StoreState>? _afterBatch;
     private readonly Func<long> _oldestReader;
     private readonly TrimTiming _trimTiming;
+    private readonly Func<bool> _mayApply;
     private readonly Func<bool> _mayTrim;
     private readonly IEngineThreads _threads;
     private ILoop? _thread;
@@ -67,6 +68,7 @@ internal sealed class ApplyLoop
         _completeLate = events.CompleteLate;
         _oldestReader = events.OldestReader;
         _trimTiming = new TrimTiming(events.Observer);
+        _mayApply = events.MayApply;
         _mayTrim = events.MayTrim;
         _threads = events.Threads;
         Trimming = new TrimProgress(_threads);
@@ -84,9 +86,6 @@ internal sealed class ApplyLoop
     /// <summary>How many versions of a large deletion one slice writes.</summary>
     public required int DeletionStepVersions { get; init; }
 
-    /// <summary>False while other members' batches must wait for a checkpoint, which is due or being written.</summary>
-    public Func<bool> MayApply { get; init; } = static () => true;
-
     /// <summary>
     /// Whether the next batch waits. This member's own never do: their number is limited already, and linearizable
     /// reads would wait with them. Any thread.
@@ -95,7 +94,7 @@ internal sealed class ApplyLoop
     {
         get
         {
-            if (MayApply())
+            if (_mayApply())
             {
                 return false;
             }
