@@ -96,7 +96,12 @@ internal sealed class MaintenanceLoop
     /// <summary>Whether this loop has to be woken by the next write. Any thread.</summary>
     public bool IsAsleep => _isAsleep;
 
-    private bool MayReclaim => _reclaimer.IsCopying || _apply.Trimming.TrimmedTo == _apply.State.CompactRevision;
+    /// <summary>
+    /// The tree decides which frames are live, so it must be trimmed. A requested pass also waits until the apply
+    /// thread has closed the open segment.
+    /// </summary>
+    private bool MayBeginCopy => _apply.Trimming.TrimmedTo == _apply.State.CompactRevision
+        && !(_pass.IsRunning && _parts.History.IsCloseRequested);
 
     /// <summary>One round; how long to sleep unless woken.</summary>
     public TimeSpan Step()
@@ -110,7 +115,7 @@ internal sealed class MaintenanceLoop
             Write(start);
             _requested = false;
             // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
-            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && MayReclaim)
+            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint)
             {
                 Reclaim();
             }
@@ -121,7 +126,7 @@ internal sealed class MaintenanceLoop
             IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
             _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
         }
-        else if (!_requested && MayReclaim)
+        else if (!_requested)
         {
             Reclaim();
         }
@@ -137,20 +142,26 @@ internal sealed class MaintenanceLoop
 
     private void Reclaim()
     {
-        if (_pass.IsRunning && _parts.History.IsCloseRequested && !_reclaimer.IsCopying)
+        if (!_reclaimer.IsCopying)
         {
-            // The checkpoint was requested and the apply thread has not started it yet.
-            return;
+            if (!MayBeginCopy)
+            {
+                return;
+            }
+
+            // A compaction may have come since that check. Only trimming waits for the pins of state transfers.
+            var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
+            _reclaimer.BeginPass(neededFrom, _pass.IsRunning);
         }
 
-        // A compaction may have come since the caller looked. Only trimming waits for the pins of state transfers.
-        var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
-        bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning, Clock);
-        if (_reclaimer.IsCopying)
+        if (_reclaimer.TryFinishPass(Clock, out bool hasReplaced))
         {
-            return;
+            EndRound(hasReplaced);
         }
+    }
 
+    private void EndRound(bool found)
+    {
         if (_pass.IsRunning && _parts.History.RequestClose())
         {
             WantBatch();
@@ -192,9 +203,9 @@ internal sealed class MaintenanceLoop
         }
 
         // A program that runs only briefly would otherwise begin the same pass each time.
-        while (_reclaimer.IsCopying && _parts.Tuning.SleepsWhenIdle)
+        if (_parts.Tuning.SleepsWhenIdle)
         {
-            _reclaimer.ContinuePass(Clock);
+            _reclaimer.FinishPass(Clock);
         }
 
         StoreState state = _apply.State;

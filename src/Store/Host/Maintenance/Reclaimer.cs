@@ -60,28 +60,42 @@ internal sealed class Reclaimer
     /// <summary>Passes completed.</summary>
     public int Passes { get; private set; }
 
-    /// <summary>Whether a pass has paused, and the next <see cref="ReclaimHistory"/> continues it.</summary>
+    /// <summary>Whether a pass has paused, and the next <see cref="TryFinishPass"/> continues it.</summary>
     public bool IsCopying => _copying is not null;
 
     /// <summary>
-    /// Begins a pass once the files of the last one are gone, or continues it. Returns true when it has replaced
-    /// segments; the next checkpoint makes that durable. All compacted versions must be trimmed before, since the tree
-    /// decides which frames are live.
+    /// Begins a pass if one is worthwhile and the files of the last one are gone. All compacted versions must be
+    /// trimmed before, since the tree decides which frames are live.
     /// </summary>
     /// <param name="readableFrom">The oldest revision that a reader or a watch may still want.</param>
     /// <param name="thorough">Also copies segments with little garbage.</param>
-    public bool ReclaimHistory(Revision readableFrom, bool thorough, IClock clock)
+    public void BeginPass(Revision readableFrom, bool thorough)
     {
-        _copying ??= TryBegin(readableFrom, thorough);
-        return ContinuePass(clock);
+        if (readableFrom.Value > 0 && _replaced is null
+            && HistoryReclaim.TryBegin(_parts.History, readableFrom, IsLive, thorough) is { } pass
+            && _reserve.Fits(pass.BytesExpected))
+        {
+            _copying = pass;
+        }
     }
 
-    /// <summary>Copies the next slice, if a pass has begun. Returns true when it has replaced segments.</summary>
-    public bool ContinuePass(IClock clock)
+    /// <summary>Copies all remaining slices, if a pass has begun.</summary>
+    public void FinishPass(IClock clock)
     {
+        while (IsCopying)
+        {
+            TryFinishPass(clock, out _);
+        }
+    }
+
+    /// <summary>Copies the next slice, if a pass has begun. Returns false if more slices are left.</summary>
+    /// <param name="hasReplaced">Whether segments were replaced; the next checkpoint makes that durable.</param>
+    public bool TryFinishPass(IClock clock, out bool hasReplaced)
+    {
+        hasReplaced = false;
         if (_copying is not { } pass)
         {
-            return false;
+            return true;
         }
 
         try
@@ -97,7 +111,7 @@ internal sealed class Reclaimer
             // An earlier slice may have made the file.
             Array.ForEach([.. pass.Files.Intersect(_parts.Disk.List())], _parts.Disk.Delete);
             _copying = null;
-            return false;
+            return true;
         }
 
         _copying = null;
@@ -106,18 +120,8 @@ internal sealed class Reclaimer
         _replaced = pass;
         _rootsSinceReplaced = 0;
         Passes++;
+        hasReplaced = true;
         return true;
-    }
-
-    private HistoryReclaim? TryBegin(Revision readableFrom, bool thorough)
-    {
-        if (readableFrom.Value <= 0 || _replaced is not null)
-        {
-            return null;
-        }
-
-        HistoryReclaim? pass = HistoryReclaim.TryBegin(_parts.History, readableFrom, IsLive, thorough);
-        return pass is not null && _reserve.Fits(pass.BytesExpected) ? pass : null;
     }
 
     /// <summary>
