@@ -268,8 +268,8 @@ public sealed partial class StoreNode
         ScrubInterval = _options.IsInMemory || _options.ScrubInterval <= TimeSpan.Zero ? null : _options.ScrubInterval,
         Scrubbed = EndScrub,
         Rebuilt = _disk.NoteRepair,
-        Tuning = _options.IsInMemory ? EngineTuning.Default.ForMemory()
-            : (_options.IsUnattended ? EngineTuning.Default.ForUnattended() : EngineTuning.Default).ForRealTime(),
+        Tuning = _options.IsInMemory ? _options.Tuning.ForMemory()
+            : (_options.IsUnattended ? _options.Tuning.ForUnattended() : _options.Tuning).ForRealTime(),
     }).Within(MemoryBytes);
 
     private Store.StoreOptions WithBackup(Store.StoreOptions engine)

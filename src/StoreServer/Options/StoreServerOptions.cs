@@ -116,6 +116,9 @@ public sealed record StoreServerOptions
     /// <summary>The store is the only member of its cluster, has no directory, and ends with its node.</summary>
     public bool IsInMemory { get; init; }
 
+    /// <summary>Tests make the engine's sizes tiny.</summary>
+    internal Store.EngineTuning Tuning { get; init; } = Store.EngineTuning.Default;
+
     /// <summary>Writes do not wait for the disk, so a power failure can lose or damage the data. For tests.</summary>
     public bool UnsafeNoFsync { get; init; }
 

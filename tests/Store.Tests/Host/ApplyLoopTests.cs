@@ -1,6 +1,7 @@
 using Keelson.Base.Identity;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
+using Keelson.Store.Host.Maintenance;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Tests.Mvcc;
@@ -20,12 +21,15 @@ public sealed class ApplyLoopTests : IDisposable
     private readonly BatchPool _batches = new();
     private readonly ApplyLoop _apply;
     private long _lastIndex;
+    private bool _mayApply = true;
+    private bool _areBatchesOwn = true;
 
     public ApplyLoopTests()
     {
         var events = new ApplyEvents(_parts.Pages, static _ => { }, static () => { }, static () => long.MaxValue)
         {
             CompleteLate = static (_, _) => Assert.Fail("nothing reads"),
+            MayApply = () => _mayApply,
         };
         _apply = new ApplyLoop(_parts.Machine, _parts.State, _parts.Epochs, _batches, events)
         {
@@ -63,10 +67,7 @@ public sealed class ApplyLoopTests : IDisposable
         _apply.Step();
         Assert.That(_apply.State.AppliedIndex.Value, Is.EqualTo(before.Value + 10));
         Assert.That(_apply.Trimming.TrimmedTo, Is.LessThan(Versions));
-        while (_apply.Step() == TimeSpan.Zero)
-        {
-        }
-
+        StepUntilAsleep();
         Assert.That(_apply.Trimming.TrimmedTo, Is.EqualTo(Versions));
     }
 
@@ -82,10 +83,7 @@ public sealed class ApplyLoopTests : IDisposable
             Enqueue(new Model.Operation.Put($"key-{key:d2}", "value") { Lease = Lease });
         }
 
-        while (_apply.Step() == TimeSpan.Zero)
-        {
-        }
-
+        StepUntilAsleep();
         Enqueue(batch);
         Enqueue(new Model.Operation.Put("other", "value"));
         _apply.Step();
@@ -103,6 +101,45 @@ public sealed class ApplyLoopTests : IDisposable
         Assert.That(_apply.State.Keys.EntryCount, Is.GreaterThan(2 * keys));
     }
 
+    [Test]
+    public void Step_WhileACheckpointIsOverdue_AppliesOnlyOwnBatches([Values] bool isOwn)
+    {
+        (_mayApply, _areBatchesOwn) = (false, isOwn);
+        Enqueue(new Model.Operation.Put("key", "value"));
+        Assert.That(_apply.WaitsForCheckpoint, Is.EqualTo(!isOwn));
+        StepUntilAsleep();
+        Assert.That(_apply.State.Keys.LiveCount, Is.EqualTo(isOwn ? 1 : 0));
+
+        _mayApply = true;
+        StepUntilAsleep();
+        Assert.That(_apply.State.Keys.LiveCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void Step_TrimmingAmongLiveKeys_CountsThoseThatItPasses()
+    {
+        FillAndCheckpoint();
+        Enqueue(new Model.Operation.Compact(_apply.State.Revision.Value));
+        _apply.Step();
+        Assert.That(_parts.Machine.Trimmer.RemovedVersions, Is.InRange(1, 5), "a slice passes about 128 keys");
+    }
+
+    [Test]
+    public void CopiedLeafBytes_OfWorkBetweenBatches_AreNotCounted([Values] bool isTrimming)
+    {
+        _parts.Machine.LargeDeletions.KeysMin = 50;
+        FillAndCheckpoint();
+        Enqueue(isTrimming
+            ? new Model.Operation.Compact(_apply.State.Revision.Value)
+            : new Model.Operation.LeaseRevoke(Lease));
+        StepUntilAsleep();
+        long before = _parts.Machine.CopiedLeafBytes;
+        Enqueue(new Model.Operation.Put("key-9999", "in the last leaf"));
+        StepUntilAsleep();
+        Assert.That(
+            _parts.Machine.CopiedLeafBytes, Is.GreaterThan(before).And.LessThan(_parts.Pages.CopiedLeafBytes / 5));
+    }
+
     private static IEnumerable<TestCaseData<Model.Operation[]>> Deletions()
     {
         var put = new Model.Operation.Put("other", "value");
@@ -118,6 +155,29 @@ public sealed class ApplyLoopTests : IDisposable
         yield return new([put, lease]) { TestName = "{m}(lease after another request)" };
     }
 
+    /// <summary>Except in the last leaves, every fiftieth key gets a second version, with the lease.</summary>
+    private void FillAndCheckpoint()
+    {
+        static Model.Operation.Put Put(int key) => new($"key-{key:d4}", "value");
+        Enqueue(new Model.Operation.LeaseGrant(Lease, 100));
+        foreach (int[] keys in Enumerable.Range(0, 6000).Chunk(500))
+        {
+            Enqueue([.. keys.Select(Put)]);
+        }
+
+        Enqueue([.. Enumerable.Range(0, 100).Select(static key => Put(50 * key) with { Lease = Lease })]);
+        StepUntilAsleep();
+        var checkpointer = new Checkpointer(_parts, static () => { });
+        checkpointer.Write(checkpointer.Begin(_apply.State, new HashSet<int>()));
+    }
+
+    private void StepUntilAsleep()
+    {
+        while (_apply.Step() == TimeSpan.Zero)
+        {
+        }
+    }
+
     private void Enqueue(params Model.Operation[] operations)
     {
         Batch batch = _batches.Rent();
@@ -129,7 +189,11 @@ public sealed class ApplyLoopTests : IDisposable
         batch.Writer.Finish(0);
         batch.Index = new LogIndex(++_lastIndex);
         batch.Term = new Term(1);
-        _apply.Expect(batch);
+        if (_areBatchesOwn)
+        {
+            _apply.Expect(batch);
+        }
+
         _apply.Enqueue(batch);
     }
 }

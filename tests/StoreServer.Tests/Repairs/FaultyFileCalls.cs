@@ -8,6 +8,7 @@ namespace Keelson.StoreServer.Tests.Repairs;
 internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
 {
     private const int InputOutputError = 5;
+    private const int NoSpaceError = 28;
 
     private static readonly IFileCalls Real = new UnsyncedFileCalls(LinuxFileCalls.Instance);
 
@@ -23,6 +24,9 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
 
     /// <summary>The path of a file of which no sector can be read.</summary>
     public string? Unreadable { get; set; }
+
+    /// <summary>Whether no checkpoint can end, although the disk responds and reports free space. Linux only.</summary>
+    public bool RefusesRoots { get; set; }
 
     public IOwnedDisk Open(string directory) =>
         Base.Platform.UsesLinuxCalls ? LinuxDisk.Open(directory, this) : PortableDisk.Open(directory, this);
@@ -43,6 +47,12 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     public nint Write(SafeFileHandle file, ref byte source, nint count, long offset)
     {
         DelayWrite();
+        if (IsRefused(file))
+        {
+            Marshal.SetLastPInvokeError(NoSpaceError);
+            return -1;
+        }
+
         return Real.Write(file, ref source, count, offset);
     }
 
@@ -57,13 +67,23 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     public void Write(SafeFileHandle file, ReadOnlySpan<byte> source, long offset)
     {
         DelayWrite();
+        if (IsRefused(file))
+        {
+            throw new IOException(Marshal.GetPInvokeErrorMessage(NoSpaceError), NoSpaceError);
+        }
+
         PortableCalls.Unsynced.Write(file, source, offset);
     }
 
     public void Flush(SafeFileHandle handle, bool isDirectory) => PortableCalls.Unsynced.Flush(handle, isDirectory);
 
-    private bool IsUnreadable(SafeFileHandle file) => Unreadable is not null
-        && new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget == Unreadable;
+    private static string? PathOf(SafeFileHandle file) =>
+        new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
+
+    private bool IsUnreadable(SafeFileHandle file) => Unreadable is not null && PathOf(file) == Unreadable;
+
+    private bool IsRefused(SafeFileHandle file) =>
+        RefusesRoots && Store.Checkpoint.RootSlots.IsFileName(Path.GetFileName(PathOf(file))!);
 
     private void DelayWrite()
     {

@@ -74,6 +74,31 @@ internal sealed class GrayFailureTests
     }
 
     [Test]
+    [Platform("Linux")]
+    public async Task Lease_RenewedAtAFollowerThatWaitsForACheckpoint_IsRenewedByTheLeader()
+    {
+        await using DiskCluster cluster = await StartAsync();
+        DiskMember sick = await cluster.FindAsync(isLeader: false);
+        // One changed leaf is too much for this member.
+        await sick.RestartAsync(() => sick.Options = sick.Options with
+        {
+            Engine = new Store.StoreOptions { TreeCacheBytesMax = 1 },
+            Tuning = new Store.EngineTuning { LeafBytesDueMin = 1 },
+        });
+        await using var store = new RemoteStore(new RemoteStoreOptions { Endpoints = [new(sick.Node.Addresses[0])] });
+        Store.LeaseGrant lease = await store.GrantLeaseAsync(TimeSpan.FromMinutes(1));
+        // The client's first renewal also reads the lease, which would wait.
+        await store.KeepLeaseAliveAsync(lease.Id);
+
+        sick.Disk.RefusesRoots = true;
+        await cluster.Other(sick).PutAsync(Key, "changes a leaf");
+        await cluster.Other(sick).PutAsync(Key, "waits");
+        await TestWait.UntilAsync(() => sick.Node.Engine.Apply.WaitsForCheckpoint, "a batch that waits");
+
+        Assert.That(await store.KeepLeaseAliveAsync(lease.Id), Is.True);
+    }
+
+    [Test]
     public async Task RemoteStore_AtAStalledLeader_TakesNoShortRenewalForAFullOne()
     {
         await using DiskCluster cluster = await StartAsync(1);
