@@ -14,7 +14,7 @@ namespace Keelson.Store.Mvcc;
 /// Until then the tree has no old versions of these keys, and the history ends before the deletion. Reads of earlier
 /// revisions use the state before it (<see cref="StoreState.Before"/>), and later changes wait in
 /// <see cref="PendingHistory"/> until the history reaches them. In the end, tree and history are the same as after a
-/// deletion in one step, so each member decides by itself what it postpones, and a replay of the log postpones nothing.
+/// deletion in one step, so each member decides by itself what it postpones.
 /// </para>
 /// <para>
 /// The keys of a lease may lie between others, which stay. There the tree keeps them, and readers know that the lease
@@ -36,10 +36,14 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// </summary>
     private const int PartsMax = 128;
 
+    /// <summary>The limit of memory for the changes that wait behind deletions.</summary>
+    private const long PendingBytesMax = 64 << 20;
+
     private readonly TreeCursor _cursor = new(pages);
     private readonly Queue<LargeDeletion> _waiting = new();
     private readonly List<PagePin> _pins = [];
     private long _prepared;
+    private long _writtenBytes;
 
     /// <summary>Deletions of fewer keys are not postponed.</summary>
     public int KeysMin { get; set; } = int.MaxValue;
@@ -47,8 +51,21 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// <summary>Whether something is left to write. The owner then calls <see cref="Step"/> between batches.</summary>
     public bool AreOpen => state.Before is not null;
 
-    /// <summary>The memory of the pending changes behind the deletions.</summary>
-    public long PendingBytes => state.History.Pending.Bytes;
+    /// <summary>The limit of <see cref="PageStore.HeldBytes"/>, which each further deletion raises.</summary>
+    public long HeldBytesMax { get; set; } = long.MaxValue;
+
+    /// <summary>
+    /// Whether the open deletions must be written before the next batch, because only their end frees memory, or allows
+    /// another one to be postponed.
+    /// </summary>
+    public bool AreOverdue => state.History.Pending.Bytes > PendingBytesMax || _pins.Count >= OpenMax
+        || (AreOfSeveralRequests && pages.HeldBytes > HeldBytesMax);
+
+    /// <summary>The total bytes of pages and history that steps have put into memory. Any thread.</summary>
+    public long WrittenBytes => Volatile.Read(ref _writtenBytes);
+
+    /// <summary>The first request keeps two states, its own and the published one; each later request one.</summary>
+    private bool AreOfSeveralRequests => state.Before?.Before?.Before is not null;
 
     /// <summary>
     /// Called before a transaction that will delete these keys, perhaps after other changes. If they are many, reads of
@@ -161,6 +178,13 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// <see cref="Release"/>.
     /// </summary>
     public void Step(int entriesMax)
+    {
+        long before = pages.CreatedBytes + state.EnteredBytes;
+        WriteEntries(entriesMax);
+        Volatile.Write(ref _writtenBytes, _writtenBytes + pages.CreatedBytes + state.EnteredBytes - before);
+    }
+
+    private void WriteEntries(int entriesMax)
     {
         PendingHistory pending = state.History.Pending;
         for (int left = entriesMax; left > 0;)

@@ -71,6 +71,9 @@ internal sealed class WorkingState
     /// <summary>Bytes written to the history since the start, and those of settings; any thread.</summary>
     public long RecordedBytes => Volatile.Read(ref _recordedBytes);
 
+    /// <summary>The total bytes of frames that entered the history after their batch.</summary>
+    public long EnteredBytes { get; private set; }
+
     /// <summary>The newest complete revision.</summary>
     public Revision Revision { get; private set; }
 
@@ -299,6 +302,7 @@ internal sealed class WorkingState
     {
         int bytes = KeyValueCodec.TombstoneSize(key.Length, change.Revision);
         Volatile.Write(ref _recordedBytes, _recordedBytes + bytes);
+        EnteredBytes += HistoryFrameLayout.HeaderBytes + bytes;
         key.CopyTo(KeyValueCodec.WriteTombstone(
             key.Length, change.Revision, History.Append(change, HistoryFlags.Tombstone, bytes)));
     }
@@ -306,6 +310,7 @@ internal sealed class WorkingState
     /// <summary>Moves a pending change or batch end into the history.</summary>
     public void EnterHistory(HistoryFrame frame)
     {
+        EnteredBytes += frame.Bytes.Length;
         if (HistoryBatchEnd.TryRead(frame, out HistoryBatchEnd end))
         {
             History.EndBatch(end.Index, end.Term, end.ClusterTimeMilliseconds);

@@ -22,6 +22,13 @@ internal sealed partial class PageStore
     private readonly List<long> _pinnedBatches = [];
     private List<int> _replacedNow = [];
     private List<int> _replacedBefore = [];
+    private long _heldBytes;
+
+    /// <summary>
+    /// Bytes of replaced pages that pins keep and that cannot be evicted: inner pages, and leaves that were never
+    /// written. Counted when a pin is released, as by each checkpoint. Any thread.
+    /// </summary>
+    public long HeldBytes => Volatile.Read(ref _heldBytes);
 
     /// <summary>Pages that wait for readers or pins before they can be freed.</summary>
     public int WaitingPages
@@ -100,12 +107,14 @@ internal sealed partial class PageStore
             }
 
             int kept = 0;
+            long held = 0;
             for (int index = 0; index < _pinnedPages.Count; index++)
             {
                 RetiredPage page = _pinnedPages[index];
                 if (IsPinnedLocked(page))
                 {
                     _pinnedPages[kept++] = page;
+                    held += UnevictableBytes(_frames[page.Frame]);
                 }
                 else
                 {
@@ -114,8 +123,12 @@ internal sealed partial class PageStore
             }
 
             _pinnedPages.RemoveRange(kept, _pinnedPages.Count - kept);
+            Volatile.Write(ref _heldBytes, held);
         }
     }
+
+    private static int UnevictableBytes(in Frame entry) =>
+        entry.Address != 0 && (entry.Level != 0 || entry.DiskSegment == 0) ? Bytes(entry.Address).Length : 0;
 
     private void ReclaimLocked()
     {

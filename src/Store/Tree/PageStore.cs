@@ -60,6 +60,9 @@ internal sealed partial class PageStore : IDisposable
     /// <summary>The total bytes of leaves that were changed for the first time after a checkpoint began.</summary>
     public long CopiedLeafBytes { get; private set; }
 
+    /// <summary>The total bytes of pages that the owner has created or copied.</summary>
+    public long CreatedBytes { get; private set; }
+
     /// <summary>Bytes of the page table.</summary>
     public long FrameTableBytes => _frames.Bytes;
 
@@ -143,6 +146,7 @@ internal sealed partial class PageStore : IDisposable
             entry.Referenced = true;
             Volatile.Write(ref entry.Address, page.Address);
             Interlocked.Add(ref _dirtyBytes, page.Length);
+            CreatedBytes += page.Length;
             return frame;
         }
     }
@@ -186,7 +190,9 @@ internal sealed partial class PageStore : IDisposable
         Invariant.Require(entry.CreatedBatch == Batch);
         nint old = entry.Address;
         Volatile.Write(ref entry.Address, page.Address);
-        Interlocked.Add(ref _dirtyBytes, page.Length - Bytes(old).Length);
+        int growth = page.Length - Bytes(old).Length;
+        Interlocked.Add(ref _dirtyBytes, growth);
+        CreatedBytes += growth;
         Free(old);
     }
 

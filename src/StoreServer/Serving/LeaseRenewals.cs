@@ -55,7 +55,7 @@ internal sealed class LeaseRenewals(ServedStore store)
             return await FindRemainderAsync(lease);
         }
 
-        bool isSlow = store.Disk.Calls.LongestWait >= 2 * Patience || store.Engine.Apply.WaitsForCheckpoint;
+        bool isSlow = store.Disk.Calls.LongestWait >= 2 * Patience || store.Engine.Apply.HoldsBatches;
         if (leader.Value == 0 || !isSlow)
         {
             return null;

@@ -4,6 +4,7 @@ using Keelson.Simulation.Disk;
 using Keelson.Store.Host.Maintenance;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Mvcc;
 using Keelson.Store.Tests.Mvcc;
 using Model = Keelson.Simulation.Model;
 
@@ -21,6 +22,7 @@ public sealed class ApplyLoopTests : IDisposable
     private readonly BatchPool _batches = new();
     private readonly ApplyLoop _apply;
     private long _lastIndex;
+    private long _milliseconds;
     private bool _mayApply = true;
     private bool _areBatchesOwn = true;
 
@@ -115,6 +117,46 @@ public sealed class ApplyLoopTests : IDisposable
         Assert.That(_apply.State.Keys.LiveCount, Is.EqualTo(1));
     }
 
+    // Goal: 64 batches in flight do not change 10,000 leaves each.
+    [Test]
+    public void Step_WithABacklogOfExpiredLeases_LetsOwnBatchesWaitToo()
+    {
+        const int keysPerLease = 500;
+        const int leasesPerBatch = LeaseApplier.ExpiredKeysPerBatchMax / keysPerLease;
+        for (int lease = 1; lease <= leasesPerBatch + 1; lease++)
+        {
+            Enqueue(new Model.Operation.LeaseGrant(lease, 1));
+            Enqueue([.. Enumerable.Range(0, keysPerLease)
+                .Select(key => new Model.Operation.Put($"{key}-{lease}", "") { Lease = lease })]);
+        }
+
+        (_mayApply, _milliseconds) = (false, 60_000);
+        Enqueue();
+        Enqueue();
+        StepUntilAsleep();
+        Assert.That(_parts.Machine.ExpiredLeases, Is.EqualTo(leasesPerBatch));
+
+        _mayApply = true;
+        StepUntilAsleep();
+        Assert.That(_apply.State.Keys.LiveCount, Is.Zero);
+    }
+
+    [Test]
+    public void Step_WhenNoMoreDeletionsCanBePostponed_WritesThemBeforeTheNextBatch()
+    {
+        _parts.Machine.LargeDeletions.KeysMin = 1;
+        string[] keys = [.. Enumerable.Range(0, 256).Select(static key => $"{key:d3}")];
+        Enqueue([.. keys.Select(static key => new Model.Operation.Put(key, ""))]);
+        Enqueue([.. keys.Select(static key => new Model.Operation.DeleteRange(key, key + "!"))]);
+        Enqueue(new Model.Operation.Put("other", "value"));
+        while (_apply.State.AppliedIndex.Value < _lastIndex)
+        {
+            _apply.Step();
+        }
+
+        Assert.That(_apply.State.Before, Is.Null);
+    }
+
     [Test]
     public void Step_TrimmingAmongLiveKeys_CountsThoseThatItPasses()
     {
@@ -186,7 +228,7 @@ public sealed class ApplyLoopTests : IDisposable
             batch.Writer.Add(ModelRequests.KindOf(operation), ModelRequests.Encode(operation));
         }
 
-        batch.Writer.Finish(0);
+        batch.Writer.Finish(_milliseconds);
         batch.Index = new LogIndex(++_lastIndex);
         batch.Term = new Term(1);
         if (_areBatchesOwn)

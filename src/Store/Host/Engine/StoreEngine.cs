@@ -79,6 +79,8 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             {
                 MayApply = () => _limits.MayApply,
                 MayTrim = () => _limits.MayTrim,
+                MayDelete = () => _limits.MayDelete,
+                IsSpillDue = () => _limits.IsSpillDue,
                 Threads = _threads,
                 Observer = options.Observer,
                 CompleteLate = _lateResponder.Begin,
@@ -206,7 +208,8 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     public static StoreEngine Open(StoreOptions options, EngineDependencies dependencies)
     {
         options.Check();
-        var parts = StoreParts.Open(dependencies.Disk, options, dependencies.Random, dependencies.Ordering);
+        var parts = StoreParts.Open(
+            dependencies.Disk, options, dependencies.Random, dependencies.Ordering, ReplaySpill.TryWrite);
         try
         {
             var engine = new StoreEngine(options, parts, dependencies);

@@ -17,4 +17,10 @@ internal sealed record CheckpointStart(StoreState State, HistoryPosition History
 
     /// <inheritdoc cref="StateMachine.CopiedLeafBytes"/>
     public required long CopiedLeafBytes { get; init; }
+
+    /// <inheritdoc cref="LargeDeletions.WrittenBytes"/>
+    public required long DeletionBytes { get; init; }
+
+    /// <summary>Whether no root can describe the state, because a large deletion is partly written.</summary>
+    public bool IsSpill => State.Before is not null;
 }

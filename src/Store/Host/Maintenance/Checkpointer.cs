@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Checkpoint;
@@ -87,6 +88,7 @@ internal sealed class Checkpointer
         AppliedRequests = _machine.AppliedRequests,
         RecordedBytes = _machine.RecordedBytes,
         CopiedLeafBytes = _machine.CopiedLeafBytes,
+        DeletionBytes = _machine.LargeDeletions.WrittenBytes,
     };
 
     /// <summary>Writes the checkpoint; returns when the new root is durable.</summary>
@@ -108,19 +110,18 @@ internal sealed class Checkpointer
     /// Like <c>Write</c>, but returns false if the disk has filled up meanwhile. Nothing is changed then, and it can be
     /// retried.
     /// </summary>
-    public bool TryWrite(CheckpointStart start)
+    public bool TryWrite(CheckpointStart start) => TryUnlessFull(() => Write(start));
+
+    /// <summary>
+    /// Writes history and pages, so that they can leave memory, but no root. To a start this is an interrupted
+    /// checkpoint. No unnamed file may be removed before the next root. Returns false if the disk is full.
+    /// </summary>
+    public bool TrySpill(CheckpointStart start) => TryUnlessFull(() =>
     {
-        try
-        {
-            Write(start);
-            return true;
-        }
-        catch (DiskException) when (_files.IsFull)
-        {
-            _files.Abandon();
-            return false;
-        }
-    }
+        using TreeCheckpoint tree = start.Tree;
+        WriteHistory(start.HistoryPosition);
+        WritePages(tree);
+    });
 
     /// <summary>Writes the newest root to the other slot too. No start needs the log before it then.</summary>
     public void RepeatRoot()
@@ -137,6 +138,7 @@ internal sealed class Checkpointer
     /// </summary>
     public RootRecord Save(CheckpointStart start)
     {
+        Invariant.Require(!start.IsSpill);
         using TreeCheckpoint tree = start.Tree;
         HistoryState history = WriteHistory(start.HistoryPosition);
         IReadOnlyList<PageAddress> addresses = WritePages(tree);
@@ -181,6 +183,20 @@ internal sealed class Checkpointer
         if (removed)
         {
             _disk.Sync();
+        }
+    }
+
+    private bool TryUnlessFull(Action write)
+    {
+        try
+        {
+            write();
+            return true;
+        }
+        catch (DiskException) when (_files.IsFull)
+        {
+            _files.Abandon();
+            return false;
         }
     }
 

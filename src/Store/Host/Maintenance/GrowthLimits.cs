@@ -30,6 +30,15 @@ internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, Replay
     /// </summary>
     public bool MayTrim => parts.Pages.DirtyBytes < DirtyBytesMax;
 
+    /// <summary>Whether a large deletion has written so much that a checkpoint cannot wait for its end.</summary>
+    public bool IsSpillDue => tail.Deletions >= 1;
+
+    /// <summary>
+    /// False while a large deletion is a whole spill ahead of the disk. It waits for a full disk too: the checkpoint
+    /// after it would not fit either.
+    /// </summary>
+    public bool MayDelete => tail.Deletions < 2;
+
     private long CacheBytesMax => parts.Pages.Options.ResidentBytesMax;
 
     private long DirtyBytesMax =>

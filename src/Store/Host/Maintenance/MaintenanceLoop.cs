@@ -64,7 +64,11 @@ internal sealed class MaintenanceLoop
         _apply = apply;
         _segments = segments;
         _checkpointer = new Checkpointer(parts, betweenPieces: segments.Run);
-        _checkpointer.RemoveUnnamedFiles(guarded: []);
+        if (!parts.HasSpilledInReplay)
+        {
+            _checkpointer.RemoveUnnamedFiles(guarded: []);
+        }
+
         _reclaimer = new Reclaimer(parts, () => apply.State.Whole, _reserve, betweenPieces: segments.Run);
         _pass = new ReclaimPass(parts.Observer);
         _sizes = new Box(StoreSizes.Count(parts));
@@ -115,7 +119,7 @@ internal sealed class MaintenanceLoop
             Write(start);
             _requested = false;
             // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
-            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint)
+            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && !start.IsSpill)
             {
                 Reclaim();
             }
@@ -124,7 +128,7 @@ internal sealed class MaintenanceLoop
         {
             _requested = true;
             IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
-            _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
+            _apply.RunBetweenBatches(state => Begin(state, sparse));
         }
         else if (!_requested)
         {
@@ -186,9 +190,9 @@ internal sealed class MaintenanceLoop
         }
 
         _reserve.Measure(_checkpointer.LastWrittenBytes);
-        if (_apply.Trimming.TrimmedTo < _apply.State.CompactRevision)
+        if (_apply.Trimming.TrimmedTo < _apply.State.CompactRevision || _apply.State.Before is not null)
         {
-            // Trimming may have waited for clean pages or disk space.
+            // Trimming or a large deletion may have waited for clean pages or disk space.
             _apply.Wake();
         }
     }
@@ -320,14 +324,40 @@ internal sealed class MaintenanceLoop
         return true;
     }
 
+    /// <summary>Runs on the apply thread. A spill moves no pages, since only roots free their old files.</summary>
+    private void Begin(StoreState state, IReadOnlySet<int> sparse) =>
+        Volatile.Write(ref _started, _checkpointer.Begin(state, state.Before is null ? sparse : FrozenSet<int>.Empty));
+
+    private void Spill(CheckpointStart start)
+    {
+        // The deletion has gone on since the space was checked.
+        if (!_reserve.Fits(0))
+        {
+            start.Tree.Dispose();
+        }
+        else if (_checkpointer.TrySpill(start))
+        {
+            _limits.Backlog.Spilled(start.CopiedLeafBytes, start.DeletionBytes);
+            // No more of the log is free, but this wakes the writes that waited for memory.
+            _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
+        }
+    }
+
     private void Write(CheckpointStart start)
     {
+        if (start.IsSpill)
+        {
+            Spill(start);
+            return;
+        }
+
         if (!_checkpointer.TryWrite(start))
         {
             return;
         }
 
-        _limits.Backlog.Checkpointed(start.AppliedRequests, start.RecordedBytes, start.CopiedLeafBytes);
+        _limits.Backlog.Checkpointed(
+            start.AppliedRequests, start.RecordedBytes, start.CopiedLeafBytes, start.DeletionBytes);
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();

@@ -21,6 +21,12 @@ internal sealed record ApplyEvents(
     /// <summary>False while so many pages are dirty that trimming waits for a checkpoint.</summary>
     public Func<bool> MayTrim { get; init; } = static () => true;
 
+    /// <summary>False while a large deletion waits until what it has written is spilled to disk.</summary>
+    public Func<bool> MayDelete { get; init; } = static () => true;
+
+    /// <summary>Whether maintenance needs a state even though a large deletion is partly written.</summary>
+    public Func<bool> IsSpillDue { get; init; } = static () => false;
+
     /// <summary>
     /// Reads the missing part of a response and then completes its caller. Called before anything is trimmed.
     /// </summary>

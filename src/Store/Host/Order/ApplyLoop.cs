@@ -28,9 +28,6 @@ internal sealed class ApplyLoop
     /// </summary>
     private const int BatchesPerDeletionSlice = 2;
 
-    /// <summary>If more bytes of changes wait behind a deletion, the rest of it is written in one slice.</summary>
-    private const long PendingBytesMax = 64 << 20;
-
     /// <summary>The end of a checkpoint may not wake this loop. One that batches wait for takes far longer.</summary>
     private static readonly TimeSpan CheckpointPoll = TimeSpan.FromMilliseconds(10);
 
@@ -51,10 +48,13 @@ internal sealed class ApplyLoop
     private readonly TrimTiming _trimTiming;
     private readonly Func<bool> _mayApply;
     private readonly Func<bool> _mayTrim;
+    private readonly Func<bool> _mayDelete;
+    private readonly Func<bool> _isSpillDue;
     private readonly IEngineThreads _threads;
     private ILoop? _thread;
     private int _expected;
     private int _queued;
+    private volatile bool _finishesDeletions;
 
     public ApplyLoop(
         StateMachine machine, StoreState state, EpochGate epochs, BatchPool batches, ApplyEvents events)
@@ -70,6 +70,8 @@ internal sealed class ApplyLoop
         _trimTiming = new TrimTiming(events.Observer);
         _mayApply = events.MayApply;
         _mayTrim = events.MayTrim;
+        _mayDelete = events.MayDelete;
+        _isSpillDue = events.IsSpillDue;
         _threads = events.Threads;
         Trimming = new TrimProgress(_threads);
         _deadlines = new LeaseDeadlines(events.Pages);
@@ -87,8 +89,9 @@ internal sealed class ApplyLoop
     public required int DeletionStepVersions { get; init; }
 
     /// <summary>
-    /// Whether the next batch waits. This member's own never do: their number is limited already, and linearizable
-    /// reads would wait with them. Any thread.
+    /// Whether the next batch waits. This member's own do not: their number is limited already, and linearizable reads
+    /// would wait with them. The exception is a backlog of expired leases, of which even an empty batch deletes
+    /// thousands of keys. Any thread.
     /// </summary>
     public bool WaitsForCheckpoint
     {
@@ -99,12 +102,16 @@ internal sealed class ApplyLoop
                 return false;
             }
 
+            bool isExpiring = NextLeaseDeadline <= _state.ClusterTimeMilliseconds;
             lock (_lock)
             {
-                return _waiting.TryPeek(out Batch? next) && !next.IsExpected;
+                return _waiting.TryPeek(out Batch? next) && (!next.IsExpected || isExpiring);
             }
         }
     }
+
+    /// <summary>Whether batches wait, for a checkpoint or for the end of overdue deletions. Any thread.</summary>
+    public bool HoldsBatches => _finishesDeletions || WaitsForCheckpoint;
 
     /// <summary>True when all proposed batches are completed and written.</summary>
     public bool IsIdle =>
@@ -160,7 +167,8 @@ internal sealed class ApplyLoop
     }
 
     /// <summary>
-    /// Runs an action once on the apply thread, between batches, when no large deletion is partly written.
+    /// Runs an action once on the apply thread, between batches, when no large deletion is partly written or a spill is
+    /// due.
     /// </summary>
     public void RunBetweenBatches(Action<StoreState> action)
     {
@@ -176,7 +184,7 @@ internal sealed class ApplyLoop
     {
         // All waiting batches are applied before the next slice: with one batch per slice, up to 64 batches would queue
         // up behind a long compaction.
-        for (int count = 0; count < ExpectedBatchesMax && !WaitsForCheckpoint && TryTake(out Batch? batch); count++)
+        for (int count = 0; count < ExpectedBatchesMax && !HoldsBatches && TryTake(out Batch? batch); count++)
         {
             Apply(batch!);
             if (_state.Before is not null && count >= BatchesPerDeletionSlice - 1)
@@ -187,8 +195,7 @@ internal sealed class ApplyLoop
 
         if (_state.Before is not null)
         {
-            WriteDeletions();
-            return TimeSpan.Zero;
+            return StepDeletions();
         }
 
         Interlocked.Exchange(ref _afterBatch, null)?.Invoke(_state);
@@ -204,6 +211,23 @@ internal sealed class ApplyLoop
 
         // Reading the oldest pin also expires pins that are overdue, so it is read again even without new writes.
         return Trimming.TrimmedTo < _state.CompactRevision ? RetryDelays.AfterFailure : Timeout.InfiniteTimeSpan;
+    }
+
+    private TimeSpan StepDeletions()
+    {
+        bool mayDelete = _mayDelete();
+        if (mayDelete)
+        {
+            WriteDeletions();
+        }
+
+        // The next batch may begin another deletion, so a checkpoint takes its chance now.
+        if (_state.Before is null || _isSpillDue())
+        {
+            Interlocked.Exchange(ref _afterBatch, null)?.Invoke(_state);
+        }
+
+        return mayDelete || (Volatile.Read(ref _queued) > 0 && !HoldsBatches) ? TimeSpan.Zero : CheckpointPoll;
     }
 
     private void Apply(Batch batch)
@@ -243,8 +267,7 @@ internal sealed class ApplyLoop
     {
         using (EpochPin pin = _epochs.Enter())
         {
-            bool isLate = _machine.LargeDeletions.PendingBytes > PendingBytesMax;
-            _machine.LargeDeletions.Step(isLate ? int.MaxValue : DeletionStepVersions);
+            _machine.LargeDeletions.Step(DeletionStepVersions);
         }
 
         Publish(_machine.PublishPart());
@@ -285,6 +308,7 @@ internal sealed class ApplyLoop
     private void Publish(StoreState state)
     {
         _state = state;
+        _finishesDeletions = state.Before is not null && (_finishesDeletions || _machine.LargeDeletions.AreOverdue);
         _epochs.Collect();
         _published(state);
         long deadline = _deadlines.First(state);

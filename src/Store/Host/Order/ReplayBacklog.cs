@@ -15,10 +15,12 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     private readonly StateMachine _machine = parts.Machine;
     private long _requestsAtCheckpoint;
     private long _bytesAtCheckpoint;
-    private long _leafBytesAtCheckpoint;
+    private long _deletionBytesAtCheckpoint;
+    private long _savedLeafBytes;
+    private long _savedDeletionBytes;
 
     /// <summary>Whether another checkpoint is due.</summary>
-    public bool IsDue => Checkpoints >= 1;
+    public bool IsDue => Checkpoints >= 1 || DeletionsSince(Volatile.Read(ref _deletionBytesAtCheckpoint)) >= 1;
 
     /// <summary>
     /// The backlog in units of what makes a checkpoint due: at 1 a checkpoint starts, at <see cref="TailsMax"/> writes
@@ -31,17 +33,33 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     /// times as large as the write, and stays in memory until the checkpoint.
     /// </summary>
     public double Leaves =>
-        (double)(_machine.CopiedLeafBytes - Volatile.Read(ref _leafBytesAtCheckpoint)) / parts.LeafBytesDue;
+        (double)(_machine.CopiedLeafBytes - Volatile.Read(ref _savedLeafBytes)) / parts.LeafBytesDue;
+
+    /// <summary>
+    /// What large deletions have written only to memory, in the same units. It delays them, and no other write.
+    /// </summary>
+    public double Deletions => DeletionsSince(Volatile.Read(ref _savedDeletionBytes));
 
     private double Replay => Math.Max(
         (double)(_machine.AppliedRequests - Volatile.Read(ref _requestsAtCheckpoint)) / _tuning.CheckpointRequests,
         (double)(_machine.RecordedBytes - Volatile.Read(ref _bytesAtCheckpoint)) / _tuning.CheckpointBytes);
 
     /// <summary>Records a durable checkpoint, with the counts at its start.</summary>
-    public void Checkpointed(long appliedRequests, long recordedBytes, long copiedLeafBytes)
+    public void Checkpointed(long appliedRequests, long recordedBytes, long copiedLeafBytes, long deletionBytes)
     {
-        Volatile.Write(ref _leafBytesAtCheckpoint, copiedLeafBytes);
+        Spilled(copiedLeafBytes, deletionBytes);
+        Volatile.Write(ref _deletionBytesAtCheckpoint, deletionBytes);
         Volatile.Write(ref _requestsAtCheckpoint, appliedRequests);
         Volatile.Write(ref _bytesAtCheckpoint, recordedBytes);
     }
+
+    /// <summary>Records a spill, with the counts at its start. It frees memory, but shortens no replay.</summary>
+    public void Spilled(long copiedLeafBytes, long deletionBytes)
+    {
+        Volatile.Write(ref _savedLeafBytes, copiedLeafBytes);
+        Volatile.Write(ref _savedDeletionBytes, deletionBytes);
+    }
+
+    private double DeletionsSince(long bytes) =>
+        (double)(_machine.LargeDeletions.WrittenBytes - bytes) / parts.LeafBytesDue;
 }

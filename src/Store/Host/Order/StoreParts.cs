@@ -27,6 +27,8 @@ internal sealed class StoreParts : IDisposable
     private readonly int _firstTreeSegment;
     private volatile bool _keepsUnnamedFiles;
     private volatile bool _hasBuiltBeside;
+    private long _spilledBytes;
+    private bool _isDiskFull;
 
     private StoreParts(
         IDisk disk,
@@ -45,6 +47,7 @@ internal sealed class StoreParts : IDisposable
         State = roots.Count == 0 ? StoreState.Empty : roots[0].OpenTrees(Pages);
         History = new HistoryStore(HistoryOptions(options), Epochs, disk, history);
         Machine = new StateMachine(Pages, History, State) { ResponseBytesMax = options.Tuning.ResponseBytesMax };
+        Machine.LargeDeletions.HeldBytesMax = 2 * LeafBytesDue;
     }
 
     public IDisk Disk { get; }
@@ -71,8 +74,11 @@ internal sealed class StoreParts : IDisposable
     /// </summary>
     public long LeafBytesDue => Math.Max(Pages.Options.ResidentBytesMax / 2, Tuning.LeafBytesDueMin);
 
-    /// <summary>The state after replay.</summary>
+    /// <summary>The state after replay. On a full disk, a large deletion may be only partly written.</summary>
     public StoreState State { get; private set; }
+
+    /// <summary>Whether the replay has removed the files that no root names, and may have written new ones.</summary>
+    public bool HasSpilledInReplay => _spilledBytes > 0;
 
     /// <summary>The log, positioned after the last entry.</summary>
     public LogAppender Log { get; private set; } = null!;
@@ -97,10 +103,18 @@ internal sealed class StoreParts : IDisposable
     public LogRecovery Recovered { get; private set; } = null!;
 
     /// <summary>Opens a store. The disk is closed with it, also when opening fails.</summary>
-    /// <exception cref="StoreDamageException">Data that was durable is damaged; nothing was changed.</exception>
-    /// <exception cref="StoreVersionException">A newer program wrote it; nothing was changed.</exception>
+    /// <param name="trySpill">
+    /// Moves the replayed changes from memory to disk, unless that is full. Without it they all stay in memory.
+    /// </param>
+    /// <exception cref="StoreDamageException">Data that was durable is damaged; no data was changed.</exception>
+    /// <exception cref="StoreVersionException">A newer program wrote it; no data was changed.</exception>
     /// <exception cref="DiskException">The disk failed.</exception>
-    public static StoreParts Open(IDisk disk, StoreOptions options, IRandom random, IOrdering? ordering = null)
+    public static StoreParts Open(
+        IDisk disk,
+        StoreOptions options,
+        IRandom random,
+        IOrdering? ordering = null,
+        Predicate<StoreParts>? trySpill = null)
     {
         StoreParts? parts = null;
         try
@@ -117,7 +131,7 @@ internal sealed class StoreParts : IDisposable
                 GrownSegmentBytes = options.Tuning.GrownLogSegmentBytes,
                 SectorBytes = disk.SectorBytes,
             };
-            parts.ReplayLog(log, random.Next(), ordering ?? new SingleNodeOrdering());
+            parts.ReplayLog(log, random.Next(), ordering ?? new SingleNodeOrdering(), trySpill);
             if (parts.Roots.Count > 0 && !parts.Recovered.IsAfterCleanStop)
             {
                 RootSlots.MakeDurable(disk, parts.Roots[0]);
@@ -218,7 +232,7 @@ internal sealed class StoreParts : IDisposable
         OpenFilesMax = options.HistoryFilesMax,
     };
 
-    private void ReplayLog(LogOptions options, ulong incarnation, IOrdering ordering)
+    private void ReplayLog(LogOptions options, ulong incarnation, IOrdering ordering, Predicate<StoreParts>? trySpill)
     {
         LogIndex newest = State.AppliedIndex;
         LogIndex older = Roots.Count == 0 ? newest : Roots[^1].State.AppliedIndex;
@@ -232,6 +246,8 @@ internal sealed class StoreParts : IDisposable
         Log = recovery.Appender;
         Recovered = recovery;
         using LogReplay replay = recovery.Replay(newest);
+        // Nothing can be spilled within a batch.
+        Machine.LargeDeletions.KeysMin = Tuning.LargeRequestKeys;
         bool all = true;
         while (all && replay.TryReadNext(out LogEntryView entry))
         {
@@ -239,6 +255,10 @@ internal sealed class StoreParts : IDisposable
             if (all)
             {
                 Apply(entry);
+                while (TryMakeRoom(trySpill) && State.Before is not null)
+                {
+                    WriteDeletions();
+                }
             }
         }
 
@@ -262,6 +282,34 @@ internal sealed class StoreParts : IDisposable
             State = Machine.Apply(entry.Index, entry.Term, entry.Payload, outcomes: null);
         }
 
+        Epochs.Collect();
+    }
+
+    /// <summary>
+    /// Spills once the changes are as large as the cache. False if the disk is full: the store must start all the same,
+    /// so the remaining entries are applied, and large deletions are left to the apply loop.
+    /// </summary>
+    private bool TryMakeRoom(Predicate<StoreParts>? trySpill)
+    {
+        long changed = Machine.CopiedLeafBytes + Machine.LargeDeletions.WrittenBytes;
+        if (trySpill is not null && !_isDiskFull && changed - _spilledBytes >= 2 * LeafBytesDue)
+        {
+            _isDiskFull = !trySpill(this);
+            _spilledBytes = changed;
+        }
+
+        return !_isDiskFull;
+    }
+
+    private void WriteDeletions()
+    {
+        using (Epochs.Enter())
+        {
+            Machine.LargeDeletions.Step(Tuning.DeletionStepVersions);
+        }
+
+        State = Machine.PublishPart();
+        Machine.LargeDeletions.Release();
         Epochs.Collect();
     }
 

@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Maintenance;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
@@ -17,8 +18,8 @@ internal static class RevisionBump
     /// <exception cref="IOException">The log has entries that a store alone cannot apply.</exception>
     public static void Run(IDisk disk, StoreOptions options, long amount, IRandom random)
     {
-        using StoreParts parts = StoreParts.Open(new SharedDisk(disk), options, random);
-        StoreState old = parts.State;
+        using StoreParts parts = StoreParts.Open(new SharedDisk(disk), options, random, trySpill: ReplaySpill.TryWrite);
+        StoreState old = parts.State.Whole;
         if (old.AppliedIndex != parts.Log.LastIndex)
         {
             throw new IOException(
