@@ -25,6 +25,7 @@ internal sealed class StateMachine
     private readonly LeaseConditions _leaseConditions;
     private long _appliedRequests;
     private long _copiedLeafBytes;
+    private long _appliedBytes;
 
     public StateMachine(PageStore pages, HistoryStore history, StoreState state)
         : this(pages, history, new WorkingState(pages, history, state))
@@ -77,6 +78,9 @@ internal sealed class StateMachine
     /// </summary>
     public long CopiedLeafBytes => Volatile.Read(ref _copiedLeafBytes);
 
+    /// <summary>The part of <see cref="RecordedBytes"/> that batches caused, for the same reason. Any thread.</summary>
+    public long AppliedBytes => Volatile.Read(ref _appliedBytes);
+
     /// <summary>The numbers of operations since the start.</summary>
     public OperationCounts Operations => _state.Operations;
 
@@ -111,6 +115,7 @@ internal sealed class StateMachine
         reader.RequireKnown(index);
         _state.ClusterTimeMilliseconds = Math.Max(_state.ClusterTimeMilliseconds, reader.ClusterTimeMilliseconds);
         long copiedBefore = _pages.CopiedLeafBytes;
+        long recordedBefore = RecordedBytes;
         int requests = 0;
         for (; !_state.HasReachedEnd && reader.Next(); requests++)
         {
@@ -136,6 +141,7 @@ internal sealed class StateMachine
         Volatile.Write(ref _appliedRequests, _appliedRequests + Math.Max(1, requests));
         _leases.Expire();
         Volatile.Write(ref _copiedLeafBytes, _copiedLeafBytes + _pages.CopiedLeafBytes - copiedBefore);
+        Volatile.Write(ref _appliedBytes, _appliedBytes + RecordedBytes - recordedBefore);
         return Publish(index, term, batch);
     }
 

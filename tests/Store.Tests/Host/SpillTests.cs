@@ -108,6 +108,15 @@ public sealed class SpillTests : IDisposable
         Assert.That(ResponseDecoder.Range(response.Written, current).KeyValues, Has.Count.EqualTo(Keys));
     }
 
+    [Test]
+    public void Deletion_WithTombstonesForManyCheckpoints_StopsNoWrites()
+    {
+        Start(Small with { Tuning = Small.Tuning with { CheckpointBytes = 8 << 10 } });
+        _store.Execute(Revoke);
+        _store.StepUntil(() => IsWritten || _store.Engine.Throttle.IsStopped);
+        Assert.That(IsWritten, Is.True);
+    }
+
     // Goal: each open deletion keeps the inner pages of its own state.
     [Test]
     public void Deletions_ThatComeFasterThanTheyAreWritten_TakeBoundedMemory()

@@ -12,8 +12,8 @@ internal sealed record CheckpointStart(StoreState State, HistoryPosition History
     /// <summary>Requests applied so far, as the state machine counts them.</summary>
     public required long AppliedRequests { get; init; }
 
-    /// <summary>Bytes recorded so far.</summary>
-    public required long RecordedBytes { get; init; }
+    /// <inheritdoc cref="StateMachine.AppliedBytes"/>
+    public required long AppliedBytes { get; init; }
 
     /// <inheritdoc cref="StateMachine.CopiedLeafBytes"/>
     public required long CopiedLeafBytes { get; init; }

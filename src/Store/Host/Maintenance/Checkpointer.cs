@@ -86,7 +86,7 @@ internal sealed class Checkpointer
             _pages, [state.Keys, state.Leases, state.LeaseKeys, state.LeaseDeadlines, state.Settings], relocate))
     {
         AppliedRequests = _machine.AppliedRequests,
-        RecordedBytes = _machine.RecordedBytes,
+        AppliedBytes = _machine.AppliedBytes,
         CopiedLeafBytes = _machine.CopiedLeafBytes,
         DeletionBytes = _machine.LargeDeletions.WrittenBytes,
     };

@@ -357,7 +357,7 @@ internal sealed class MaintenanceLoop
         }
 
         _limits.Backlog.Checkpointed(
-            start.AppliedRequests, start.RecordedBytes, start.CopiedLeafBytes, start.DeletionBytes);
+            start.AppliedRequests, start.AppliedBytes, start.CopiedLeafBytes, start.DeletionBytes);
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();

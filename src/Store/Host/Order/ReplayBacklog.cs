@@ -42,15 +42,15 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
 
     private double Replay => Math.Max(
         (double)(_machine.AppliedRequests - Volatile.Read(ref _requestsAtCheckpoint)) / _tuning.CheckpointRequests,
-        (double)(_machine.RecordedBytes - Volatile.Read(ref _bytesAtCheckpoint)) / _tuning.CheckpointBytes);
+        (double)(_machine.AppliedBytes - Volatile.Read(ref _bytesAtCheckpoint)) / _tuning.CheckpointBytes);
 
     /// <summary>Records a durable checkpoint, with the counts at its start.</summary>
-    public void Checkpointed(long appliedRequests, long recordedBytes, long copiedLeafBytes, long deletionBytes)
+    public void Checkpointed(long appliedRequests, long appliedBytes, long copiedLeafBytes, long deletionBytes)
     {
         Spilled(copiedLeafBytes, deletionBytes);
         Volatile.Write(ref _deletionBytesAtCheckpoint, deletionBytes);
         Volatile.Write(ref _requestsAtCheckpoint, appliedRequests);
-        Volatile.Write(ref _bytesAtCheckpoint, recordedBytes);
+        Volatile.Write(ref _bytesAtCheckpoint, appliedBytes);
     }
 
     /// <summary>Records a spill, with the counts at its start. It frees memory, but shortens no replay.</summary>
@@ -60,6 +60,7 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
         Volatile.Write(ref _savedDeletionBytes, deletionBytes);
     }
 
+    /// <summary>About half of these bytes may be history, whose limit does not grow with the tree's cache.</summary>
     private double DeletionsSince(long bytes) =>
-        (double)(_machine.LargeDeletions.WrittenBytes - bytes) / parts.LeafBytesDue;
+        (_machine.LargeDeletions.WrittenBytes - bytes) / Math.Min(parts.LeafBytesDue, 2.0 * _tuning.CheckpointBytes);
 }
