@@ -73,22 +73,11 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             ComparedKeysMin = options.Tuning.LargeRequestKeys / RequestLimits.Default.TxnOperationsMax,
         };
         _lateResponder = new LateResponder(_threads, Readers, revisionPins, options.Tuning.ResponseBytesMax);
-        Apply = new ApplyLoop(
-            parts.Machine, parts.State, parts.Epochs, batches,
-            new ApplyEvents(parts.Pages, OnPublished, WakeCommit, revisionPins.Oldest)
-            {
-                MayApply = () => _limits.MayApply,
-                MayTrim = () => _limits.MayTrim,
-                MayDelete = () => _limits.MayDelete,
-                IsSpillDue = () => _limits.IsSpillDue,
-                Threads = _threads,
-                Observer = options.Observer,
-                CompleteLate = _lateResponder.Begin,
-            })
+        Apply = new ApplyLoop(parts.Machine, parts.State, parts.Epochs, batches, CreateApplyEvents(revisionPins))
         {
             DeletionStepVersions = options.Tuning.DeletionStepVersions,
         };
-        // From now on a large request would delay others; during the replay of the log there were none.
+        // From now on a long read would delay others; during the replay of the log there were none.
         parts.Machine.PostponeFrom(options.Tuning.LargeRequestKeys);
         _applyThread = _threads.CreateLoop("keelson apply", Apply.Step, Fail);
         Apply.RunOn(_applyThread);
@@ -391,6 +380,18 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             throw;
         }
     }
+
+    private ApplyEvents CreateApplyEvents(RevisionPins revisionPins) =>
+        new(_parts.Pages, OnPublished, WakeCommit, revisionPins.Oldest)
+        {
+            MayApply = () => _limits.MayApply,
+            MayTrim = () => _limits.MayTrim,
+            MayDelete = () => _limits.MayDelete,
+            IsSpillDue = () => _limits.IsSpillDue,
+            Threads = _threads,
+            Observer = _options.Observer,
+            CompleteLate = _lateResponder.Begin,
+        };
 
     private MaintenanceLoop CreateMaintenance(SegmentMaintenance segments, IClock clock) =>
         new(_parts, Apply, segments, _limits, () => Watches.CompactRevision)
