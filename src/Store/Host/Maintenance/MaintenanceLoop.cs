@@ -64,7 +64,11 @@ internal sealed class MaintenanceLoop
         _apply = apply;
         _segments = segments;
         _checkpointer = new Checkpointer(parts, betweenPieces: segments.Run);
-        _checkpointer.RemoveUnnamedFiles(guarded: []);
+        if (!parts.HasSpilledInReplay)
+        {
+            _checkpointer.RemoveUnnamedFiles(guarded: []);
+        }
+
         _reclaimer = new Reclaimer(parts, () => apply.State.Whole, _reserve, betweenPieces: segments.Run);
         _pass = new ReclaimPass(parts.Observer);
         _sizes = new Box(StoreSizes.Count(parts));
@@ -96,7 +100,12 @@ internal sealed class MaintenanceLoop
     /// <summary>Whether this loop has to be woken by the next write. Any thread.</summary>
     public bool IsAsleep => _isAsleep;
 
-    private bool MayReclaim => _reclaimer.IsCopying || _apply.Trimming.TrimmedTo == _apply.State.CompactRevision;
+    /// <summary>
+    /// The tree decides which frames are live, so it must be trimmed. A requested pass also waits until the apply
+    /// thread has closed the open segment.
+    /// </summary>
+    private bool MayBeginCopy => _apply.Trimming.TrimmedTo == _apply.State.CompactRevision
+        && !(_pass.IsRunning && _parts.History.IsCloseRequested);
 
     /// <summary>One round; how long to sleep unless woken.</summary>
     public TimeSpan Step()
@@ -110,7 +119,7 @@ internal sealed class MaintenanceLoop
             Write(start);
             _requested = false;
             // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
-            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && MayReclaim)
+            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && !start.IsSpill)
             {
                 Reclaim();
             }
@@ -119,9 +128,9 @@ internal sealed class MaintenanceLoop
         {
             _requested = true;
             IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
-            _apply.RunBetweenBatches(state => Volatile.Write(ref _started, _checkpointer.Begin(state, sparse)));
+            _apply.RunBetweenBatches(state => Begin(state, sparse));
         }
-        else if (!_requested && MayReclaim)
+        else if (!_requested)
         {
             Reclaim();
         }
@@ -137,20 +146,26 @@ internal sealed class MaintenanceLoop
 
     private void Reclaim()
     {
-        if (_pass.IsRunning && _parts.History.IsCloseRequested && !_reclaimer.IsCopying)
+        if (!_reclaimer.IsCopying)
         {
-            // The checkpoint was requested and the apply thread has not started it yet.
-            return;
+            if (!MayBeginCopy)
+            {
+                return;
+            }
+
+            // A compaction may have come since that check. Only trimming waits for the pins of state transfers.
+            var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
+            _reclaimer.BeginPass(neededFrom, _pass.IsRunning);
         }
 
-        // A compaction may have come since the caller looked. Only trimming waits for the pins of state transfers.
-        var neededFrom = new Revision(Math.Min(_watchesReadFrom().Value, _apply.Trimming.TrimmedTo));
-        bool found = _reclaimer.ReclaimHistory(neededFrom, _pass.IsRunning, Clock);
-        if (_reclaimer.IsCopying)
+        if (_reclaimer.TryFinishPass(Clock, out bool hasReplaced))
         {
-            return;
+            EndRound(hasReplaced);
         }
+    }
 
+    private void EndRound(bool found)
+    {
         if (_pass.IsRunning && _parts.History.RequestClose())
         {
             WantBatch();
@@ -175,9 +190,9 @@ internal sealed class MaintenanceLoop
         }
 
         _reserve.Measure(_checkpointer.LastWrittenBytes);
-        if (_apply.Trimming.TrimmedTo < _apply.State.CompactRevision)
+        if (_apply.Trimming.TrimmedTo < _apply.State.CompactRevision || _apply.State.Before is not null)
         {
-            // Trimming may have waited for clean pages or disk space.
+            // Trimming or a large deletion may have waited for clean pages or disk space.
             _apply.Wake();
         }
     }
@@ -192,9 +207,9 @@ internal sealed class MaintenanceLoop
         }
 
         // A program that runs only briefly would otherwise begin the same pass each time.
-        while (_reclaimer.IsCopying && _parts.Tuning.SleepsWhenIdle)
+        if (_parts.Tuning.SleepsWhenIdle)
         {
-            _reclaimer.ContinuePass(Clock);
+            _reclaimer.FinishPass(Clock);
         }
 
         StoreState state = _apply.State;
@@ -309,14 +324,40 @@ internal sealed class MaintenanceLoop
         return true;
     }
 
+    /// <summary>Runs on the apply thread. A spill moves no pages, since only roots free their old files.</summary>
+    private void Begin(StoreState state, IReadOnlySet<int> sparse) =>
+        Volatile.Write(ref _started, _checkpointer.Begin(state, state.Before is null ? sparse : FrozenSet<int>.Empty));
+
+    private void Spill(CheckpointStart start)
+    {
+        // The deletion has gone on since the space was checked.
+        if (!_reserve.Fits(0))
+        {
+            start.Tree.Dispose();
+        }
+        else if (_checkpointer.TrySpill(start))
+        {
+            _limits.Backlog.Spilled(start.CopiedLeafBytes, start.DeletionBytes);
+            // No more of the log is free, but this wakes the writes that waited for memory.
+            _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
+        }
+    }
+
     private void Write(CheckpointStart start)
     {
+        if (start.IsSpill)
+        {
+            Spill(start);
+            return;
+        }
+
         if (!_checkpointer.TryWrite(start))
         {
             return;
         }
 
-        _limits.Backlog.Checkpointed(start.AppliedRequests, start.RecordedBytes, start.CopiedLeafBytes);
+        _limits.Backlog.Checkpointed(
+            start.AppliedRequests, start.AppliedBytes, start.CopiedLeafBytes, start.DeletionBytes);
         _reclaimer.Checkpointed();
         _recovery.RootWritten();
         _pass.Checkpointed();

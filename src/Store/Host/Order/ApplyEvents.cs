@@ -15,8 +15,17 @@ namespace Keelson.Store.Host.Order;
 internal sealed record ApplyEvents(
     PageStore Pages, Action<StoreState> Published, Action CommitIsAwaited, Func<long> OldestReader)
 {
+    /// <summary>False while other members' batches must wait for a checkpoint, which is due or being written.</summary>
+    public Func<bool> MayApply { get; init; } = static () => true;
+
     /// <summary>False while so many pages are dirty that trimming waits for a checkpoint.</summary>
     public Func<bool> MayTrim { get; init; } = static () => true;
+
+    /// <summary>False while a large deletion waits until what it has written is spilled to disk.</summary>
+    public Func<bool> MayDelete { get; init; } = static () => true;
+
+    /// <summary>Whether maintenance needs a state even though a large deletion is partly written.</summary>
+    public Func<bool> IsSpillDue { get; init; } = static () => false;
 
     /// <summary>
     /// Reads the missing part of a response and then completes its caller. Called before anything is trimmed.
