@@ -123,6 +123,9 @@ internal sealed record EngineTuning
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
     public bool SleepsWhenIdle { get; init; }
 
+    /// <summary>Whether slow writes get small checkpoints, and leave little of the history in memory.</summary>
+    public bool ShrinksWhenSlow { get; init; }
+
     /// <summary>Whether puts may use the disk's reserve, because the engine's owner limits them.</summary>
     public bool LendsReserve { get; init; }
 
@@ -137,8 +140,11 @@ internal sealed record EngineTuning
         LendsReserve = true,
     };
 
-    /// <summary>For a cluster member that goes on with a low disk, and fails fast once its log is full.</summary>
-    public EngineTuning ForUnattended() => this with { LendsReserve = true, FullDiskWait = TimeSpan.FromSeconds(1) };
+    /// <summary>
+    /// For a cluster member that goes on with a low disk, fails fast once its log is full, and shares its machine.
+    /// </summary>
+    public EngineTuning ForUnattended() =>
+        this with { LendsReserve = true, FullDiskWait = TimeSpan.FromSeconds(1), ShrinksWhenSlow = true };
 
     /// <summary>
     /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its

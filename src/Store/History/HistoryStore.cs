@@ -234,7 +234,8 @@ internal sealed class HistoryStore : IDisposable
     /// <param name="thorough">
     /// Whether all chunks of closed segments are freed, because reclaim copies only segments without chunks in memory.
     /// </param>
-    public void Trim(bool thorough = false)
+    /// <param name="bytesMax">The limit, if it is not that of the options.</param>
+    public void Trim(bool thorough = false, long? bytesMax = null)
     {
         lock (_lock)
         {
@@ -242,7 +243,7 @@ internal sealed class HistoryStore : IDisposable
             long bytes = TailBytes;
             int drop = 0;
             while (drop < chunks.Length - 1 && IsDurable(chunks[drop])
-                && (bytes > Options.TailBytesMax || (thorough && chunks[drop].Segment.IsClosed)))
+                && (bytes > (bytesMax ?? Options.TailBytesMax) || (thorough && chunks[drop].Segment.IsClosed)))
             {
                 bytes -= chunks[drop++].Block.Length;
             }

@@ -96,6 +96,7 @@ internal sealed record NodeSettings
         SparseTreeSegmentBytesMin = 256 + random.Below(16 << 10),
         DiskReserveBytesMin = 1 << 20,
         LeafBytesDueMin = 1 << 10,
+        ShrinksWhenSlow = true,
         SortedBytesMax = 1 << 10,
         MaintenanceInterval = TimeSpan.FromMilliseconds(1 + random.Below(1000)),
         LargeRequestKeys = 1 + random.Below(random.Below(2) == 0 ? 4 : 100),

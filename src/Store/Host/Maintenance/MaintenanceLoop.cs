@@ -37,6 +37,7 @@ internal sealed class MaintenanceLoop
     private readonly DiskReserve _reserve;
     private readonly SpaceRecovery _recovery;
     private readonly ReclaimPass _pass;
+    private readonly SlowWrites _slowWrites;
     private volatile Box _sizes;
     private StoreState? _lastState;
     private Revision _lastPass;
@@ -71,6 +72,7 @@ internal sealed class MaintenanceLoop
 
         _reclaimer = new Reclaimer(parts, () => apply.State.Whole, _reserve, betweenPieces: segments.Run);
         _pass = new ReclaimPass(parts.Observer);
+        _slowWrites = new SlowWrites(parts);
         _sizes = new Box(StoreSizes.Count(parts));
         segments.ReleaseThrough(_checkpointer.LogNeededAfter);
         _isAsleep = parts.Tuning.SleepsWhenIdle;
@@ -180,7 +182,8 @@ internal sealed class MaintenanceLoop
     /// <summary>Skipped while polling for the apply thread.</summary>
     private void Cleanup()
     {
-        _parts.History.Trim(_pass.IsRunning);
+        _slowWrites.Measure(Clock.MonotonicMilliseconds);
+        _parts.History.Trim(_pass.IsRunning, _slowWrites.TailBytesMax);
         _parts.Pages.Evict();
         _sizes = new Box(StoreSizes.Count(_parts));
         if (_mayHaveDamagedFiles && _reserve.IsLow)
@@ -265,7 +268,7 @@ internal sealed class MaintenanceLoop
 
     /// <summary>Files are removed only after a checkpoint, which a lagging member would not write otherwise.</summary>
     private bool WantsRoot() =>
-        _limits.IsCheckpointDue || _pass.WantsCheckpoint
+        _limits.IsCheckpointDue || _pass.WantsCheckpoint || (_slowWrites.WantsCheckpoint && !_reserve.IsLow)
         || (!_reclaimer.IsCopying && _recovery.WantsRoot(_reclaimer.Passes))
         || (_isIdle && _reclaimer.AwaitsCheckpoints) || _parts.HasDiscardedFiles;
 
