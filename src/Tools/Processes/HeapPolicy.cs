@@ -66,8 +66,8 @@ internal sealed class HeapPolicy
     {
         if (isCompactionDue)
         {
-            // What was live under load may be garbage now, and a background collection finds that out.
-            return now.Live <= MovedBytesMax ? HeapStep.Compacting : HeapStep.Background;
+            // Most of a large heap may be garbage by now, and a background collection finds that out.
+            return now.Used <= MovedBytesMax ? HeapStep.Compacting : HeapStep.Background;
         }
 
         if (now.Used - now.Live > Math.Max(BackgroundBytesMin, now.Live / GrowthDivisor))

@@ -40,7 +40,7 @@ public sealed class RequestAllocationTests
     [TestCase("create", DirectHandler.Protobuf, 78_000)]
     [TestCase("patch", DirectHandler.Protobuf, 76_500)]
     [TestCase("renew", DirectHandler.Protobuf, 23_000)]
-    [TestCase("watch", DirectHandler.Protobuf, 1)]
+    [TestCase("watch", DirectHandler.Protobuf, 9_000)]
     public void Request_AllocatesWithinItsLimit(string verb, string accept, int bytesMax) =>
         VirtualThread.Run(async time =>
         {

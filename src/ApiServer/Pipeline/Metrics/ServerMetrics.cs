@@ -27,6 +27,8 @@ internal sealed class ServerMetrics : IDisposable
     /// <summary>A series ends only with its meter, so each resource that can be withdrawn needs its own.</summary>
     private readonly Dictionary<(string Group, string Version, string Resource), Meter> _resources = [];
 
+    private volatile bool _isDisposed;
+
     public ServerMetrics(Meter meter, KindCatalog kinds, InFlightLimits limits)
     {
         (_meter, _kinds) = (meter, kinds);
@@ -51,13 +53,13 @@ internal sealed class ServerMetrics : IDisposable
             return found;
         }
 
-        if (!IsServed(info))
-        {
-            return null;
-        }
-
         lock (_lock)
         {
+            if (_isDisposed || !IsServed(info))
+            {
+                return null;
+            }
+
             return _series.GetOrAdd(labels, static (labels, meter) => new RequestSeries(meter, labels), MeterOf(info));
         }
     }
@@ -94,6 +96,7 @@ internal sealed class ServerMetrics : IDisposable
 
     public void Dispose()
     {
+        _isDisposed = true;
         _page.Dispose();
         ForgetWithdrawn(new ServedKinds([]));
     }
