@@ -1,135 +1,153 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
-using Keelson.ApiServer;
-using Keelson.ApiServer.Certificates;
+using Keelson.Bench.Load.Reports;
+using Keelson.Bench.Load.Servers;
+using Keelson.Bench.Scale.Servers;
 using Keelson.Client;
-using Keelson.Client.Caches;
-using Keelson.Client.Connections;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
-using Keelson.Scheduler;
-using Keelson.Store.Host;
-using Keelson.StoreServer;
-using Keelson.StoreServer.Options;
-using Microsoft.Extensions.Logging.Abstractions;
+using Keelson.Objects.MetaV1;
 
 namespace Keelson.Bench.Scheduler;
 
-/// <summary>Store, API server and scheduler in this process, and nodes that exist as objects only.</summary>
-internal sealed class BenchCluster : IAsyncDisposable
+/// <summary>A fresh API server and a scheduler, each in its own process, and nodes that are only objects.</summary>
+internal sealed class BenchCluster : IDisposable
 {
-    private const int ParallelWrites = 64;
-    private const int Zones = 3;
+    public static readonly string[] Columns =
+        ["pods", "events", "pods/s", "CPU a pod", "own memory", "resident", "API server's CPU a pod"];
 
-    private readonly string _directory = Directory.CreateTempSubdirectory("keelson-bench-").FullName;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly BoundPods _bound = new();
-    private StoreNode _store = null!;
-    private CertificateFiles _certificates = null!;
-    private ApiServerNode _server = null!;
-    private ApiClient _client = null!;
-    private SharedInformers _informers = null!;
-    private Task _scheduling = Task.CompletedTask;
-    private int _pods;
+    private const string Root = ".state/bench";
 
-    private BenchCluster()
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly List<int> _placements = [];
+    private readonly SchedulingCase _test;
+    private readonly ServerProcess _server;
+    private readonly ServerProcess _scheduler;
+    private readonly ApiClient _client;
+
+    public BenchCluster(ServerKind keelson, ServerKind scheduler, SchedulingCase test)
     {
+        _test = test;
+        _server = ServerProcess.StartFresh(() => new(keelson, Root, PlanServer(MemberPlan.FreePorts(1)[0])));
+        _scheduler = new(scheduler, Root, new FlagPlan(_server.Client, ["--config=config.yaml"]));
+        string kubeconfig = $"{_server.Folder}/data/admin.kubeconfig";
+        _client = ApiClient.FromKubeconfig(kubeconfig);
+        // Both score a tenth of 5,000 nodes by default, but their defaults differ at other sizes.
+        File.WriteAllText($"{_scheduler.Folder}/config.yaml", $$"""
+            apiVersion: kubescheduler.config.k8s.io/v1
+            kind: KubeSchedulerConfiguration
+            percentageOfNodesToScore: 10
+            clientConnection: {kubeconfig: "{{kubeconfig}}", qps: 50000, burst: 50000}
+            """);
     }
 
-    public static async Task<BenchCluster> StartAsync()
+    /// <returns>A figure for each of <see cref="Columns"/>.</returns>
+    public async Task<string[]> MeasureAsync(int nodes, int pods)
     {
-        var cluster = new BenchCluster();
-        await cluster.StartServersAsync();
-        cluster._client = cluster.Connect("admin", "system:masters");
-        cluster._informers = new SharedInformers(cluster._client, TimeProvider.System, NullLogger.Instance);
-        cluster._informers.For<Pod>().AddHandler(cluster._bound);
-        return cluster;
-    }
-
-    /// <summary>Adds the nodes and only then starts the scheduler, as upstream does.</summary>
-    public async Task AddNodesAsync(int count)
-    {
-        await Parallel.ForAsync(0, count, Writers(), async (number, stop) => await _client.CreateAsync(
-            NodeOf(number), stop));
-        var scheduler = new PodScheduler(new SchedulerOptions
+        await CreateAsync(0, nodes, SchedulingCase.NodeOf);
+        if (_test.HasService)
         {
-            Client = Connect("system:kube-scheduler"),
-            Informers = _informers,
-            Random = new SystemRandom(),
-        });
-        _scheduling = scheduler.RunAsync(_stop.Token);
+            await _client.CreateAsync(SchedulingCase.Service);
+        }
+
+        _scheduler.Launch();
+        await ScheduleAsync(pods / 2);
+        long eventsBefore = await CountEventsAsync();
+        (ProcessSample before, ProcessSample serverBefore) = (_scheduler.Sample(), _server.Sample());
+        TimeSpan took = await ScheduleAsync(pods);
+        long events = await CountEventsAsync() - eventsBefore;
+        (ProcessSample after, ProcessSample serverAfter) = (_scheduler.Sample(), _server.Sample());
+        return
+        [
+            $"{pods:N0}", $"{events:N0}", $"{pods / took.TotalSeconds:N0}",
+            $"{(after.CpuSeconds - before.CpuSeconds) * 1e6 / pods:N0} us",
+            $"{after.AnonymousBytes / 1e6:N0} MB", $"{after.ResidentBytes / 1e6:N0} MB",
+            $"{(serverAfter.CpuSeconds - serverBefore.CpuSeconds) * 1e6 / pods:N0} us",
+        ];
     }
 
-    /// <summary>Creates pods and waits until all have a node.</summary>
-    public async Task<Speed> ScheduleAsync(int count, Func<int, Pod> podOf)
+    public void Dispose()
     {
-        int first = _pods;
-        _pods += count;
-        TimeSpan processor = Process.GetCurrentProcess().TotalProcessorTime;
-        long start = Stopwatch.GetTimestamp();
-        await Parallel.ForAsync(
-            first, _pods, Writers(), async (number, stop) => await _client.CreateAsync(podOf(number), stop));
-        await _bound.WaitAsync(_pods);
-        TimeSpan used = Process.GetCurrentProcess().TotalProcessorTime - processor;
-        return new Speed(count / Stopwatch.GetElapsedTime(start).TotalSeconds, used.TotalMicroseconds / count);
+        _scheduler.Dispose();
+        _server.Dispose();
     }
 
-    public async ValueTask DisposeAsync()
+    private static FlagPlan PlanServer(IPEndPoint address)
     {
-        await _stop.CancelAsync();
-        await _scheduling;
-        await _informers.DisposeAsync();
-        await _server.DisposeAsync();
-        await _store.DisposeAsync();
-        _certificates.Dispose();
-        _stop.Dispose();
-        Directory.Delete(_directory, recursive: true);
+        string[] flags =
+        [
+            "up", "--data-dir=data", $"--api-port={address.Port}", "--simulated-nodes=0", "--disable-scheduler",
+            "--disable-controllers", "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition",
+        ];
+        return new(address, flags) { ReadyLine = "ready" };
     }
 
-    private static ParallelOptions Writers() => new() { MaxDegreeOfParallelism = ParallelWrites };
+    private Task CreateAsync(int first, int end, Func<int, KubernetesObject> objectOf) => Parallel.ForAsync(
+        first,
+        end,
+        new ParallelOptions { MaxDegreeOfParallelism = 64 },
+        async (number, stop) => await _client.CreateAsync(objectOf(number), stop));
 
-    private static Node NodeOf(int number)
+    /// <summary>Creates pods, and checks where they are placed. Returns the time until each had a node.</summary>
+    private async Task<TimeSpan> ScheduleAsync(int count)
     {
-        var node = new Node();
-        node.Metadata.Name = $"node-{number}";
-        node.Metadata.Labels = new Dictionary<string, string>
+        (int first, int end) = (_placements.Count, _placements.Count + count);
+        string version = (await PeekAsync<Pod>()).Metadata.ResourceVersion;
+        using var stalled = new CancellationTokenSource(Patience);
+        var took = Stopwatch.StartNew();
+        try
         {
-            ["kubernetes.io/hostname"] = node.Metadata.Name,
-            [SchedulingCase.Zone] = $"zone-{number % Zones}",
-        };
-        node.Status.Capacity = new Dictionary<string, Quantity>
+            await Task.WhenAll(WatchAsync(version, end, stalled), CreateAsync(first, end, _test.PodOf));
+        }
+        catch (OperationCanceledException)
         {
-            ["cpu"] = Quantity.Of(4),
-            ["memory"] = Quantity.Parse("32Gi"),
-            ["pods"] = Quantity.Of(110),
-        };
-        node.Status.Allocatable = node.Status.Capacity;
-        return node;
+            throw new IOException($"only {_placements.Count} of {end} pods got a node:\n{_scheduler.LastLines()}");
+        }
+
+        took.Stop();
+        _test.Check(_placements);
+        return took.Elapsed;
     }
 
-    private async Task StartServersAsync()
+    /// <summary>Waits until no more come, because a scheduler may write them late, or drop some.</summary>
+    private async Task<long> CountEventsAsync()
     {
-        var socket = EndpointUrl.Unix(Path.Combine(_directory, "store.sock"));
-        _store = (await StoreNode.StartAsync(
-            new StoreServerOptions
+        (long before, long count) = (-1, 0);
+        while (count > before && count < _placements.Count)
+        {
+            await Task.Delay(PollInterval);
+            ObjectList<Event> page = await PeekAsync<Event>();
+            (before, count) = (count, page.Items.Count + (page.Metadata.RemainingItemCount ?? 0));
+        }
+
+        return count;
+    }
+
+    private Task<ObjectList<T>> PeekAsync<T>()
+        where T : KubernetesObject, IDescribedKind => _client.ListAsync<T>("default", new ListOptions { Limit = 1 });
+
+    private async Task WatchAsync(string version, int end, CancellationTokenSource stalled)
+    {
+        var bound = new ListOptions { FieldSelector = "spec.nodeName!=", ResourceVersion = version };
+        await foreach (WatchEvent<Pod> next in _client.WatchAsync<Pod>("default", bound, stalled.Token)
+            .Where(static next => next.Type == WatchEventType.Added))
+        {
+            stalled.CancelAfter(Patience);
+            _placements.Add(int.Parse(next.Object.Spec.NodeName, CultureInfo.InvariantCulture));
+            if (_placements.Count % 2500 == 0)
             {
-                DataDirectory = Path.Combine(_directory, "store"),
-                ListenClientUrls = [socket],
-                AdvertiseClientUrls = [socket],
-            },
-            NullLogger.Instance))!;
-        _certificates = new CertificateFiles(_directory, TimeProvider.System);
-        _server = await ApiServerNode.StartAsync(
-            new ApiServerOptions
-            {
-                Listen = new IPEndPoint(IPAddress.Loopback, 0),
-                Certificates = _certificates,
-                DataDirectory = _directory,
-            },
-            _store.KeyValues!,
-            NullLogger.Instance);
-    }
+                Screen.Progress($"  {_placements.Count:N0} pods have a node");
+            }
 
-    private ApiClient Connect(string user, params string[] groups) => new(new HttpConnection(
-        new HttpMessageInvoker(_server.CreateHandler(user, groups)), new Uri(_server.Address), $"bench/{user}"));
+            if (_placements.Count == end)
+            {
+                return;
+            }
+        }
+
+        throw new IOException($"the watch ended after {_placements.Count} of {end} pods");
+    }
 }

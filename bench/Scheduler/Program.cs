@@ -1,35 +1,48 @@
-using System.Globalization;
+using System.ComponentModel;
+using System.Runtime.InteropServices;
+using Keelson.Bench.Load.Reports;
+using Keelson.Bench.Load.Servers;
 using Keelson.Bench.Scheduler;
 
-// usage: scheduler [number of nodes] [names of cases]
-int nodes = args is [var first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5000;
-string[] requested = [.. args.Skip(1)];
-if (requested.FirstOrDefault(static name => !SchedulingCase.All.Any(candidate => candidate.Name == name))
-    is { } unknown)
+string[] names = [.. SchedulingCase.All.Select(static known => known.Name)];
+if (args is not [var program, var kubernetes, _, _, .. var only] || only.Except(names).Any()
+    || !int.TryParse(args[2], out int nodes) || !int.TryParse(args[3], out int pods) || Math.Min(nodes, pods) < 10)
 {
-    Console.Error.WriteLine(
-        $"no case {unknown}; there are: {string.Join(' ', SchedulingCase.All.Select(static known => known.Name))}");
+    Console.Error.WriteLine($"expected NODES and PODS of at least 10, and ONLY among: {string.Join(' ', names)}");
     return 2;
 }
 
-// Warm up: the first pods wait for the JIT, which a native build does not have.
-await using (BenchCluster small = await BenchCluster.StartAsync())
+// An orderly exit stops the servers and removes their data.
+using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, static _ => Environment.Exit(130));
+using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, static _ => Environment.Exit(143));
+Screen.Adapt();
+ServerKind keelson = new("keelson", Path.GetFullPath(program), []);
+List<ServerKind> schedulers = [keelson with { Arguments = ["scheduler"] }];
+if (kubernetes.Length > 0)
 {
-    await small.AddNodesAsync(100);
-    await small.ScheduleAsync(3000, SchedulingCase.All[0].PodOf);
+    schedulers.Add(new("kube-scheduler", Path.GetFullPath($"{kubernetes}/kube-scheduler"), ["--secure-port=0"]));
 }
 
-Console.WriteLine($"{nodes} nodes; kube-scheduler's floor is for 5,000");
-Console.WriteLine($"{"case",-16} {"pods",6} {"pods/s",8} {"floor",8} {"CPU a pod",11}");
-foreach (SchedulingCase test in SchedulingCase.All.Where(
-    candidate => requested.Length == 0 || requested.Contains(candidate.Name)))
+List<string[]> rows = [];
+int exitCode = 0;
+foreach (SchedulingCase test in SchedulingCase.All.Where(each => only.Length == 0 || only.Contains(each.Name)))
 {
-    await using BenchCluster cluster = await BenchCluster.StartAsync();
-    await cluster.AddNodesAsync(nodes);
-    await cluster.ScheduleAsync(test.First, test.PodOf);
-    Speed speed = await cluster.ScheduleAsync(test.Pods, test.PodOf);
-    Console.WriteLine(
-        $"{test.Name,-16} {test.Pods,6} {speed.PodsPerSecond,8:N0} {test.Floor,8:N0} {speed.ProcessorPerPod,8:N0} µs");
+    foreach (ServerKind scheduler in schedulers)
+    {
+        Screen.Progress($"{test.Name}, {scheduler.Name}");
+        try
+        {
+            using var cluster = new BenchCluster(keelson, scheduler, test);
+            int count = test.NeedsOwnNodes ? Math.Min(pods, nodes / 2) : pods;
+            rows.Add([test.Name, scheduler.Name, .. await cluster.MeasureAsync(nodes, count)]);
+        }
+        catch (Exception failure) when (failure is IOException or HttpRequestException or Win32Exception)
+        {
+            Console.Error.WriteLine($"{test.Name} failed with {scheduler.Name}: {failure.Message}");
+            exitCode = 1;
+        }
+    }
 }
 
-return 0;
+Screen.Show($"{nodes:N0} nodes", ["workload", "scheduler", .. BenchCluster.Columns], rows);
+return exitCode;

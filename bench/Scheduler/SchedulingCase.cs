@@ -1,95 +1,83 @@
+using System.Text;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.Bench.Scheduler;
 
-/// <summary>
-/// A workload of upstream's own benchmark (kubernetes, test/integration/scheduler_perf), which also says how fast
-/// kube-scheduler has to be.
-/// </summary>
-/// <param name="Name">For the command line.</param>
-/// <param name="First">Pods that are there before the measured ones.</param>
-/// <param name="Pods">Measured pods.</param>
-/// <param name="Floor">Pods a second below which upstream's benchmark fails.</param>
-/// <param name="Constrain">Adds what the case is about.</param>
-internal sealed record SchedulingCase(string Name, int First, int Pods, int Floor, Action<Pod> Constrain)
+/// <summary>A workload after those of upstream's benchmark (kubernetes, test/integration/scheduler_perf).</summary>
+/// <param name="Rules">Fields of the pods' spec, as JSON.</param>
+/// <param name="AllowsZones">Judges the number of pods in each zone.</param>
+internal sealed record SchedulingCase(string Name, string Rules, Func<int[], bool>? AllowsZones = null)
 {
-    public const string Zone = "topology.kubernetes.io/zone";
+    private const int Zones = 3;
 
-    private static readonly Dictionary<string, string> Blue = new() { ["color"] = "blue" };
+    /// <summary>As many as the CPU of a small node has room for.</summary>
+    private const int PodsPerNodeMax = 40;
+
+    private const string Zone = "topology.kubernetes.io/zone";
+    private const string Host = "kubernetes.io/hostname";
+    private const string Required = "requiredDuringSchedulingIgnoredDuringExecution";
+    private const string Blue = """ "labelSelector": {"matchLabels": {"color": "blue"}} """;
 
     public static readonly SchedulingCase[] All =
     [
-        new("basic", 1000, 10_000, 270, static _ => { }),
-        new("node-affinity", 5000, 10_000, 220, static pod => pod.Spec.Affinity = new Affinity
-        {
-            NodeAffinity = new NodeAffinity
-            {
-                RequiredDuringSchedulingIgnoredDuringExecution = new NodeSelector
-                {
-                    NodeSelectorTerms =
-                    [
-                        new NodeSelectorTerm
-                        {
-                            MatchExpressions =
-                            [
-                                new NodeSelectorRequirement
-                                {
-                                    Key = Zone, Operator = "In", Values = ["zone-0", "zone-1"],
-                                },
-                            ],
-                        },
-                    ],
-                },
-            },
-        }),
-        new("spread", 5000, 5000, 85, static pod => pod.Spec.TopologySpreadConstraints =
-        [
-            new TopologySpreadConstraint
-            {
-                MaxSkew = 5,
-                TopologyKey = Zone,
-                WhenUnsatisfiable = "DoNotSchedule",
-                LabelSelector = new LabelSelector { MatchLabels = Blue },
-            },
-        ]),
-        new("pod-affinity", 5000, 5000, 35, static pod => pod.Spec.Affinity = new Affinity
-        {
-            PodAffinity = new PodAffinity
-            {
-                RequiredDuringSchedulingIgnoredDuringExecution =
-                [
-                    new PodAffinityTerm
-                    {
-                        TopologyKey = Zone, LabelSelector = new LabelSelector { MatchLabels = Blue },
-                    },
-                ],
-            },
-        }),
+        new("basic", ""),
+        new("service", "") { HasService = true },
+        new("node-affinity", $$"""
+            "affinity": {"nodeAffinity": {"{{Required}}": {"nodeSelectorTerms": [
+                {"matchExpressions": [{"key": "{{Zone}}", "operator": "In", "values": ["zone-0", "zone-1"]}]}]} } },
+            """, static zones => zones[2] == 0),
+        new("spread", $$"""
+            "topologySpreadConstraints": [
+                {"maxSkew": 5, "topologyKey": "{{Zone}}", "whenUnsatisfiable": "DoNotSchedule", {{Blue}} }],
+            """, static zones => zones.Max() - zones.Min() <= 5),
+        new("pod-affinity", $$"""
+            "affinity": {"podAffinity": {"{{Required}}": [{"topologyKey": "{{Zone}}", {{Blue}} }]} },
+            """, static zones => zones.Max() == zones.Sum()),
+        new("anti-affinity", $$"""
+            "affinity": {"podAntiAffinity": {"{{Required}}": [{"topologyKey": "{{Host}}", {{Blue}} }]} },
+            """) { NeedsOwnNodes = true },
     ];
 
-    public Pod PodOf(int number)
+    public static Service Service => Read<Service>("""
+        {"metadata": {"namespace": "default", "name": "blue"},
+         "spec": {"selector": {"color": "blue"}, "ports": [{"port": 80}]}}
+        """);
+
+    /// <summary>The pods of a Service are spread by default, like those of a Deployment.</summary>
+    public bool HasService { get; private init; }
+
+    public bool NeedsOwnNodes { get; private init; }
+
+    /// <summary>Nodes in the last zone are larger, so the scores alone would break each workload's rule.</summary>
+    public static Node NodeOf(int number) => Read<Node>($$"""
+        {"metadata": {"name": "{{number}}",
+            "labels": {"{{Host}}": "{{number}}", "{{Zone}}": "zone-{{number % Zones}}"} },
+         "status": {"capacity": {
+            "cpu": "{{4 * SizeOf(number)}}", "memory": "{{32 * SizeOf(number)}}Gi", "pods": "110"} } }
+        """);
+
+    public Pod PodOf(int number) => Read<Pod>($$"""
+        {"metadata": {"namespace": "default", "name": "pod-{{number}}", "labels": {"color": "blue"} },
+         "spec": { {{Rules}} "containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10",
+            "resources": {"requests": {"cpu": "100m", "memory": "500Mi"} } }]} }
+        """);
+
+    /// <param name="nodes">The number of each pod's node.</param>
+    public void Check(IReadOnlyCollection<int> nodes)
     {
-        var pod = new Pod();
-        (pod.Metadata.Namespace, pod.Metadata.Name) = ("default", $"pod-{number}");
-        pod.Metadata.Labels = new Dictionary<string, string>(Blue);
-        pod.Spec.Containers =
-        [
-            new Container
-            {
-                Name = "pause",
-                Image = "registry.k8s.io/pause:3.10",
-                Resources = new ResourceRequirements
-                {
-                    Requests = new Dictionary<string, Quantity>
-                    {
-                        ["cpu"] = Quantity.Parse("100m"), ["memory"] = Quantity.Parse("500Mi"),
-                    },
-                },
-            },
-        ];
-        Constrain(pod);
-        return pod;
+        int[] zones = [.. Enumerable.Range(0, Zones).Select(zone => nodes.Count(node => node % Zones == zone))];
+        int overfull = nodes.CountBy(static node => node)
+            .Count(node => node.Value > (NeedsOwnNodes ? 1 : PodsPerNodeMax * SizeOf(node.Key)));
+        if (overfull > 0 || AllowsZones?.Invoke(zones) == false)
+        {
+            throw new IOException(
+                $"wrong placements: the zones have {string.Join(", ", zones)} pods, and {overfull} nodes too many");
+        }
     }
+
+    private static int SizeOf(int node) => node % Zones == Zones - 1 ? 2 : 1;
+
+    private static T Read<T>(string json)
+        where T : KubernetesObject, IDescribedKind => (T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes(json));
 }
