@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Keelson.Scheduler.Configuration;
 using Keelson.Scheduler.Pods;
 
@@ -13,17 +14,20 @@ internal sealed class NodeResults(PodNeeds needs, NodeTable nodes)
 
     public ref readonly NodeResult this[int node]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             ref NodeResult result = ref nodes.Results[node];
             if (result.Owner != this)
             {
-                result = Evaluate(nodes.Objects[node]);
+                Refresh(node);
             }
 
             return ref result;
         }
     }
+
+    private void Refresh(int node) => nodes.Results[node] = Evaluate(nodes.Objects[node]);
 
     private NodeResult Evaluate(Node? node)
     {

@@ -30,7 +30,7 @@ internal sealed class NodeSubset
     {
         get
         {
-            int found = Array.BinarySearch(_starts, position);
+            int found = _starts.AsSpan().BinarySearch(position);
             int part = found < 0 ? ~found - 1 : found;
             return _parts[part][position - _starts[part]];
         }

@@ -39,7 +39,8 @@ internal sealed class NodeTable
     /// <summary>What the pods of each node request; by resource, then by node.</summary>
     public List<long[]> Requested { get; } = [];
 
-    public int[] PodsMax { get; private set; } = new int[FirstLength];
+    /// <summary>How many more pods each node may run. Counting its list of pods would miss the CPU's cache.</summary>
+    public int[] PodsLeft { get; private set; } = new int[FirstLength];
 
     /// <summary>See <see cref="PodNeeds.ScoredCpu"/>.</summary>
     public long[] ScoredCpu { get; private set; } = new long[FirstLength];
@@ -210,6 +211,7 @@ internal sealed class NodeTable
             Requested[resource][pod.Node] += sign * needs.Requests[resource];
         }
 
+        PodsLeft[pod.Node] -= sign;
         ScoredCpu[pod.Node] += sign * needs.ScoredCpu;
         ScoredMemory[pod.Node] += sign * needs.ScoredMemory;
     }
@@ -224,7 +226,8 @@ internal sealed class NodeTable
             Allocatable[resource][slot] = resource < values.Length ? values[resource] : 0;
         }
 
-        PodsMax[slot] = amounts.TryGetValue("pods", out Quantity pods) ? (int)Math.Min(pods.Value, int.MaxValue) : 0;
+        int podsMax = amounts.TryGetValue("pods", out Quantity pods) ? (int)Math.Min(pods.Value, int.MaxValue) : 0;
+        PodsLeft[slot] = podsMax - Pods[slot].Count;
     }
 
     private void ReplaceImages(int slot, Node? before, Node? after)
@@ -274,7 +277,7 @@ internal sealed class NodeTable
         Objects = Extend(Objects);
         Names = Extend(Names);
         Pods = Extend(Pods);
-        PodsMax = Extend(PodsMax);
+        PodsLeft = Extend(PodsLeft);
         ScoredCpu = Extend(ScoredCpu);
         ScoredMemory = Extend(ScoredMemory);
         Results = Extend(Results);

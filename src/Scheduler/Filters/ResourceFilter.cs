@@ -37,7 +37,7 @@ internal sealed class ResourceFilter : NodeFilter
             }
         }
 
-        return _nodes.Pods[node].Count < _nodes.PodsMax[node];
+        return _nodes.PodsLeft[node] > 0;
     }
 
     /// <summary>Preemption cannot help on a node that is too small even when empty.</summary>
@@ -46,7 +46,7 @@ internal sealed class ResourceFilter : NodeFilter
 
     public override IEnumerable<string> Explain(int node)
     {
-        if (_nodes.Pods[node].Count >= _nodes.PodsMax[node])
+        if (_nodes.PodsLeft[node] <= 0)
         {
             yield return "Too many pods";
         }

@@ -25,7 +25,7 @@ internal sealed class BalanceScore(PodNeeds needs, NodeTable nodes) : NodeScore
                 }
             }
 
-            scores[index] = (long)((1 - DeviationOf(shares.AsSpan(0, count))) * ScoreMax);
+            scores[index] = double.ConvertToIntegerNative<long>((1 - DeviationOf(shares.AsSpan(0, count))) * ScoreMax);
         }
     }
 

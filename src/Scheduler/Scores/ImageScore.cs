@@ -36,7 +36,7 @@ internal sealed class ImageScore(PodNeeds needs, NodeTable nodes) : NodeScore
                 bytes += holders.Contains(candidates[index]) ? share : 0;
             }
 
-            scores[index] = ScoreMax * (Math.Clamp(bytes, BytesMin, max) - BytesMin) / (max - BytesMin);
+            scores[index] = Divide(ScoreMax * (Math.Clamp(bytes, BytesMin, max) - BytesMin), max - BytesMin);
         }
     }
 

@@ -31,15 +31,15 @@ internal sealed class ResourceScore(PodNeeds needs, NodeTable nodes) : NodeScore
                 weights += allocatable == 0 || (isShaped && score == 0) ? 0 : column.Weight;
             }
 
-            scores[index] = weights == 0 ? 0 : (isShaped ? sum + (weights / 2) : sum) / weights;
+            scores[index] = weights == 0 ? 0 : Divide(isShaped ? sum + (weights / 2) : sum, weights);
         }
     }
 
     private long ScoreOf(long requested, long allocatable) => _scoring.Type switch
     {
-        ScoringType.LeastAllocated => (allocatable - requested) * ScoreMax / allocatable,
-        ScoringType.MostAllocated => requested * ScoreMax / allocatable,
-        _ => Interpolate(requested * ScoreMax / allocatable),
+        ScoringType.LeastAllocated => Divide((allocatable - requested) * ScoreMax, allocatable),
+        ScoringType.MostAllocated => Divide(requested * ScoreMax, allocatable),
+        _ => Interpolate(Divide(requested * ScoreMax, allocatable)),
     };
 
     private long Interpolate(long utilization)

@@ -90,7 +90,7 @@ internal sealed class SpreadScore(PodProfile pod, ClusterState cluster) : NodeSc
         {
             scores[index] = scores[index] < 0 ? 0
                 : highest == 0 ? ScoreMax
-                : ScoreMax * (highest + lowest - scores[index]) / highest;
+                : Divide(ScoreMax * (highest + lowest - scores[index]), highest);
         }
     }
 }
