@@ -12,6 +12,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
 {
     private readonly SchedulerOptions _options;
     private readonly Dictionary<string, EventRecorder> _events;
+    private readonly BindingEvents _bindingEvents;
     private readonly ExtenderChain _extenders;
     private readonly ClaimWriter _claims;
     private readonly SemaphoreSlim _slots;
@@ -20,6 +21,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
     {
         (_options, _extenders, _claims) = (options, extenders, new ClaimWriter(options.Client, options.Time));
         _slots = new SemaphoreSlim(options.WritesMax);
+        _bindingEvents = new BindingEvents(options);
         _events = options.Settings.Profiles.ToDictionary(
             static profile => profile.Name,
             profile => new EventRecorder(
@@ -54,6 +56,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
             await _slots.WaitAsync();
         }
 
+        await _bindingEvents.DisposeAsync();
         await Task.WhenAll(_events.Values.Select(static events => events.DisposeAsync().AsTask()));
         _slots.Dispose();
     }
@@ -162,7 +165,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
             throw;
         }
 
-        EventsOf(pod).Normal(pod, "Scheduled", $"Successfully assigned {ObjectKey.Of(pod)} to {node}");
+        _bindingEvents.Record(pod, node, EventsOf(pod));
     }
 
     private Task<ApiDocument> SendBindingAsync(Pod pod, string node)
