@@ -15,14 +15,16 @@ internal sealed class ProfileCatalog
     public PodProfile Of(Pod pod, LabelSelector? siblings, Dictionary<string, int> indexes, SchedulerProfile rules)
     {
         string key = KeyOf(pod);
-        if (_profiles.TryGetValue(key, out WeakReference<PodProfile>? found)
-            && found.TryGetTarget(out PodProfile? profile) && profile.Needs.Matches(pod, siblings))
+        if (Find(key) is { } profile && profile.Needs.Matches(pod, siblings))
         {
             return profile;
         }
 
-        profile = new PodProfile(new PodNeeds(pod, siblings, indexes, rules));
-        _profiles[key] = new WeakReference<PodProfile>(profile);
+        // Each pod of a StatefulSet or an indexed Job has labels of its own, but can share all else with the last one.
+        string owner = pod.Metadata.OwnerReferences is [var first, ..] ? first.Uid : key;
+        profile = new PodProfile(
+            Find(owner)?.Needs.TryRelabel(pod, siblings) ?? new PodNeeds(pod, siblings, indexes, rules));
+        _profiles[key] = _profiles[owner] = new WeakReference<PodProfile>(profile);
         if (_profiles.Count > _pruneAt)
         {
             Prune();
@@ -38,6 +40,9 @@ internal sealed class ProfileCatalog
             .Order(StringComparer.Ordinal);
         return $"{pod.Metadata.Namespace}/{pod.Spec.Containers?[0].Image}/{string.Join(',', labels)}";
     }
+
+    private PodProfile? Find(string key) =>
+        _profiles.TryGetValue(key, out var found) && found.TryGetTarget(out PodProfile? profile) ? profile : null;
 
     private void Prune()
     {
