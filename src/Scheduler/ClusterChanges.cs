@@ -9,18 +9,23 @@ namespace Keelson.Scheduler;
 internal sealed class ClusterChanges
 {
     private readonly Lock _lock = new();
-    private Dictionary<string, Action<SchedulerCore>> _changes = new(StringComparer.Ordinal);
+    private Dictionary<string, UnappliedChange> _changes = new(StringComparer.Ordinal);
     private Waiter<bool>? _waiting;
 
     /// <param name="key">A later change with the same key replaces this one.</param>
     /// <param name="apply">Applies the change to the scheduler.</param>
-    public void Put(string key, Action<SchedulerCore> apply)
+    /// <param name="isNew">The scheduler can learn of the object only from this change.</param>
+    public void Put(string key, Action<SchedulerCore> apply, bool isNew = false)
     {
         lock (_lock)
         {
             // What happened to an object last is applied last.
-            _changes.Remove(key);
-            _changes[key] = apply;
+            if (_changes.Remove(key, out UnappliedChange earlier))
+            {
+                isNew = earlier.IsNew;
+            }
+
+            _changes[key] = new UnappliedChange(apply, isNew);
             _waiting?.TrySetResult(true);
         }
     }
@@ -29,7 +34,7 @@ internal sealed class ClusterChanges
     /// <param name="failed">Called with the key of a change that failed; the others follow.</param>
     public void ApplyTo(SchedulerCore scheduler, Action<string, Exception> failed)
     {
-        Dictionary<string, Action<SchedulerCore>> changes;
+        Dictionary<string, UnappliedChange> changes;
         lock (_lock)
         {
             if (_changes.Count == 0)
@@ -38,14 +43,14 @@ internal sealed class ClusterChanges
             }
 
             changes = _changes;
-            _changes = new Dictionary<string, Action<SchedulerCore>>(StringComparer.Ordinal);
+            _changes = new Dictionary<string, UnappliedChange>(StringComparer.Ordinal);
         }
 
-        foreach ((string key, Action<SchedulerCore> apply) in changes)
+        foreach ((string key, UnappliedChange change) in changes)
         {
             try
             {
-                apply(scheduler);
+                change.Apply(scheduler);
             }
             catch (Exception failure)
             {
@@ -79,23 +84,46 @@ internal sealed class ClusterChanges
         Func<T, string> keyOf, Action<SchedulerCore, T> put, Action<SchedulerCore, T> remove)
         where T : KubernetesObject => new Handler<T>(this, keyOf, put, remove);
 
+    /// <summary>A scheduler that does not lead applies nothing, and must not keep all pods that come and go.</summary>
+    private bool TryForget(string key)
+    {
+        lock (_lock)
+        {
+            return _changes.GetValueOrDefault(key).IsNew && _changes.Remove(key);
+        }
+    }
+
+    private readonly record struct UnappliedChange(Action<SchedulerCore> Apply, bool IsNew);
+
     private sealed class Handler<T>(
         ClusterChanges changes, Func<T, string> keyOf, Action<SchedulerCore, T> put, Action<SchedulerCore, T> remove)
         : IObjectHandler<T>
         where T : KubernetesObject
     {
-        public void Added(T value) => changes.Put(keyOf(value), scheduler => put(scheduler, value));
+        // The scheduler may have seen objects of other kinds in their caches.
+        public void Added(T value) => Put(value, isNew: value is Pod);
 
         public void Updated(T before, T after)
         {
             if (keyOf(before) != keyOf(after))
             {
                 Deleted(before);
+                Added(after);
             }
-
-            Added(after);
+            else
+            {
+                Put(after, isNew: false);
+            }
         }
 
-        public void Deleted(T last) => changes.Put(keyOf(last), scheduler => remove(scheduler, last));
+        public void Deleted(T last)
+        {
+            if (!changes.TryForget(keyOf(last)))
+            {
+                changes.Put(keyOf(last), scheduler => remove(scheduler, last));
+            }
+        }
+
+        private void Put(T value, bool isNew) => changes.Put(keyOf(value), scheduler => put(scheduler, value), isNew);
     }
 }
