@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using Keelson.Bench.Load.Reports;
 using Keelson.Bench.Load.Servers;
-using Keelson.Bench.Scale.Servers;
 using Keelson.Client;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;

@@ -1,7 +1,6 @@
 using System.Net;
-using Keelson.Bench.Load.Servers;
 
-namespace Keelson.Bench.Scale.Servers;
+namespace Keelson.Bench.Load.Servers;
 
 /// <summary>A server whose flags name files relative to its folder, which is its working directory.</summary>
 internal sealed record FlagPlan(IPEndPoint Client, IReadOnlyList<string> Flags) : IServerPlan
