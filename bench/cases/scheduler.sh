@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # What a pod costs the scheduler, beside kube-scheduler
-# NODES=5000 PODS=5000 ONLY=name KUBERNETES=folder
+# NODES=5000 PODS=3000 ONLY=name KUBERNETES=folder
 source "$(dirname "$0")/../lib.sh"
 
 find_program
 build_without_analyzers bench/Scheduler
 exec dotnet "$(output_folder Keelson.Bench.Scheduler)/Keelson.Bench.Scheduler.dll" \
-    "$program" "${KUBERNETES:-}" "${NODES:-5000}" "${PODS:-5000}" $only
+    "$program" "${KUBERNETES:-}" "${NODES:-5000}" "${PODS:-3000}" $only
