@@ -9,23 +9,36 @@ namespace Keelson.Scheduler;
 internal sealed class ClusterChanges
 {
     private readonly Lock _lock = new();
-    private Dictionary<string, UnappliedChange> _changes = new(StringComparer.Ordinal);
+    private Dictionary<string, Action<SchedulerCore>> _changes = new(StringComparer.Ordinal);
     private Waiter<bool>? _waiting;
+
+    /// <summary>
+    /// The keys whose changes concern only one object that was created since the scheduler last ran, with its uid.
+    /// Null while the scheduler runs.
+    /// </summary>
+    private Dictionary<string, string>? _unseen = [];
+
+    /// <summary>
+    /// A scheduler that does not lead applies nothing, so it forgets the objects that come and go meanwhile. One that
+    /// runs may have seen them in their caches.
+    /// </summary>
+    public void SetRunning(bool isRunning)
+    {
+        lock (_lock)
+        {
+            _unseen = isRunning ? null : [];
+        }
+    }
 
     /// <param name="key">A later change with the same key replaces this one.</param>
     /// <param name="apply">Applies the change to the scheduler.</param>
-    /// <param name="isNew">The scheduler can learn of the object only from this change.</param>
-    public void Put(string key, Action<SchedulerCore> apply, bool isNew = false)
+    public void Put(string key, Action<SchedulerCore> apply)
     {
         lock (_lock)
         {
             // What happened to an object last is applied last.
-            if (_changes.Remove(key, out UnappliedChange earlier))
-            {
-                isNew = earlier.IsNew;
-            }
-
-            _changes[key] = new UnappliedChange(apply, isNew);
+            _changes.Remove(key);
+            _changes[key] = apply;
             _waiting?.TrySetResult(true);
         }
     }
@@ -34,7 +47,7 @@ internal sealed class ClusterChanges
     /// <param name="failed">Called with the key of a change that failed; the others follow.</param>
     public void ApplyTo(SchedulerCore scheduler, Action<string, Exception> failed)
     {
-        Dictionary<string, UnappliedChange> changes;
+        Dictionary<string, Action<SchedulerCore>> changes;
         lock (_lock)
         {
             if (_changes.Count == 0)
@@ -43,14 +56,14 @@ internal sealed class ClusterChanges
             }
 
             changes = _changes;
-            _changes = new Dictionary<string, UnappliedChange>(StringComparer.Ordinal);
+            _changes = new Dictionary<string, Action<SchedulerCore>>(StringComparer.Ordinal);
         }
 
-        foreach ((string key, UnappliedChange change) in changes)
+        foreach ((string key, Action<SchedulerCore> apply) in changes)
         {
             try
             {
-                change.Apply(scheduler);
+                apply(scheduler);
             }
             catch (Exception failure)
             {
@@ -84,46 +97,50 @@ internal sealed class ClusterChanges
         Func<T, string> keyOf, Action<SchedulerCore, T> put, Action<SchedulerCore, T> remove)
         where T : KubernetesObject => new Handler<T>(this, keyOf, put, remove);
 
-    /// <summary>A scheduler that does not lead applies nothing, and must not keep all pods that come and go.</summary>
-    private bool TryForget(string key)
+    private void Put(string key, WatchEventType type, string uid, Action<SchedulerCore> apply)
     {
         lock (_lock)
         {
-            return _changes.GetValueOrDefault(key).IsNew && _changes.Remove(key);
+            bool isUnseen = _unseen is not null && (_unseen.Remove(key, out string? only)
+                ? only == uid
+                : type == WatchEventType.Added && !_changes.ContainsKey(key));
+            if (isUnseen && type == WatchEventType.Deleted)
+            {
+                _changes.Remove(key);
+                return;
+            }
+
+            if (isUnseen)
+            {
+                _unseen!.Add(key, uid);
+            }
+
+            Put(key, apply);
         }
     }
-
-    private readonly record struct UnappliedChange(Action<SchedulerCore> Apply, bool IsNew);
 
     private sealed class Handler<T>(
         ClusterChanges changes, Func<T, string> keyOf, Action<SchedulerCore, T> put, Action<SchedulerCore, T> remove)
         : IObjectHandler<T>
         where T : KubernetesObject
     {
-        // The scheduler may have seen objects of other kinds in their caches.
-        public void Added(T value) => Put(value, isNew: value is Pod);
+        public void Added(T value) => Put(WatchEventType.Added, value, put);
 
         public void Updated(T before, T after)
         {
-            if (keyOf(before) != keyOf(after))
+            if (keyOf(before) == keyOf(after))
             {
-                Deleted(before);
-                Added(after);
+                Put(WatchEventType.Modified, after, put);
+                return;
             }
-            else
-            {
-                Put(after, isNew: false);
-            }
+
+            Deleted(before);
+            Added(after);
         }
 
-        public void Deleted(T last)
-        {
-            if (!changes.TryForget(keyOf(last)))
-            {
-                changes.Put(keyOf(last), scheduler => remove(scheduler, last));
-            }
-        }
+        public void Deleted(T last) => Put(WatchEventType.Deleted, last, remove);
 
-        private void Put(T value, bool isNew) => changes.Put(keyOf(value), scheduler => put(scheduler, value), isNew);
+        private void Put(WatchEventType type, T value, Action<SchedulerCore, T> apply) =>
+            changes.Put(keyOf(value), type, value.Metadata.Uid, scheduler => apply(scheduler, value));
     }
 }

@@ -64,6 +64,7 @@ public sealed class PodScheduler
         await using var writer = new DecisionWriter(_options, extenders);
         try
         {
+            _changes.SetRunning(true);
             await _options.Informers.WaitForBuiltInAsync(cancellation);
             while (!await TryAsync(() => _devices.CatchUpAsync(_options.Client, cancellation), cancellation))
             {
@@ -75,6 +76,10 @@ public sealed class PodScheduler
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // Another scheduler leads, or the process ends.
+        }
+        finally
+        {
+            _changes.SetRunning(false);
         }
     }
 
