@@ -43,6 +43,9 @@ internal sealed class GrowingStore(ClusterProcess cluster, Values values)
         {
             // The second field asks the server to answer only when it has removed the old versions.
             Call(RpcMethod.Compact, EtcdRequest.Number(Overwrite(step), second: 1));
+            Screen.Progress(
+                $"  round {round + 1}: at most {_memoryBytesMax / 1e6:N0} MB of memory and "
+                + $"{_diskBytesMax / 1e6:N0} MB of disk so far");
         }
 
         AddCost("overwrite and compaction", before, (long)step * values.Rounds);
