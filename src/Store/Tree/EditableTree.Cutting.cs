@@ -21,6 +21,7 @@ internal sealed partial class EditableTree
         using EpochPin pin = _pages.Epochs.Enter();
         int level = PageLayout.Level(_pages.Page(_root.Frame));
         _filter = filter;
+        _appendedTo = TreeRoot.Empty;
         InnerChild rest = Cut(new InnerChild(_root.Frame, _root.LiveCount, _root.EntryCount), level, start, end);
         _root = new TreeRoot(rest.Frame, rest.LiveCount, rest.EntryCount);
         if (!_root.IsEmpty)

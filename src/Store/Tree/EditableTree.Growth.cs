@@ -6,9 +6,9 @@ namespace Keelson.Store.Tree;
 /// <summary>Insertion into a B+tree, and the splits that it causes.</summary>
 internal sealed partial class EditableTree
 {
-    private readonly List<int> _ends = [];
     // An initial capacity avoids the JIT compilation that an empty collection of structs needs.
     private readonly List<BuiltPage> _parts = new(4);
+    private readonly List<LeafPartition.Part> _partition = new(4);
     private readonly SeparatorBuffer[] _separators = [new(), new()];
 
     // Inserts at a slot of the leaf that the last descent reached, and updates the counts on the path.
@@ -27,10 +27,18 @@ internal sealed partial class EditableTree
         var leaf = new LeafPage(page);
         if (entry.Key.StartsWith(leaf.Prefix))
         {
+            bool appends = slot == leaf.Count && keyOffset == LeafPage.NoKey;
             int bytes = LeafEditor.InsertBytes(leaf, keyOffset, entry);
             if (PageLayout.BodyBytes(page) + bytes <= _pages.Options.SplitBytes)
             {
                 LeafEditor.Insert(_pages.EnsureGap(frame, bytes), slot, keyOffset, entry);
+                _appendedTo = appends ? _root : TreeRoot.Empty;
+                return;
+            }
+
+            if (appends && PageLayout.Garbage(page) == 0 && PageLayout.ContinuesRun(page, slot))
+            {
+                AppendLeaf(leaf, entry);
                 return;
             }
         }
@@ -51,13 +59,11 @@ internal sealed partial class EditableTree
     // The new leaves are not larger than the limit, which may be below the usual one to leave free space.
     private void Rebuild(LeafSequence entries, bool sequential, int bodyBytesMax)
     {
-        new LeafPartition(entries, bodyBytesMax, _ends).Cut(sequential);
+        new LeafPartition(entries, bodyBytesMax, _partition).Cut(sequential);
         _parts.Clear();
-        int from = 0;
-        foreach (int end in _ends)
+        foreach (LeafPartition.Part part in _partition)
         {
-            _parts.Add(BuildLeaf(entries, from..end));
-            from = end;
+            _parts.Add(BuildLeaf(entries, part.Entries, part.Shape));
         }
 
         ReplaceLeaf();
@@ -166,9 +172,11 @@ internal sealed partial class EditableTree
         _root = _root with { Frame = _pages.Create(page) };
     }
 
-    private BuiltPage BuildLeaf(LeafSequence entries, Range range)
+    private BuiltPage BuildLeaf(LeafSequence entries, Range range) =>
+        BuildLeaf(entries, range, LeafBuilder.Measure(entries, range.Start.Value, range.End.Value));
+
+    private BuiltPage BuildLeaf(LeafSequence entries, Range range, PageShape shape)
     {
-        PageShape shape = LeafBuilder.Measure(entries, range.Start.Value, range.End.Value);
         NativeBlock page = _pages.Allocate(shape.PageBytes);
         int live = LeafBuilder.Build(entries, range, shape, page.Span);
         return new BuiltPage(page, live, range.End.Value - range.Start.Value);

@@ -70,9 +70,14 @@ internal sealed partial class EditableTree
     public bool TryFindNewest(
         ReadOnlySpan<byte> key, bool inserts, out ChangeRevision revision, out ReadOnlySpan<byte> payload)
     {
-        using EpochPin pin = _pages.Epochs.Enter();
         revision = default;
         payload = default;
+        if (TryFindAfterAppended(key))
+        {
+            return false;
+        }
+
+        using EpochPin pin = _pages.Epochs.Enter();
         Descend(key, ChangeRevision.Last, out int keyOffset, out int slot, inserts);
         _found = new FoundPosition(_root, slot, keyOffset);
         if (_root.IsEmpty)
@@ -114,8 +119,14 @@ internal sealed partial class EditableTree
     public void InsertFound(ReadOnlySpan<byte> key, ChangeRevision revision, ReadOnlySpan<byte> payload, bool live)
     {
         Invariant.Require(_found.Root == _root);
+        TreeEntry entry = Check(key, revision, payload, live);
+        if (_found.IsAfterAppended && TryAppend(entry))
+        {
+            return;
+        }
+
         using EpochPin pin = _pages.Epochs.Enter();
-        InsertVersionAt(_found.Slot, _found.KeyOffset, Check(key, revision, payload, live));
+        InsertVersionAt(_found.Slot, _found.KeyOffset, entry);
     }
 
     /// <summary>Adds a version and clears the live bit of the next older one of its key.</summary>
@@ -206,7 +217,7 @@ internal sealed partial class EditableTree
     }
 
     /// <summary>The position at which the search for a key ended; valid until the tree changes.</summary>
-    private readonly record struct FoundPosition(TreeRoot Root, int Slot, int KeyOffset);
+    private readonly record struct FoundPosition(TreeRoot Root, int Slot, int KeyOffset, bool IsAfterAppended = false);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static TreeEntry Check(
@@ -236,6 +247,7 @@ internal sealed partial class EditableTree
     {
         keyOffset = LeafPage.NoKey;
         slot = 0;
+        _appendedTo = TreeRoot.Empty;
         if (_root.IsEmpty)
         {
             return false;
@@ -271,19 +283,22 @@ internal sealed partial class EditableTree
     private LeafPage Leaf() => new(_pages.Page(_frames[_leafLevel]));
 
     // Older versions of a key lie in the next leaf only if the separator before it has this very key.
+    private bool NextLeafMayHold(ReadOnlySpan<byte> key) => CompareNextSeparator(key) == 0;
+
+    // Positive if the separator after the path's leaf has a greater key, or if the leaf is the last one.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool NextLeafMayHold(ReadOnlySpan<byte> key)
+    private int CompareNextSeparator(ReadOnlySpan<byte> key)
     {
         for (int level = _leafLevel - 1; level >= 0; level--)
         {
             var inner = new InnerPage(_pages.Page(_frames[level]));
             if (_slots[level] + 1 < inner.Count)
             {
-                return inner.Entry(_slots[level] + 1).Key.CompareTo(key) == 0;
+                return inner.Entry(_slots[level] + 1).Key.CompareTo(key);
             }
         }
 
-        return false;
+        return 1;
     }
 
     private void MakePathEditable()

@@ -12,19 +12,19 @@ internal readonly ref struct LeafPartition
 {
     private readonly LeafSequence _entries;
     private readonly int _bodyBytesMax;
-    private readonly List<int> _ends;
+    private readonly List<Part> _parts;
 
-    /// <summary>Cuts <paramref name="entries"/>; <paramref name="ends"/> receives the end of each part.</summary>
-    public LeafPartition(LeafSequence entries, int bodyBytesMax, List<int> ends)
+    /// <summary>Cuts <paramref name="entries"/>; <paramref name="parts"/> receives the result.</summary>
+    public LeafPartition(LeafSequence entries, int bodyBytesMax, List<Part> parts)
     {
         _entries = entries;
         _bodyBytesMax = bodyBytesMax;
-        _ends = ends;
+        _parts = parts;
     }
 
     public void Cut(bool sequential)
     {
-        _ends.Clear();
+        _parts.Clear();
         int added = _entries.AddedAt;
         int preferred = 0;
         if (added >= 0 && (sequential || _entries.AddedBreaksPrefix))
@@ -43,9 +43,10 @@ internal readonly ref struct LeafPartition
 
     private void Cut(int from, int to, int preferred)
     {
-        if (to - from == 1 || LeafBuilder.Measure(_entries, from, to).BodyBytes <= _bodyBytesMax)
+        PageShape shape = LeafBuilder.Measure(_entries, from, to);
+        if (to - from == 1 || shape.BodyBytes <= _bodyBytesMax)
         {
-            _ends.Add(to);
+            _parts.Add(new Part(from..to, shape));
             return;
         }
 
@@ -93,4 +94,7 @@ internal readonly ref struct LeafPartition
         return PageLayout.LeafSlotBytes + LeafCell.Size(entry, entry.Revision.Main)
             + (newKey ? entry.Key.Suffix.Length : 0);
     }
+
+    /// <summary>The entries of one new leaf.</summary>
+    internal readonly record struct Part(Range Entries, PageShape Shape);
 }
