@@ -255,7 +255,16 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         var request = new ProtoBuffer();
         transaction.Write(request);
         WarnOfPrefix(transaction.FindLikelyPrefix());
-        Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits));
+        Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits, out int plainPuts));
+        if (plainPuts > 0)
+        {
+            // The results are known, so no response is encoded and decoded.
+            RequestOutcome written = await ProposeAsync(RequestKind.Txn, request, response: null, caller);
+            var results = new OperationResult[plainPuts];
+            Array.Fill(results, OperationResult.Nothing);
+            return new TransactionResult(written.Revision, Succeeded: true, results);
+        }
+
         var response = new ProtoBuffer();
         RequestOutcome outcome = await ProposeAsync(RequestKind.Txn, request, response, caller);
         TransactionResult result = ResponseDecoder.Txn(
@@ -402,7 +411,8 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         try
         {
             // Done only once, however long the call waits in the overflow queue, because it may take many reads.
-            ReadOnlyMemory<byte> message = kind == RequestKind.Txn
+            // A transaction that needs no response has no compares.
+            ReadOnlyMemory<byte> message = kind == RequestKind.Txn && response is not null
                 ? engine.Readers.CompareEarly(request.WrittenMemory)
                 : request.WrittenMemory;
             outcome = new RequestOutcome(StoreError.TooManyRequests, default, default);

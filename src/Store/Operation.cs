@@ -6,11 +6,8 @@ namespace Keelson.Store;
 /// <summary>An operation of a transaction.</summary>
 public abstract class Operation
 {
-    private readonly OperationKind _kind;
-
-    private Operation(OperationKind kind)
+    private Operation()
     {
-        _kind = kind;
     }
 
     /// <summary>Sets a key.</summary>
@@ -39,27 +36,27 @@ public abstract class Operation
     /// </summary>
     internal virtual KeyRange Keys => default;
 
-    internal void Write(ProtoBuffer target)
-    {
-        int mark = target.BeginMessage((int)_kind);
-        WriteRequest(target);
-        target.EndMessage(mark);
-    }
-
-    private protected abstract void WriteRequest(ProtoBuffer target);
+    /// <summary>Writes a RequestOp as a field of a transaction.</summary>
+    internal abstract void Write(ProtoBuffer target, int field);
 
     /// <summary>There may be hundreds of thousands of puts, so each is one small object.</summary>
-    private sealed class PutOperation(Bytes key, Bytes value, PutOptions? options) : Operation(OperationKind.Put)
+    private sealed class PutOperation(Bytes key, Bytes value, PutOptions? options) : Operation
     {
-        private protected override void WriteRequest(ProtoBuffer target) =>
-            RequestEncoder.Put(target, key, value, options);
+        internal override void Write(ProtoBuffer target, int field) =>
+            RequestEncoder.PutOperation(target, field, key.Span, value.Span, options);
     }
 
-    private sealed class OtherOperation(OperationKind kind, Action<ProtoBuffer> write, Func<KeyRange> keys)
-        : Operation(kind)
+    private sealed class OtherOperation(OperationKind kind, Action<ProtoBuffer> write, Func<KeyRange> keys) : Operation
     {
         internal override KeyRange Keys => keys();
 
-        private protected override void WriteRequest(ProtoBuffer target) => write(target);
+        internal override void Write(ProtoBuffer target, int field)
+        {
+            int operation = target.BeginMessage(field);
+            int request = target.BeginMessage((int)kind);
+            write(target);
+            target.EndMessage(request);
+            target.EndMessage(operation);
+        }
     }
 }

@@ -51,9 +51,7 @@ public sealed class Transaction
     {
         foreach (Operation operation in operations)
         {
-            int mark = target.BeginMessage(field);
-            operation.Write(target);
-            target.EndMessage(mark);
+            operation.Write(target, field);
         }
     }
 }

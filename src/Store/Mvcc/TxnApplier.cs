@@ -19,6 +19,12 @@ internal sealed class TxnApplier(
     /// <summary>Writes succeeded (2) and responses (3) of TxnResponse.</summary>
     public StoreError Apply(TxnRequest txn, ProtoBuffer? response)
     {
+        if (txn.PlainPuts.AreAll())
+        {
+            Execute(txn.PlainPuts, response);
+            return StoreError.None;
+        }
+
         PrepareFirstPut(txn);
         _path = reader.TakePath(state.View, txn);
         state.Operations.Range(reader.Ranges);
@@ -97,6 +103,21 @@ internal sealed class TxnApplier(
                 return StoreError.None;
             default:
                 return StoreError.None;
+        }
+    }
+
+    private void Execute(PlainPuts plain, ProtoBuffer? response)
+    {
+        response?.Bool(TxnResponse.SucceededField, true);
+        while (plain.Next())
+        {
+            puts.Apply(new PutRequest { Key = plain.Key, Value = plain.Value }, response: null);
+            if (response is { IsOverflown: false })
+            {
+                TxnResponse.OpenMessages mark = TxnResponse.Begin(response, OperationKind.Put);
+                TxnResponse.Header(response, state.CurrentRevision);
+                TxnResponse.End(response, mark);
+            }
         }
     }
 

@@ -13,6 +13,27 @@ internal static class RequestEncoder
         target.Bool(4, options?.ReturnPrevious ?? false);
     }
 
+    /// <summary>A put as a RequestOp. It is measured first, so that no length is inserted before its value.</summary>
+    public static void PutOperation(
+        ProtoBuffer target, int field, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, PutOptions? options)
+    {
+        int bytes = ProtoSize.Bytes(1, key.Length) + ProtoSize.Bytes(2, value.Length);
+        if (options is not null)
+        {
+            bytes += ProtoSize.Int64(3, options.Lease.Value) + ProtoSize.Bool(4, options.ReturnPrevious);
+        }
+
+        var writer = new ProtoWriter(target.Message(field, ProtoSize.Message((int)OperationKind.Put, bytes)));
+        writer.BeginMessage((int)OperationKind.Put, bytes);
+        writer.Bytes(1, key);
+        writer.Bytes(2, value);
+        if (options is not null)
+        {
+            writer.Int64(3, options.Lease.Value);
+            writer.Bool(4, options.ReturnPrevious);
+        }
+    }
+
     public static void Range(ProtoBuffer target, RangeQuery query)
     {
         target.Bytes(1, query.Keys.Start.Span);

@@ -54,8 +54,18 @@ internal static class RequestValidator
         return request.Key.IsEmpty ? StoreError.EmptyKey : StoreError.None;
     }
 
-    public static StoreError CheckTxn(ReadOnlySpan<byte> message, RequestLimits limits)
+    public static StoreError CheckTxn(ReadOnlySpan<byte> message, RequestLimits limits) =>
+        CheckTxn(message, limits, out _);
+
+    /// <param name="plainPuts">The result of <see cref="PlainPuts.CountDistinct"/>.</param>
+    public static StoreError CheckTxn(ReadOnlySpan<byte> message, RequestLimits limits, out int plainPuts)
     {
+        plainPuts = new PlainPuts(message).CountDistinct();
+        if (plainPuts > 0 && plainPuts <= limits.TxnOperationsMax)
+        {
+            return StoreError.None;
+        }
+
         StoreError error = CheckTxn(message, limits.TxnOperationsMax, RequestLimits.TxnDepthMax);
         if (error == StoreError.None)
         {

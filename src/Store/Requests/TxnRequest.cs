@@ -20,5 +20,7 @@ internal readonly ref struct TxnRequest(ReadOnlySpan<byte> message)
 
     public RepeatedMessages Failure => new(_message, FailureField);
 
+    public PlainPuts PlainPuts => new(_message);
+
     public RepeatedMessages Branch(bool succeeded) => succeeded ? Success : Failure;
 }
