@@ -1,5 +1,5 @@
-using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
 using ArmCrc32 = System.Runtime.Intrinsics.Arm.Crc32;
 
@@ -21,24 +21,26 @@ public static class Crc32C
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {
         crc = ~crc;
-        if (Sse42.X64.IsSupported)
+        if (!Sse42.X64.IsSupported && !ArmCrc32.Arm64.IsSupported)
         {
-            while (bytes.Length >= sizeof(ulong))
-            {
-                crc = (uint)Sse42.X64.Crc32(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-                bytes = bytes[sizeof(ulong)..];
-            }
-        }
-        else if (ArmCrc32.Arm64.IsSupported)
-        {
-            while (bytes.Length >= sizeof(ulong))
-            {
-                crc = ArmCrc32.Arm64.ComputeCrc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-                bytes = bytes[sizeof(ulong)..];
-            }
+            return ~AppendBytewise(crc, bytes);
         }
 
-        return ~AppendBytewise(crc, bytes);
+        // Both processors are little-endian and read words at any address.
+        ReadOnlySpan<ulong> words = MemoryMarshal.Cast<byte, ulong>(bytes);
+        foreach (ulong word in words)
+        {
+            crc = Sse42.X64.IsSupported
+                ? unchecked((uint)Sse42.X64.Crc32(crc, word))
+                : ArmCrc32.Arm64.ComputeCrc32C(crc, word);
+        }
+
+        foreach (byte value in bytes[(words.Length * sizeof(ulong))..])
+        {
+            crc = Sse42.X64.IsSupported ? Sse42.Crc32(crc, value) : ArmCrc32.ComputeCrc32C(crc, value);
+        }
+
+        return ~crc;
     }
 
     /// <summary>The portable definition; the accelerated paths are tested against it.</summary>

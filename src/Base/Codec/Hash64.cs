@@ -41,15 +41,19 @@ public static class Hash64
             ulong second = seed + Prime2;
             ulong third = seed;
             ulong fourth = seed - Prime1;
-            while (bytes.Length >= StripeBytes)
+            // A local span stays in registers, and a stripe of constant length needs no bounds checks.
+            ReadOnlySpan<byte> rest = bytes;
+            while (rest.Length >= StripeBytes)
             {
-                first = Round(first, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
-                second = Round(second, BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]));
-                third = Round(third, BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]));
-                fourth = Round(fourth, BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..]));
-                bytes = bytes[StripeBytes..];
+                ReadOnlySpan<byte> stripe = rest[..StripeBytes];
+                first = Round(first, BinaryPrimitives.ReadUInt64LittleEndian(stripe));
+                second = Round(second, BinaryPrimitives.ReadUInt64LittleEndian(stripe[8..]));
+                third = Round(third, BinaryPrimitives.ReadUInt64LittleEndian(stripe[16..]));
+                fourth = Round(fourth, BinaryPrimitives.ReadUInt64LittleEndian(stripe[24..]));
+                rest = rest[StripeBytes..];
             }
 
+            bytes = rest;
             ulong hash = BitOperations.RotateLeft(first, 1) + BitOperations.RotateLeft(second, 7)
                 + BitOperations.RotateLeft(third, 12) + BitOperations.RotateLeft(fourth, 18);
             return Merge(Merge(Merge(Merge(hash, first), second), third), fourth);
