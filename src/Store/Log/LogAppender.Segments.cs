@@ -84,7 +84,11 @@ internal sealed partial class LogAppender
         int unretained = LogReclaim.CountFree(_segments, retention.After, _provenDurable);
         int count = Math.Clamp(Math.Min(unretained, _segments.Count - retention.Segments), 0, free);
         count = Math.Max(count, Math.Min(free, _segments.Count - LogRetention.SegmentsMax));
-        _segments[..count].ForEach(_freeSegments.Enqueue);
+        for (int position = 0; position < count; position++)
+        {
+            _freeSegments.Enqueue(_segments[position]);
+        }
+
         _segments.RemoveRange(0, count);
         Locations?.ForgetBefore(_segments.Count == 0 ? 0 : _segments[0].Number);
         if (_segments.Count > 1 && _segments[1].IndexMaxBefore <= olderApplied)

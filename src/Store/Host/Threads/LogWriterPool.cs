@@ -258,18 +258,29 @@ internal sealed class LogWriterPool : ILogWriters, IThreadPoolWorkItem
         lock (_lock)
         {
             file.Users--;
-            if (_files.Count <= IdleFilesMax)
-            {
-                return;
-            }
-
-            foreach (SegmentFile old in _files.Values
-                .Where(each => each.Users == 0).OrderByDescending(each => each.Segment).Skip(IdleFilesMax).ToList())
+            while (_files.Count > IdleFilesMax && FindSurplusLocked() is { } old)
             {
                 _files.Remove(old.Segment);
                 old.File.Dispose();
             }
         }
+    }
+
+    /// <summary>The oldest idle file, if there are too many.</summary>
+    private SegmentFile? FindSurplusLocked()
+    {
+        SegmentFile? oldest = null;
+        int idle = 0;
+        foreach (SegmentFile file in _files.Values)
+        {
+            idle += file.Users == 0 ? 1 : 0;
+            if (file.Users == 0 && (oldest is null || file.Segment < oldest.Segment))
+            {
+                oldest = file;
+            }
+        }
+
+        return idle > IdleFilesMax ? oldest : null;
     }
 
     private sealed class Writer
