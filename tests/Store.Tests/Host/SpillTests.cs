@@ -5,6 +5,7 @@ using Keelson.Simulation;
 using Keelson.Simulation.Disk;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Checks;
+using Keelson.Store.Host.Order;
 using Keelson.Store.Requests;
 using Model = Keelson.Simulation.Model;
 
@@ -19,6 +20,8 @@ public sealed class SpillTests : IDisposable
     private const int Keys = 10_000;
     private const int KeysPerLeased = 10;
     private const long Lease = 1;
+    private const int Interleaved = 8;
+    private const int KeysPerInterleaved = 40;
     private const long CacheBytes = 48 << 10;
 
     /// <summary>For the cache, changed and inner pages, and the history's tail.</summary>
@@ -36,12 +39,15 @@ public sealed class SpillTests : IDisposable
             HistoryChunkBytes = 4 << 10,
             HistorySegmentBytes = 64 << 10,
             TreeSegmentBytes = 128 << 10,
+            SparseTreeSegmentBytesMin = 8 << 10,
+            DiskReserveBytesMin = 0,
         },
     };
 
     private static readonly Model.Operation Revoke = new Model.Operation.LeaseRevoke(Lease);
     private static readonly Model.Operation[] Deletions = [Revoke, new Model.Operation.DeleteRange("0", "1")];
-    private static readonly SimulatedDisk Filled = Fill();
+    private static readonly SimulatedDisk Filled = Fill(leases: 1, KeysPerLeased);
+    private static readonly SimulatedDisk FilledInterleaved = Fill(Interleaved, KeysPerInterleaved);
 
     private SimulatedDisk _disk = Filled.Clone(new SeededRandom(1));
     private SteppedEngine _store = null!;
@@ -72,11 +78,22 @@ public sealed class SpillTests : IDisposable
     }
 
     [Test]
+    public void Backlog_AfterAReplay_LacksWhatWasSpilled()
+    {
+        WriteOnlyToLog(Revoke);
+        Start(Small);
+        var backlog = new ReplayBacklog(_store.Parts!, new SegmentMaintenance(_disk, static _ => true));
+        Assert.That(backlog.Deletions, Is.LessThan(2));
+        Assert.That(backlog.IsDue, Is.True);
+    }
+
+    [Test]
     public void Replay_OfPutsFromALargerCache_TakesBoundedMemory()
     {
         ulong hash = WriteOnlyToLog(
             Enumerable.Range(0, Keys / 20).Select(static leaf => new Model.Operation.Put(KeyOf(20 * leaf), "new")));
         Start(Small);
+        Assert.That(_store.Engine.Throttle.IsStopped, Is.False);
         Assert.That(_store.Engine.State.ChainHash, Is.EqualTo(hash));
         StopAndVerify(deletion: null);
     }
@@ -131,30 +148,76 @@ public sealed class SpillTests : IDisposable
         StopAndVerify(Deletions[1]);
     }
 
-    /// <param name="isSudden">Whether the disk reports free space until a write fails.</param>
     [Test]
-    public void Deletion_OnAFullDisk_WaitsForSpace([Values] bool isReplayed, [Values] bool isSudden)
+    public void Deletion_OnAFullDisk_EndsInMemory([Values] bool isReplayed, [Values] bool isSudden)
     {
         Start(Small);
         _store.Execute(Revoke);
         _store.Step(20);
-        _disk.DiesOfFault = false;
-        _disk.FreeBytesMax = isSudden ? long.MaxValue : 0;
-        static DiskFault Refuse(DiskCall call) =>
-            call.Kind == DiskCallKind.Write && NumberedFile.Matches(call.File, "tree-")
-                ? new DiskFault(DiskFaultKind.ErrorBefore, DiskError.Full)
-                : DiskFault.None;
-        Watch(Refuse);
+        FillDisk(isSudden);
         if (isReplayed)
         {
-            Start(Small, Refuse);
+            Start(Small, RefusePages);
         }
 
-        _store.Step(200);
-        Assert.That(IsWritten, Is.False);
+        _store.StepUntil(() => IsWritten);
+        Assert.That(_store.Engine.Snapshots.Hash(0, out _), Is.EqualTo(StoreError.None));
         _disk.FreeBytesMax = long.MaxValue;
         Watch(faults: null);
-        StopAndVerify(Revoke);
+        SaveAndVerify(Keys - (Keys / KeysPerLeased));
+    }
+
+    [Test]
+    public void Batch_BehindOverdueDeletionsOnAFullDisk_IsAnswered([Values] bool isSudden)
+    {
+        Start(Small with { Tuning = Small.Tuning with { LargeRequestKeys = 2, LeafBytesDueMin = 64 << 10 } });
+        _store.Execute(Revoke);
+        FillDisk(isSudden);
+        for (int key = 0; key < 600; key += 2)
+        {
+            _ = _store.ProposeAsync(new Model.Operation.DeleteRange(KeyOf(key), KeyOf(key + 2)));
+        }
+
+        _store.StepUntil(() => _store.Engine.Apply.HoldsBatches);
+        _store.Execute(Deletions[1]);
+        Assert.That(_store.Engine.State.Keys.LiveCount, Is.Zero);
+    }
+
+    [Test]
+    public void Batch_BehindExpiredLeasesOnAFullDisk_IsApplied([Values] bool isSudden)
+    {
+        const int leases = 200;
+        _disk = Fill(leases, period: leases);
+        Start(Small);
+        _store.Execute(new Model.Operation.LeaseGrant(leases + 1, 1000));
+        FillDisk(isSudden);
+        _store.Paused = SteppedEngine.ApplyLoop;
+        _store.Clock.Advance(2_000_000);
+        for (int batch = 0; batch < 2; batch++)
+        {
+            _ = _store.ProposeAsync(new Model.Operation.DeleteRange("x", "y"));
+            _store.Step(5);
+        }
+
+        _store.Paused = null;
+        _store.StepUntil(() => _store.Engine.State.Leases.LiveCount == 0);
+    }
+
+    // Goal: each lease has a key in the same leaves, so each deletion turns the spills before it into garbage.
+    [Test]
+    public void Deletions_OfInterleavedLeases_LeaveNoGarbageThatFillsTheDisk([Values] bool isReplayed)
+    {
+        RevokeInterleaved(freeTrees: 3, isReplayed);
+        SaveAndVerify(Keys - (Interleaved * Keys / KeysPerInterleaved));
+        Assert.That(_peakBytes, Is.LessThan(2 * MemoryBytesMax));
+    }
+
+    // Goal: the space is just enough for a store that never spills.
+    [Test]
+    public void Spills_OnATightDisk_LeaveRoomForTheCheckpoint([Values] bool isReplayed)
+    {
+        RevokeInterleaved(freeTrees: 1.4, isReplayed);
+        SaveAndVerify(Keys - (Interleaved * Keys / KeysPerInterleaved));
     }
 
     // Goal: the power fails at each write or sync of the first spills, of a running store or of its replay.
@@ -186,20 +249,54 @@ public sealed class SpillTests : IDisposable
 
     private static string KeyOf(int key) => $"{key:d5}{new string('k', 80)}";
 
-    private static SimulatedDisk Fill()
+    private static DiskFault RefusePages(DiskCall call) =>
+        call.Kind == DiskCallKind.Write && NumberedFile.Matches(call.File, "tree-")
+            ? new DiskFault(DiskFaultKind.ErrorBefore, DiskError.Full)
+            : DiskFault.None;
+
+    private static SimulatedDisk Fill(int leases, int period)
     {
         var disk = new SimulatedDisk(new SeededRandom(1));
         using var store = new SteppedEngine(disk);
         store.Open(SimulatedEngine.Options with { Tuning = EngineTuning.Default.ForEmbedded() });
-        store.Execute(new Model.Operation.LeaseGrant(Lease, 1000));
+        store.Execute(Enumerable.Range(1, leases).Select(static lease => new Model.Operation.LeaseGrant(lease, 1000)));
         foreach (int[] keys in Enumerable.Range(0, Keys).Chunk(500))
         {
-            store.Execute(keys.Select(static key =>
-                new Model.Operation.Put(KeyOf(key), "") { Lease = key % KeysPerLeased == 0 ? Lease : 0 }));
+            store.Execute(keys.Select(key =>
+                new Model.Operation.Put(KeyOf(key), "") { Lease = key % period < leases ? (key % period) + 1 : 0 }));
         }
 
         store.Stop();
         return disk;
+    }
+
+    /// <param name="isSudden">Whether the disk reports free space until a write fails.</param>
+    private void FillDisk(bool isSudden)
+    {
+        _disk.DiesOfFault = false;
+        _disk.FreeBytesMax = isSudden ? long.MaxValue : 60 << 10;
+        Watch(RefusePages);
+    }
+
+    private void RevokeInterleaved(double freeTrees, bool isReplayed)
+    {
+        _disk = FilledInterleaved.Clone(new SeededRandom(1));
+        Start(Small);
+        _store.Execute(Enumerable.Range(1, Interleaved).Select(static lease => new Model.Operation.LeaseRevoke(lease)));
+        long treeBytes = _store.Parts!.Pages.Segments.Sum(static segment => segment.LiveBytes);
+        _disk.CapacityBytes -= _disk.FreeBytes - (long)(freeTrees * treeBytes);
+        if (isReplayed)
+        {
+            Start(Small);
+        }
+    }
+
+    private void SaveAndVerify(int keys)
+    {
+        _store.StepUntil(() => IsWritten && RootSlots.Read(_disk)[0].State.Revision == _store.Engine.State.Revision);
+        Assert.That(_store.Engine.State.Keys.LiveCount, Is.EqualTo(keys));
+        _store.Stop();
+        Assert.That(StoreVerification.Run(_disk, static _ => { }), Is.Empty);
     }
 
     /// <summary>Returns the hash of a store that has neither postponed nor spilled anything.</summary>

@@ -37,7 +37,11 @@ internal sealed class Checkpointer
     private readonly Action _betweenPieces;
     private readonly SegmentFiles _files;
     private readonly IStoreObserver? _observer;
+    private readonly long _sparseBytesMin;
     private IReadOnlyList<RootRecord> _roots;
+
+    /// <summary>No root, not even one whose write failed, names a tree segment after this one.</summary>
+    private int _lastNamedSegment;
 
     /// <param name="parts">The store; its roots are the valid slots, newest first.</param>
     /// <param name="betweenPieces">Called between pieces, for work that must not wait for a whole checkpoint.</param>
@@ -51,6 +55,8 @@ internal sealed class Checkpointer
         _betweenPieces = betweenPieces;
         _files = new SegmentFiles(_disk);
         _observer = parts.Observer;
+        _sparseBytesMin = parts.Tuning.SparseTreeSegmentBytesMin;
+        _lastNamedSegment = parts.LastInheritedSegment;
     }
 
     /// <summary>The log is needed after this entry: the last one that the older root has applied.</summary>
@@ -75,6 +81,12 @@ internal sealed class Checkpointer
     /// <summary>Bytes that the last checkpoint wrote; 0 before the first.</summary>
     public long LastWrittenBytes { get; private set; }
 
+    /// <summary>The tree segments that only spills of this store have written.</summary>
+    private IEnumerable<TreeSegment> Spilled => _pages.Segments.Where(segment => segment.Number > _lastNamedSegment);
+
+    private IEnumerable<TreeSegment> SparseSpilled =>
+        Spilled.Where(segment => segment.IsSparse && segment.LiveBytes > 0 && segment.Bytes >= _sparseBytesMin);
+
     /// <summary>Pins the state to save. On the apply thread, between batches.</summary>
     /// <param name="relocate">
     /// Tree segments whose live pages are written anew, so that their files can be removed.
@@ -90,6 +102,10 @@ internal sealed class Checkpointer
         CopiedLeafBytes = _machine.CopiedLeafBytes,
         DeletionBytes = _machine.LargeDeletions.WrittenBytes,
     };
+
+    /// <summary>Like <see cref="Begin"/>. Only spilled pages move, since it takes a root to free other files.</summary>
+    public CheckpointStart BeginSpill(StoreState state) =>
+        Begin(state, SparseSpilled.Select(static segment => segment.Number).ToHashSet());
 
     /// <summary>Writes the checkpoint; returns when the new root is durable.</summary>
     public void Write(CheckpointStart start)
@@ -114,14 +130,21 @@ internal sealed class Checkpointer
 
     /// <summary>
     /// Writes history and pages, so that they can leave memory, but no root. To a start this is an interrupted
-    /// checkpoint. No unnamed file may be removed before the next root. Returns false if the disk is full.
+    /// checkpoint. <see cref="RemoveUnnamedFiles"/> must wait for the next root. Returns false if there is no room.
     /// </summary>
-    public bool TrySpill(CheckpointStart start) => TryUnlessFull(() =>
+    public bool TrySpill(CheckpointStart start, DiskReserve reserve)
     {
         using TreeCheckpoint tree = start.Tree;
-        WriteHistory(start.HistoryPosition);
-        WritePages(tree);
-    });
+        // Every page may change again before the next root. If that did not fit, nothing could free the spills' space.
+        long treeBytes = Math.Max(LiveBytes(_pages.Segments), LiveBytes(NewestRoot?.DecodeTreeSegments() ?? []));
+        bool fits = reserve.Fits(DiskReserve.WithOverhead(treeBytes) + LiveBytes(SparseSpilled));
+        return fits && TryUnlessFull(() =>
+        {
+            WriteHistory(start.HistoryPosition);
+            WritePages(tree);
+            RemoveEmptySpilled();
+        });
+    }
 
     /// <summary>Writes the newest root to the other slot too. No start needs the log before it then.</summary>
     public void RepeatRoot()
@@ -143,6 +166,7 @@ internal sealed class Checkpointer
         HistoryState history = WriteHistory(start.HistoryPosition);
         IReadOnlyList<PageAddress> addresses = WritePages(tree);
         ForgetEmptySegments();
+        _lastNamedSegment = _pages.LastSegment;
         StoreState state = start.State;
         TreeRoot[] trees = [state.Keys, state.Leases, state.LeaseKeys, state.LeaseDeadlines, state.Settings];
         return new RootRecord
@@ -183,6 +207,21 @@ internal sealed class Checkpointer
         if (removed)
         {
             _disk.Sync();
+        }
+    }
+
+    private static long LiveBytes(IEnumerable<TreeSegment> segments) =>
+        segments.Sum(static segment => segment.LiveBytes);
+
+    /// <summary>This needs no sync: a start removes the files that a power failure has brought back.</summary>
+    private void RemoveEmptySpilled()
+    {
+        foreach (TreeSegment segment in Spilled)
+        {
+            if (_pages.TryForget(segment.Number))
+            {
+                _disk.Delete(segment.FileName);
+            }
         }
     }
 

@@ -40,9 +40,12 @@ internal sealed class DiskReserve
             long recorded = last.HistoryBytes + _parts.Machine.RecordedBytes - last.RecordedBytes;
             // During a checkpoint, pages become clean before the disk is measured again.
             long pages = Math.Max(last.DirtyBytes, _parts.Pages.DirtyBytes);
-            return recorded + pages + ((recorded + pages) / OverheadDivisor) + RootBytes;
+            return WithOverhead(recorded + pages) + RootBytes;
         }
     }
+
+    /// <summary>The most that a checkpoint writes for so many bytes of changes and pages.</summary>
+    public static long WithOverhead(long bytes) => bytes + (bytes / OverheadDivisor);
 
     /// <summary>True when this many more bytes fit without using the reserve. Any thread.</summary>
     public bool HasSpace(long bytes) => AvailableBytes >= bytes;

@@ -11,6 +11,8 @@ internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, Replay
     /// <summary>With little disk space left, dirty pages are limited to this fraction of it.</summary>
     private const int FreeDivisor = 4;
 
+    private volatile bool _wasCheckpointRefused;
+
     public DiskReserve Reserve => reserve;
 
     public ReplayBacklog Backlog => tail;
@@ -23,7 +25,7 @@ internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, Replay
     /// proposals is not enough, since a follower's batches come from the leader. A low disk may have no room for the
     /// checkpoint, so nothing waits then.
     /// </summary>
-    public bool MayApply => tail.Leaves < ReplayBacklog.TailsMax || reserve.AvailableBytes < 0;
+    public bool MayApply => tail.Leaves < ReplayBacklog.TailsMax || LacksSpace;
 
     /// <summary>
     /// False while there are too many dirty pages; trimming would add more, so it waits for a checkpoint.
@@ -34,10 +36,19 @@ internal sealed class GrowthLimits(StoreParts parts, DiskReserve reserve, Replay
     public bool IsSpillDue => tail.Deletions >= 1;
 
     /// <summary>
-    /// False while a large deletion is a whole spill ahead of the disk. It waits for a full disk too: the checkpoint
-    /// after it would not fit either.
+    /// False while a large deletion is a whole spill ahead of the disk. On a low disk it goes on in memory, since
+    /// batches, watches and backups wait for its end.
     /// </summary>
-    public bool MayDelete => tail.Deletions < 2;
+    public bool MayDelete => tail.Deletions < 2 || LacksSpace;
+
+    /// <summary>Whether the last checkpoint met a full disk. One with a quota may still report free space.</summary>
+    public bool WasCheckpointRefused
+    {
+        get => _wasCheckpointRefused;
+        set => _wasCheckpointRefused = value;
+    }
+
+    private bool LacksSpace => WasCheckpointRefused || reserve.AvailableBytes < 0;
 
     private long CacheBytesMax => parts.Pages.Options.ResidentBytesMax;
 

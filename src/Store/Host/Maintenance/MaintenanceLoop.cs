@@ -327,23 +327,21 @@ internal sealed class MaintenanceLoop
         return true;
     }
 
-    /// <summary>Runs on the apply thread. A spill moves no pages, since only roots free their old files.</summary>
-    private void Begin(StoreState state, IReadOnlySet<int> sparse) =>
-        Volatile.Write(ref _started, _checkpointer.Begin(state, state.Before is null ? sparse : FrozenSet<int>.Empty));
+    /// <summary>Runs on the apply thread.</summary>
+    private void Begin(StoreState state, IReadOnlySet<int> sparse) => Volatile.Write(
+        ref _started, state.Before is null ? _checkpointer.Begin(state, sparse) : _checkpointer.BeginSpill(state));
 
     private void Spill(CheckpointStart start)
     {
-        // The deletion has gone on since the space was checked.
-        if (!_reserve.Fits(0))
+        if (!_checkpointer.TrySpill(start, _reserve))
         {
-            start.Tree.Dispose();
+            _limits.Backlog.SkippedSpill(start.DeletionBytes);
+            return;
         }
-        else if (_checkpointer.TrySpill(start))
-        {
-            _limits.Backlog.Spilled(start.CopiedLeafBytes, start.DeletionBytes);
-            // No more of the log is free, but this wakes the writes that waited for memory.
-            _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
-        }
+
+        _limits.Backlog.Spilled(start.CopiedLeafBytes, start.DeletionBytes);
+        // No more of the log is free, but this wakes the writes that waited for memory.
+        _segments.ReleaseThrough(_checkpointer.LogNeededAfter);
     }
 
     private void Write(CheckpointStart start)
@@ -354,7 +352,8 @@ internal sealed class MaintenanceLoop
             return;
         }
 
-        if (!_checkpointer.TryWrite(start))
+        _limits.WasCheckpointRefused = !_checkpointer.TryWrite(start);
+        if (_limits.WasCheckpointRefused)
         {
             return;
         }

@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Order;
 
@@ -22,8 +21,7 @@ internal static class ReplaySpill
             checkpointer.RemoveUnnamedFiles(guarded: []);
         }
 
-        bool isWritten = new DiskReserve(parts).Fits(0)
-            && checkpointer.TrySpill(checkpointer.Begin(parts.State, FrozenSet<int>.Empty));
+        bool isWritten = checkpointer.TrySpill(checkpointer.BeginSpill(parts.State), new DiskReserve(parts));
         parts.History.Trim();
         parts.Pages.Evict();
         return isWritten;

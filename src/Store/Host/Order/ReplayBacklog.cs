@@ -16,11 +16,12 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
     private long _requestsAtCheckpoint;
     private long _bytesAtCheckpoint;
     private long _deletionBytesAtCheckpoint;
-    private long _savedLeafBytes;
-    private long _savedDeletionBytes;
+    private long _savedLeafBytes = parts.SpilledLeafBytes;
+    private long _savedDeletionBytes = parts.SpilledDeletionBytes;
 
-    /// <summary>Whether another checkpoint is due.</summary>
-    public bool IsDue => Checkpoints >= 1 || DeletionsSince(Volatile.Read(ref _deletionBytesAtCheckpoint)) >= 1;
+    /// <summary>Whether another checkpoint is due. A replay that had to spill is too long to repeat.</summary>
+    public bool IsDue => Checkpoints >= 1 || DeletionsSince(Volatile.Read(ref _deletionBytesAtCheckpoint)) >= 1
+        || (parts.HasSpilledInReplay && Volatile.Read(ref _requestsAtCheckpoint) == 0);
 
     /// <summary>
     /// The backlog in units of what makes a checkpoint due: at 1 a checkpoint starts, at <see cref="TailsMax"/> writes
@@ -36,7 +37,7 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
         (double)(_machine.CopiedLeafBytes - Volatile.Read(ref _savedLeafBytes)) / parts.LeafBytesDue;
 
     /// <summary>
-    /// What large deletions have written only to memory, in the same units. It delays them, and no other write.
+    /// What large deletions have written since the last spill, in the same units. It delays them, and no other write.
     /// </summary>
     public double Deletions => DeletionsSince(Volatile.Read(ref _savedDeletionBytes));
 
@@ -59,6 +60,9 @@ internal sealed class ReplayBacklog(StoreParts parts, SegmentMaintenance segment
         Volatile.Write(ref _savedLeafBytes, copiedLeafBytes);
         Volatile.Write(ref _savedDeletionBytes, deletionBytes);
     }
+
+    /// <summary>Records that a spill had no room. Deletions go on in memory until the next one is due.</summary>
+    public void SkippedSpill(long deletionBytes) => Volatile.Write(ref _savedDeletionBytes, deletionBytes);
 
     /// <summary>About half of these bytes may be history, whose limit does not grow with the tree's cache.</summary>
     private double DeletionsSince(long bytes) =>

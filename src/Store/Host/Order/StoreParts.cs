@@ -28,7 +28,6 @@ internal sealed class StoreParts : IDisposable
     private volatile bool _keepsUnnamedFiles;
     private volatile bool _hasBuiltBeside;
     private long _spilledBytes;
-    private bool _isDiskFull;
 
     private StoreParts(
         IDisk disk,
@@ -45,6 +44,7 @@ internal sealed class StoreParts : IDisposable
         Epochs = new EpochGate();
         Pages = new PageStore(PageOptions(options) with { FirstSegment = firstTreeSegment }, Epochs, disk);
         State = roots.Count == 0 ? StoreState.Empty : roots[0].OpenTrees(Pages);
+        LastInheritedSegment = Pages.LastSegment;
         History = new HistoryStore(HistoryOptions(options), Epochs, disk, history);
         Machine = new StateMachine(Pages, History, State) { ResponseBytesMax = options.Tuning.ResponseBytesMax };
         Machine.LargeDeletions.HeldBytesMax = 2 * LeafBytesDue;
@@ -74,11 +74,20 @@ internal sealed class StoreParts : IDisposable
     /// </summary>
     public long LeafBytesDue => Math.Max(Pages.Options.ResidentBytesMax / 2, Tuning.LeafBytesDueMin);
 
-    /// <summary>The state after replay. On a full disk, a large deletion may be only partly written.</summary>
+    /// <summary>The state after replay.</summary>
     public StoreState State { get; private set; }
 
     /// <summary>Whether the replay has removed the files that no root names, and may have written new ones.</summary>
     public bool HasSpilledInReplay => _spilledBytes > 0;
+
+    /// <summary><see cref="StateMachine.CopiedLeafBytes"/> at the replay's last spill.</summary>
+    public long SpilledLeafBytes { get; private set; }
+
+    /// <summary><see cref="LargeDeletions.WrittenBytes"/> at the replay's last spill.</summary>
+    public long SpilledDeletionBytes { get; private set; }
+
+    /// <summary>The last tree segment of <see cref="Roots"/>. This store writes only to later ones.</summary>
+    public int LastInheritedSegment { get; }
 
     /// <summary>The log, positioned after the last entry.</summary>
     public LogAppender Log { get; private set; } = null!;
@@ -255,9 +264,11 @@ internal sealed class StoreParts : IDisposable
             if (all)
             {
                 Apply(entry);
-                while (TryMakeRoom(trySpill) && State.Before is not null)
+                MakeRoom(trySpill);
+                while (State.Before is not null)
                 {
                     WriteDeletions();
+                    MakeRoom(trySpill);
                 }
             }
         }
@@ -285,20 +296,22 @@ internal sealed class StoreParts : IDisposable
         Epochs.Collect();
     }
 
-    /// <summary>
-    /// Spills once the changes are as large as the cache. False if the disk is full: the store must start all the same,
-    /// so the remaining entries are applied, and large deletions are left to the apply loop.
-    /// </summary>
-    private bool TryMakeRoom(Predicate<StoreParts>? trySpill)
+    /// <summary>Spills once the changes are as large as the cache. Without disk space they stay in memory.</summary>
+    private void MakeRoom(Predicate<StoreParts>? trySpill)
     {
         long changed = Machine.CopiedLeafBytes + Machine.LargeDeletions.WrittenBytes;
-        if (trySpill is not null && !_isDiskFull && changed - _spilledBytes >= 2 * LeafBytesDue)
+        if (trySpill is null || changed - _spilledBytes < 2 * LeafBytesDue)
         {
-            _isDiskFull = !trySpill(this);
-            _spilledBytes = changed;
+            return;
         }
 
-        return !_isDiskFull;
+        if (trySpill(this))
+        {
+            SpilledLeafBytes = Machine.CopiedLeafBytes;
+            SpilledDeletionBytes = Machine.LargeDeletions.WrittenBytes;
+        }
+
+        _spilledBytes = changed;
     }
 
     private void WriteDeletions()

@@ -19,7 +19,7 @@ internal static class RevisionBump
     public static void Run(IDisk disk, StoreOptions options, long amount, IRandom random)
     {
         using StoreParts parts = StoreParts.Open(new SharedDisk(disk), options, random, trySpill: ReplaySpill.TryWrite);
-        StoreState old = parts.State.Whole;
+        StoreState old = parts.State;
         if (old.AppliedIndex != parts.Log.LastIndex)
         {
             throw new IOException(
