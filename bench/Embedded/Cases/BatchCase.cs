@@ -8,7 +8,7 @@ namespace Keelson.Bench.Embedded.Cases;
 internal sealed class BatchCase : ICase
 {
     /// <summary>Time for the JIT to recompile hot code.</summary>
-    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmUpTime = TimeSpan.FromSeconds(6);
 
     public Task MeasureAsync(StoreKind kind, string folder, IDictionary<Figure, double> values)
     {

@@ -138,7 +138,10 @@ public sealed class EventLogTests
         EventLog log = Fill([]);
         log.Add(first);
         StoredValue previous = CreateEvent(revision).Change.Current;
-        previous = differs ? previous with { Value = "encrypted"u8.ToArray() } : previous;
+        if (differs)
+        {
+            previous = previous with { Value = "encrypted"u8.ToArray() };
+        }
 
         var copy = StoreEvent.CopyOf(new(IsDelete: false, previous with { ModRevision = new(13) }, previous), log);
 
