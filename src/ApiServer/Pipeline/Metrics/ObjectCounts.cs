@@ -4,7 +4,6 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Etcd;
-using Keelson.Rpc.Metrics;
 
 namespace Keelson.ApiServer.Pipeline.Metrics;
 
