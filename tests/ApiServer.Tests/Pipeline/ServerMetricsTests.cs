@@ -85,10 +85,12 @@ public sealed class ServerMetricsTests
             """;
         const string Created = "apiserver_request_total{code=\"201\",component=\"apiserver\",dry_run=\"\",group=";
         const string Rest = "scope=\"resource\",subresource=\"\",verb=\"POST\",version=\"v1\"}";
-        async Task CreateAsync(string path, string body)
+        const string Things = "/apis/example.com/v1/things";
+        const string Thing = """{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"one"}}""";
+        async Task InsistAsync(HttpMethod method, string path, string? body = null)
         {
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(25));
-            while ((await _server.SendAsync(HttpMethod.Post, path, body)).Code != 201)
+            while ((await _server.SendAsync(method, path, body)).Code >= 400)
             {
                 await Task.Delay(10, timeout.Token);
             }
@@ -96,10 +98,10 @@ public sealed class ServerMetricsTests
 
         for (int round = 0; round < 2; round++)
         {
-            await CreateAsync(Definitions, Definition);
-            await CreateAsync(
-                "/apis/example.com/v1/things",
-                """{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"one"}}""");
+            await InsistAsync(HttpMethod.Post, Definitions, Definition);
+            // A request that arrives before its kind is served may succeed, but has no series.
+            await InsistAsync(HttpMethod.Get, Things);
+            await InsistAsync(HttpMethod.Post, Things, Thing);
             await ExpectAsync($"{Created}\"example.com\",resource=\"things\",{Rest}", 1);
 
             await _server.SendAsync(HttpMethod.Delete, $"{Definitions}/things.example.com");

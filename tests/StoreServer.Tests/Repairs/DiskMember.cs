@@ -45,7 +45,7 @@ internal sealed class DiskMember(StoreServerOptions options)
 
     public async Task StopAsync()
     {
-        (Disk.Stalls, Disk.RefusesRoots, Disk.WriteDelay) = (false, false, default);
+        (Disk.Stalls, Disk.HoldsMaintenance, Disk.WriteDelay) = (false, false, default);
         if (_starting is not null)
         {
             await _starting.CancelAsync();

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Keelson.Base.Seams;
 using Keelson.Store.Host.Disk;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,7 +9,6 @@ namespace Keelson.StoreServer.Tests.Repairs;
 internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
 {
     private const int InputOutputError = 5;
-    private const int NoSpaceError = 28;
 
     private static readonly IFileCalls Real = new UnsyncedFileCalls(LinuxFileCalls.Instance);
 
@@ -25,11 +25,13 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     /// <summary>The path of a file of which no sector can be read.</summary>
     public string? Unreadable { get; set; }
 
-    /// <summary>Whether no checkpoint can end, although the disk responds and reports free space. Linux only.</summary>
-    public bool RefusesRoots { get; set; }
+    /// <summary>Stops maintenance when it asks for the free space, which does not count as a stalled call.</summary>
+    public bool HoldsMaintenance { get; set; }
 
-    public IOwnedDisk Open(string directory) =>
-        Base.Platform.UsesLinuxCalls ? LinuxDisk.Open(directory, this) : PortableDisk.Open(directory, this);
+    public bool HasHeldMaintenance { get; private set; }
+
+    public IOwnedDisk Open(string directory) => new HoldingDisk(
+        this, Base.Platform.UsesLinuxCalls ? LinuxDisk.Open(directory, this) : PortableDisk.Open(directory, this));
 
     public int Open(ref byte path, int flags, int mode) => Real.Open(ref path, flags, mode);
 
@@ -47,12 +49,6 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     public nint Write(SafeFileHandle file, ref byte source, nint count, long offset)
     {
         DelayWrite();
-        if (IsRefused(file))
-        {
-            Marshal.SetLastPInvokeError(NoSpaceError);
-            return -1;
-        }
-
         return Real.Write(file, ref source, count, offset);
     }
 
@@ -67,23 +63,13 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     public void Write(SafeFileHandle file, ReadOnlySpan<byte> source, long offset)
     {
         DelayWrite();
-        if (IsRefused(file))
-        {
-            throw new IOException(Marshal.GetPInvokeErrorMessage(NoSpaceError), NoSpaceError);
-        }
-
         PortableCalls.Unsynced.Write(file, source, offset);
     }
 
     public void Flush(SafeFileHandle handle, bool isDirectory) => PortableCalls.Unsynced.Flush(handle, isDirectory);
 
-    private static string? PathOf(SafeFileHandle file) =>
-        new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
-
-    private bool IsUnreadable(SafeFileHandle file) => Unreadable is not null && PathOf(file) == Unreadable;
-
-    private bool IsRefused(SafeFileHandle file) =>
-        RefusesRoots && Store.Checkpoint.RootSlots.IsFileName(Path.GetFileName(PathOf(file))!);
+    private bool IsUnreadable(SafeFileHandle file) => Unreadable is not null
+        && new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget == Unreadable;
 
     private void DelayWrite()
     {
@@ -92,5 +78,32 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
         {
             Thread.Sleep(20);
         }
+    }
+
+    private sealed class HoldingDisk(FaultyFileCalls faults, IOwnedDisk disk) : IOwnedDisk
+    {
+        public long FreeBytes
+        {
+            get
+            {
+                faults.HasHeldMaintenance |= faults.HoldsMaintenance;
+                SpinWait.SpinUntil(() => !faults.HoldsMaintenance);
+                return disk.FreeBytes;
+            }
+        }
+
+        public int SectorBytes => disk.SectorBytes;
+
+        public IReadOnlyList<string> List() => disk.List();
+
+        public IDiskFile Open(string name, DiskOpenMode mode) => disk.Open(name, mode);
+
+        public void Rename(string source, string target) => disk.Rename(source, target);
+
+        public void Delete(string name) => disk.Delete(name);
+
+        public void Sync() => disk.Sync();
+
+        public void Dispose() => disk.Dispose();
     }
 }

@@ -74,7 +74,6 @@ internal sealed class GrayFailureTests
     }
 
     [Test]
-    [Platform("Linux")]
     public async Task Lease_RenewedAtAFollowerThatWaitsForACheckpoint_IsRenewedByTheLeader()
     {
         await using DiskCluster cluster = await StartAsync();
@@ -90,7 +89,8 @@ internal sealed class GrayFailureTests
         // The client's first renewal also reads the lease, which would wait.
         await store.KeepLeaseAliveAsync(lease.Id);
 
-        sick.Disk.RefusesRoots = true;
+        sick.Disk.HoldsMaintenance = true;
+        await TestWait.UntilAsync(() => sick.Disk.HasHeldMaintenance, "maintenance that stands still");
         await cluster.Other(sick).PutAsync(Key, "changes a leaf");
         await cluster.Other(sick).PutAsync(Key, "waits");
         await TestWait.UntilAsync(() => sick.Node.Engine.Apply.WaitsForCheckpoint, "a batch that waits");
