@@ -38,7 +38,12 @@ internal sealed class TreeVerifier
         int depth = 0;
         if (!root.IsEmpty)
         {
-            depth = PageLayout.Level(pages.Page(root.Frame)) + 1;
+            // A root that is a leaf may have been evicted.
+            using (pages.Epochs.Enter())
+            {
+                depth = PageLayout.Level(pages.Page(root.Frame)) + 1;
+            }
+
             InnerChild found = verifier.Walk(root.Frame, depth - 1, default);
             verifier.Require(
                 found.LiveCount == root.LiveCount && found.EntryCount == root.EntryCount,

@@ -276,6 +276,21 @@ public sealed class TreeCheckpointTests
     }
 
     [Test]
+    public void Verify_OfOneEvictedLeaf_LoadsItAgain()
+    {
+        using var first = new TreeBench();
+        first.Insert("key"u8.ToArray(), new(1, 0), [1]);
+        first.Pages.Freeze();
+        using TreeBench bench = CheckpointHost.Restart(first, CheckpointHost.Write(first), residentBytesMax: 1);
+        bench.Pages.Evict();
+        Assert.That(bench.Pages.ResidentBytes, Is.Zero);
+
+        TreeReport report = TreeVerifier.Verify(bench.Pages, bench.Tree.Root);
+
+        Assert.That((report.Depth, report.LeafPages, report.Errors.Count), Is.EqualTo((1, 1, 0)));
+    }
+
+    [Test]
     public void Evict_WithReaderInside_KeepsWhatItSees()
     {
         using var first = new TreeBench();

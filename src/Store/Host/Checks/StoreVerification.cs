@@ -66,8 +66,10 @@ internal sealed class StoreVerification
 
     private void VerifyRoot(RootRecord root)
     {
+        StoreOptions sizes = new StoreOptions().WithinProcess();
         using var epochs = new EpochGate();
-        using var pages = new PageStore(new PageStoreOptions(), epochs, _disk);
+        using var pages =
+            new PageStore(new PageStoreOptions { ResidentBytesMax = sizes.TreeCacheBytesMax }, epochs, _disk);
         int damages = _damages.Count;
         StoreState? state = null;
         Guard(() =>
@@ -77,7 +79,8 @@ internal sealed class StoreVerification
         });
         Guard(() =>
         {
-            using var history = new HistoryStore(new HistoryOptions(), epochs, _disk, root.DecodeHistory());
+            var options = new HistoryOptions { CacheBytesMax = sizes.ValueCacheBytesMax };
+            using var history = new HistoryStore(options, epochs, _disk, root.DecodeHistory());
             VerifyHistory(root, history);
             if (state is not null && _damages.Count == damages)
             {
