@@ -2,6 +2,7 @@ using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Order;
+using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Log;
 using Keelson.Store.Tests.Mvcc;
@@ -33,8 +34,9 @@ internal sealed class SteppedEngine(IDisk disk) : IEngineThreads, IOrdering, IDi
     public void Open(StoreOptions options) => Engine = StoreEngine.Open(
         options, new EngineDependencies(disk, Clock, new SeededRandom(2)) { Threads = this, Ordering = this });
 
-    public Task ProposeAsync(Model.Operation operation) =>
-        Engine.ProposeAsync(ModelRequests.KindOf(operation), ModelRequests.Encode(operation), null).AsTask();
+    /// <summary>Completes within a step. The thread pool would do so after any number of them.</summary>
+    public Task ProposeAsync(Model.Operation operation) => Engine.ProposeAsync(
+        ModelRequests.KindOf(operation), ModelRequests.Encode(operation), null, ContinuesOn.BatchThread).AsTask();
 
     /// <summary>Returns when all operations are answered.</summary>
     public void Execute(params IEnumerable<Model.Operation> operations)
