@@ -62,15 +62,10 @@ internal sealed class StoreEvent
     /// <param name="log">If it has the object's previous change, the two events share those bytes.</param>
     public static StoreEvent CopyOf(WatchEvent change, EventLog? log = null, string? keyText = null)
     {
-        StoredValue? previous = change.Previous is { } old
-            ? log?.FindValue(old) ?? old with { Key = old.Key.ToArray(), Value = old.Value.ToArray() }
-            : null;
-        StoredValue current = change.Current with
-        {
-            Key = previous?.Key ?? change.Current.Key.ToArray(),
-            Value = change.Current.Value.ToArray(),
-        };
-        return new(new WatchEvent(change.IsDelete, current, previous), keyText);
+        byte[] key = change.Current.Key.ToArray();
+        StoredValue Copy(StoredValue stored) => stored with { Key = key, Value = stored.Value.ToArray() };
+        StoredValue? previous = change.Previous is { } old ? log?.FindValue(old) ?? Copy(old) : null;
+        return new(new WatchEvent(change.IsDelete, Copy(change.Current), previous), keyText);
     }
 
     /// <summary>

@@ -147,6 +147,7 @@ public sealed class EventLogTests
 
         Assert.That(ReferenceEquals(copy.Change.Previous, first.Change.Current), Is.EqualTo(isShared));
         Assert.That(copy.Change.Previous!.Value.ToArray(), Is.EqualTo(previous.Value.ToArray()));
+        Assert.That(copy.Change.Current.Key.Span.Overlaps(first.Change.Current.Key.Span), Is.False);
     }
 
     private static EventLog Fill(IEnumerable<long> revisions)
