@@ -61,6 +61,9 @@ start_up() {
     address=$(awk '/^ *API server/ { print $3 }' "$work/up.log")
 }
 
+# $@: flags of curl, and a URL of that server.
+call() { curl --silent --show-error --fail --insecure --header 'Authorization: Bearer bench' "$@" >/dev/null; }
+
 stop_up() { kill "$server" && wait "$server"; }
 
 # The CPU time of that server, in hundredths of a second.

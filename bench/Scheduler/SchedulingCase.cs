@@ -59,7 +59,7 @@ internal sealed record SchedulingCase(string Name, string Rules, Func<int[], boo
 
     public Pod PodOf(int number) => Read<Pod>($$"""
         {"metadata": {"namespace": "default", "name": "pod-{{number}}", "labels": {"color": "blue"} },
-         "spec": { {{Rules}} "containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10",
+         "spec": { {{Rules}} "containers": [{"name": "pause", "image": "pause:3.10",
             "resources": {"requests": {"cpu": "100m", "memory": "500Mi"} } }]} }
         """);
 

@@ -6,14 +6,10 @@ source "$(dirname "$0")/../lib.sh"
 prepare_work
 definitions=apis/apiextensions.k8s.io/v1/customresourcedefinitions
 
-# $1: a path, then curl's flags.
-call() {
-    curl --silent --show-error --fail --insecure --header 'Authorization: Bearer bench' "${@:2}" "$address/$1" >/dev/null
-}
-
 # $1: a path, $2: an object, which is created or changed.
 apply() {
-    call "$1?fieldManager=bench" --request PATCH --header 'Content-Type: application/apply-patch+yaml' --data "$2"
+    call "$address/$1?fieldManager=bench" --request PATCH --data "$2" \
+        --header 'Content-Type: application/apply-patch+yaml'
 }
 
 # $1: a namespace, $2: how many pods, $3: their image's tag.
@@ -27,16 +23,16 @@ deploy() {
 churn() {
     local group=$1.example.com
     deploy default 10 "$1"
-    call api/v1/namespaces --json "{\"metadata\":{\"name\":\"$1\"}}"
+    call "$address/api/v1/namespaces" --json "{\"metadata\":{\"name\":\"$1\"}}"
     deploy "$1" 5 "$1"
     apply "$definitions/things.$group" "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,
         metadata: {name: things.$group}, spec: {group: $group, scope: Namespaced, names: {plural: things, kind: Thing},
         versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}"
     sleep 10
     apply "apis/$group/v1/namespaces/$1/things/one" "{apiVersion: $group/v1, kind: Thing, metadata: {name: one}}"
-    call "openapi/v3/apis/$group/v1"
-    call "api/v1/namespaces/$1" --request DELETE
-    call "$definitions/things.$group" --request DELETE
+    call "$address/openapi/v3/apis/$group/v1"
+    call "$address/api/v1/namespaces/$1" --request DELETE
+    call "$address/$definitions/things.$group" --request DELETE
     sleep 10
 }
 

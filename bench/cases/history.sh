@@ -8,8 +8,6 @@ prepare_work
 maps=api/v1/namespaces/default/configmaps
 changes=apis/history.keelson/v1/namespaces/default/changes
 
-call() { curl --silent --show-error --fail --insecure --header 'Authorization: Bearer bench' "$@" >/dev/null; }
-
 # $1: what, $2: how many requests, $3: a path with a query, then curl's flags. Prints the server's CPU time for each.
 measure() {
     local before && before=$(used)

@@ -12,8 +12,8 @@ internal sealed class HeartbeatBatches(TimeProvider time)
     public const int SizeMax = 25;
 
     /// <summary>
-    /// Less than a renewal takes at kube-apiserver's 99th percentile. A longer wait would save a few hundredths of a
-    /// core, however large the cluster is.
+    /// Less than a renewal takes at kube-apiserver's 99th percentile. With 1,000 nodes, a wait of 100 ms would save
+    /// only a few hundredths of a core.
     /// </summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(8);
 

@@ -33,7 +33,7 @@ internal sealed class HeapPolicy
     private const int SkippedChecksMax = 32;
 
     private HeapSample _last = new(0, TimeSpan.Zero, 0, 0, 0);
-    private bool _wasDue;
+    private bool _wasCompactionDue;
     private long _collectedAt;
     private long _compactedBytes;
     private int _compactionsLeft;
@@ -46,14 +46,14 @@ internal sealed class HeapPolicy
     public HeapStep Decide(HeapSample now)
     {
         IsQuiet = now.Allocated - _last.Allocated <= BusyBytes && now.Computed - _last.Computed <= BusyTime;
-        if (_wasDue)
+        if (_wasCompactionDue)
         {
             _compactedBytes = now.Live;
         }
 
         _last = now;
-        _wasDue = IsQuiet && IsCompactionDue(now);
-        HeapStep step = Choose(now, _wasDue);
+        _wasCompactionDue = IsQuiet && IsCompactionDue(now);
+        HeapStep step = Choose(now, _wasCompactionDue);
         if (step != HeapStep.None)
         {
             _collectedAt = now.Allocated;

@@ -88,7 +88,7 @@ internal sealed class TreeHistoryComparison
 
                 if (more)
                 {
-                    CopyKey(_cursor);
+                    _cursor.CopyKey(_key);
                     start = _key.Written;
                     revision = _cursor.Revision;
                 }
@@ -165,7 +165,7 @@ internal sealed class TreeHistoryComparison
         {
             if (wanted.Contains(revision))
             {
-                CopyKey(cursor);
+                cursor.CopyKey(_key);
                 Report($"{FileOf(revision)}: no frame of revision {revision}, "
                     + $"at which the tree has a version of key \"{Encoding.UTF8.GetString(_key.Written)}\"");
             }
@@ -216,16 +216,8 @@ internal sealed class TreeHistoryComparison
 
     private ulong HashOf(TreeCursor cursor)
     {
-        CopyKey(cursor);
+        cursor.CopyKey(_key);
         return Hash64.Compute(cursor.Payload, Hash64.Compute(_key.Written));
-    }
-
-    private void CopyKey(TreeCursor cursor)
-    {
-        int length = cursor.KeyLength;
-        _key.Clear();
-        cursor.CopyKey(_key.GetSpan(length)[..length]);
-        _key.Advance(length);
     }
 
     private string FileOf(ChangeRevision revision)
