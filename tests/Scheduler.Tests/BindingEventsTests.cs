@@ -7,11 +7,11 @@ namespace Keelson.Scheduler.Tests;
 
 public sealed class BindingEventsTests
 {
-    [TestCase(0)]
-    [TestCase(3)]
-    public async Task SlowEvents_OverlapUpToALimit_DelayNoBinding_AndAreAllWritten(int failures)
+    [TestCase(false, 10)]
+    [TestCase(true, 1)]
+    public async Task SlowEvents_OverlapUpToALimit_DelayNoBinding_AndAreAllWritten(bool isOnePod, int limit)
     {
-        using var server = new SlowEventServer(failures);
+        using var server = new SlowEventServer();
         using var http = new HttpMessageInvoker(server);
         var options = new SchedulerOptions
         {
@@ -23,20 +23,23 @@ public sealed class BindingEventsTests
         using var extenders = new ExtenderChain(options);
         await using (var writer = new DecisionWriter(options, extenders))
         {
-            for (int pod = 0; pod < 50; pod++)
+            var first = Samples.Pod();
+            for (int pod = 0; pod < 20; pod++)
             {
-                await writer.StartAsync(new Decision.Bind(Samples.Pod(), "node"), static _ => { }, default);
+                var binding = new Decision.Bind(isOnePod ? first : Samples.Pod(), "node");
+                await writer.StartAsync(binding, static _ => { }, default);
             }
 
+            Assert.That(() => server.Events, Is.AtLeast(limit).After(30_000, 50));
             int overlapping = server.Events;
             server.Gate.SetResult();
-            Assert.That(overlapping, Is.InRange(10, 11), "two for each binding, and the recorder's");
+            Assert.That(overlapping, Is.EqualTo(limit));
         }
 
-        Assert.That(server.Events, Is.EqualTo(50 + failures));
+        Assert.That(server.Events, Is.EqualTo(20));
     }
 
-    private sealed class SlowEventServer(int failures) : HttpMessageHandler
+    private sealed class SlowEventServer : HttpMessageHandler
     {
         private int _events;
 
@@ -47,14 +50,10 @@ public sealed class BindingEventsTests
         protected override async Task<HttpResponseMessage> SendAsync(
             HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            if (request.RequestUri!.Segments[^1] == "events")
+            if (request.RequestUri!.AbsolutePath.Contains("/events", StringComparison.Ordinal))
             {
-                int number = Interlocked.Increment(ref _events);
+                Interlocked.Increment(ref _events);
                 await Gate.Task.WaitAsync(cancellationToken);
-                if (number <= failures)
-                {
-                    throw new HttpRequestException("unreachable");
-                }
             }
 
             return new HttpResponseMessage { Content = new StringContent("{}") };

@@ -46,6 +46,12 @@ public sealed class EventRecorder : IAsyncDisposable
         _writing = WriteAllAsync(_stop.Token);
     }
 
+    /// <summary>
+    /// How many events may be written at a time, for a source that would otherwise drop most of a burst. Those of one
+    /// object keep their order.
+    /// </summary>
+    internal int WritesMax { get; init; } = 1;
+
     /// <summary>A reference to an object, or to a part of it.</summary>
     /// <param name="value">The object.</param>
     /// <param name="fieldPath">"spec.containers{web}", for example; empty for the whole object.</param>
@@ -120,17 +126,32 @@ public sealed class EventRecorder : IAsyncDisposable
 
     private async Task WriteAllAsync(CancellationToken cancellation)
     {
+        Queue<(string About, Task Write)> running = new();
         // Not ReadAllAsync, which leaves the scheduler that it was called on.
         while (await _waiting.Reader.WaitToReadAsync(CancellationToken.None))
         {
             while (_waiting.Reader.TryRead(out Event? next))
             {
-                if (_correlator.Correlate(next) is { } value)
+                if (_correlator.Correlate(next) is not { } value)
                 {
-                    await WriteAsync(value, cancellation);
+                    continue;
+                }
+
+                string about = value.InvolvedObject.Name;
+                while (running.Any(each => each.About == about))
+                {
+                    await running.Dequeue().Write;
+                }
+
+                running.Enqueue((about, WriteAsync(value, cancellation)));
+                if (running.Count == WritesMax)
+                {
+                    await running.Dequeue().Write;
                 }
             }
         }
+
+        await Task.WhenAll(running.Select(static each => each.Write));
     }
 
     private async Task WriteAsync(Event value, CancellationToken cancellation)

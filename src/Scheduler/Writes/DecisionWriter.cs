@@ -10,9 +10,11 @@ namespace Keelson.Scheduler.Writes;
 /// <summary>Carries decisions out, many at a time.</summary>
 internal sealed class DecisionWriter : IAsyncDisposable
 {
+    /// <summary>Leaves room for events that take longer than their bindings.</summary>
+    private const int EventsPerWrite = 2;
+
     private readonly SchedulerOptions _options;
     private readonly Dictionary<string, EventRecorder> _events;
-    private readonly BindingEvents _bindingEvents;
     private readonly ExtenderChain _extenders;
     private readonly ClaimWriter _claims;
     private readonly SemaphoreSlim _slots;
@@ -21,11 +23,13 @@ internal sealed class DecisionWriter : IAsyncDisposable
     {
         (_options, _extenders, _claims) = (options, extenders, new ClaimWriter(options.Client, options.Time));
         _slots = new SemaphoreSlim(options.WritesMax);
-        _bindingEvents = new BindingEvents(options);
         _events = options.Settings.Profiles.ToDictionary(
             static profile => profile.Name,
             profile => new EventRecorder(
-                options.Client, new EventSource { Component = profile.Name }, options.Time, options.Logger),
+                options.Client, new EventSource { Component = profile.Name }, options.Time, options.Logger)
+            {
+                WritesMax = EventsPerWrite * options.WritesMax,
+            },
             StringComparer.Ordinal);
     }
 
@@ -56,7 +60,6 @@ internal sealed class DecisionWriter : IAsyncDisposable
             await _slots.WaitAsync();
         }
 
-        await _bindingEvents.DisposeAsync();
         await Task.WhenAll(_events.Values.Select(static events => events.DisposeAsync().AsTask()));
         _slots.Dispose();
     }
@@ -165,7 +168,7 @@ internal sealed class DecisionWriter : IAsyncDisposable
             throw;
         }
 
-        _bindingEvents.Record(pod, node, EventsOf(pod));
+        EventsOf(pod).Normal(pod, "Scheduled", $"Successfully assigned {ObjectKey.Of(pod)} to {node}");
     }
 
     private Task<ApiDocument> SendBindingAsync(Pod pod, string node)
