@@ -8,6 +8,7 @@ using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Admission;
 
@@ -68,6 +69,25 @@ public sealed class AdmissionChainTests
         Assert.That((await writer.UpdateAsync(static before => With(before, "a"), Request("guarded"))).IsOK, Is.True);
         Assert.That((await writer.DeleteAsync(new(), Request("guarded"))).IsOK, Is.True);
         Assert.That(plugin.Retries, Is.EqualTo(3));
+    }
+
+    [TestCase(9, true)]
+    [TestCase(11, false)]
+    public async Task Lookup_ThatGrowsAfterTenMinutes_ForgetsDeletedObjects(int minutes, bool isKept)
+    {
+        var time = new FakeTimeProvider();
+        var plugin = new LookingUp(new ObjectLookup<ConfigMap>(new ObjectStorage(_server.Store, time)));
+        ObjectWriter writer = CreateWriter(plugin);
+        string name = $"looked-up-{minutes}";
+        await CreateWriter().CreateAsync(NewMap(name), Request(name));
+        await writer.DeleteAsync(new(), Request(name));
+        time.Advance(TimeSpan.FromMinutes(minutes));
+        await writer.CreateAsync(NewMap($"{name}-2"), Request($"{name}-2"));
+        plugin.Found.Clear();
+
+        await writer.CreateAsync(NewMap(name), Request(name));
+
+        Assert.That(plugin.Found[0], Is.EqualTo(isKept));
     }
 
     [Test]
@@ -195,6 +215,18 @@ public sealed class AdmissionChainTests
             }
 
             request.Require(key, last);
+            return null;
+        }
+    }
+
+    private sealed class LookingUp(ObjectLookup<ConfigMap> lookup) : IAdmissionPlugin
+    {
+        public List<bool> Found { get; } = [];
+
+        public async ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
+        {
+            var found = await lookup.FindAsync(request, request.Value.Metadata.Namespace, request.Value.Metadata.Name);
+            Found.Add(found.Value!.Value is not null);
             return null;
         }
     }

@@ -81,10 +81,12 @@ public sealed class ServerMetricsTests
         const string Definition = """
             {"metadata":{"name":"things.example.com"},"spec":{"group":"example.com","scope":"Cluster",
             "names":{"plural":"things","kind":"Thing"},"versions":[{"name":"v1","served":true,"storage":true,
-            "schema":{"openAPIV3Schema":{"type":"object"}}}]}}
+            "deprecated":true,"schema":{"openAPIV3Schema":{"type":"object"}}}]}}
             """;
         const string Created = "apiserver_request_total{code=\"201\",component=\"apiserver\",dry_run=\"\",group=";
         const string Rest = "scope=\"resource\",subresource=\"\",verb=\"POST\",version=\"v1\"}";
+        const string Deprecated = "apiserver_requested_deprecated_apis{group=\"example.com\",removed_release=\"\","
+            + "resource=\"things\",subresource=\"\",version=\"v1\"}";
         const string Things = "/apis/example.com/v1/things";
         const string Thing = """{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"one"}}""";
         async Task InsistAsync(HttpMethod method, string path, string? body = null)
@@ -103,11 +105,13 @@ public sealed class ServerMetricsTests
             await InsistAsync(HttpMethod.Get, Things);
             await InsistAsync(HttpMethod.Post, Things, Thing);
             await ExpectAsync($"{Created}\"example.com\",resource=\"things\",{Rest}", 1);
+            await ExpectAsync(Deprecated, 1);
 
             await _server.SendAsync(HttpMethod.Delete, $"{Definitions}/things.example.com");
 
             await ScrapeUntilAsync(static scrape =>
-                !scrape.Samples.Keys.Any(static name => name.Contains("\"things\",scope", StringComparison.Ordinal)));
+                !scrape.Samples.Keys.Any(static name => name.Contains("\"things\",scope", StringComparison.Ordinal))
+                && !scrape.Samples.ContainsKey(Deprecated));
         }
 
         await ExpectAsync($"{Created}\"apiextensions.k8s.io\",resource=\"customresourcedefinitions\",{Rest}", 2);

@@ -20,7 +20,7 @@ internal sealed class ServerMetrics : IDisposable
     private readonly Meter _meter;
     private readonly KindCatalog _kinds;
     private readonly ConcurrentDictionary<RequestLabels, RequestSeries> _series = new();
-    private readonly ConcurrentDictionary<(string, string, string, string), bool> _deprecated = new();
+    private readonly HashSet<((string, string, string) Resource, string Subresource)> _deprecated = [];
     private readonly ComponentMetrics _page;
     private readonly Lock _lock = new();
 
@@ -66,10 +66,20 @@ internal sealed class ServerMetrics : IDisposable
 
     public void RecordIfDeprecated(HttpContext context, RequestInfo info)
     {
-        if (context.Features.Get<ApiDeprecation>() is { } deprecation
-            && _deprecated.TryAdd((info.Group, info.Version, info.Resource, info.Subresource), true))
+        if (context.Features.Get<ApiDeprecation>() is not { } deprecation)
         {
-            _meter.CreateObservableGauge(
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_isDisposed || !IsServed(info)
+                || !_deprecated.Add(((info.Group, info.Version, info.Resource), info.Subresource)))
+            {
+                return;
+            }
+
+            MeterOf(info).CreateObservableGauge(
                 "apiserver_requested_deprecated_apis",
                 static () => 1L,
                 null,
@@ -133,6 +143,7 @@ internal sealed class ServerMetrics : IDisposable
                 }
             }
 
+            _deprecated.RemoveWhere(each => withdrawn.Contains(each.Resource));
             foreach ((string, string, string) resource in withdrawn)
             {
                 _resources[resource].Dispose();
