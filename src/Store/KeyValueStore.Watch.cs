@@ -24,7 +24,8 @@ public sealed partial class KeyValueStore
     /// <param name="options">What the changes include.</param>
     /// <param name="cancellation">Cancels the watch.</param>
     /// <exception cref="StoreException">
-    /// Compacted: <paramref name="from"/>, or the next revision of a slow consumer, is older than the compact revision.
+    /// Compacted: <paramref name="from"/>, or the next revision of a slow consumer, is older than the compact revision;
+    /// or the changes of one revision take more than 1 GiB, or than <see cref="StoreOptions.Within"/> allows.
     /// Stopped: the store was closed or has failed. EmptyKey.
     /// </exception>
     public async IAsyncEnumerable<WatchBatch> WatchAsync(
@@ -65,6 +66,8 @@ public sealed partial class KeyValueStore
                     cancellation.ThrowIfCancellationRequested();
                     switch (item)
                     {
+                        case WatchItem.Compacted { Reason: not "" } tooLarge:
+                            throw StoreException.OfLimit(StoreError.Compacted, tooLarge.Reason);
                         case WatchItem.Compacted:
                             throw new StoreException(StoreError.Compacted);
                         case WatchItem.Progress when item.HeaderRevision >= next:

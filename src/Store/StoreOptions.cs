@@ -107,6 +107,9 @@ public sealed record StoreOptions
     /// </summary>
     internal long WatchBacklogBytesMax { get; init; } = 128L << 20;
 
+    /// <inheritdoc cref="Watch.WatchOptions.RevisionBytesMax"/>
+    internal long WatchRevisionBytesMax { get; init; } = Watch.WatchOptions.RevisionBytesDefault;
+
     internal EngineTuning Tuning { get; init; } = EngineTuning.Default;
 
     /// <summary>Receives durations and counts. If it is null, no clock is read for them.</summary>
@@ -143,9 +146,9 @@ public sealed record StoreOptions
     /// <summary>
     /// These options for a process with limited memory. Below 2 GiB the caches are smaller, checkpoints are more
     /// frequent (changes since the last one are in memory) and fewer requests may wait. With any limit, the response to
-    /// a write (prev_kvs, the ranges of a transaction) is dropped above an eighth of the memory. This suits a process
-    /// with little else in memory; <c>GC.GetGCMemoryInfo().TotalAvailableMemoryBytes</c> returns the limit of a
-    /// container.
+    /// a write (prev_kvs, the ranges of a transaction) is dropped above an eighth of the memory, and a watch ends at a
+    /// revision whose changes take more than a sixteenth. This suits a process with little else in memory;
+    /// <c>GC.GetGCMemoryInfo().TotalAvailableMemoryBytes</c> returns the limit of a container.
     /// </summary>
     public StoreOptions Within(long memoryBytes) => this with
     {
@@ -154,6 +157,7 @@ public sealed record StoreOptions
         TailBytesMax = Math.Min(TailBytesMax, Math.Max(1, memoryBytes / 64)),
         WaitingBytesMax = Math.Min(WaitingBytesMax, Math.Max(RequestBytesMax, memoryBytes / 32)),
         WatchBacklogBytesMax = Math.Min(WatchBacklogBytesMax, Math.Max(1, memoryBytes / 16)),
+        WatchRevisionBytesMax = Math.Min(WatchRevisionBytesMax, Math.Max(4L * RequestBytesMax, memoryBytes / 16)),
         Tuning = Tuning with
         {
             CheckpointBytes = Math.Min(Tuning.CheckpointBytes, Math.Max(1 << 20, memoryBytes / 32)),

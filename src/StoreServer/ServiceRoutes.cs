@@ -5,6 +5,7 @@ using Keelson.Rpc.Server;
 using Keelson.StoreServer.Handlers;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Serving;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer;
 
@@ -16,7 +17,7 @@ internal static class ServiceRoutes
     private const string Cluster = "etcdserverpb.Cluster";
     private const string Maintenance = "etcdserverpb.Maintenance";
 
-    public static void AddTo(Router router, ServedStore store, StoreMetrics metrics, ReadGates gates)
+    public static void AddTo(Router router, ServedStore store, StoreMetrics metrics, ReadGates gates, ILogger logger)
     {
         var voters = new VoterRoutes(router, store);
         voters.AddUnaryForAll(KeyValues, "Range", new RangeHandler(store, metrics, gates));
@@ -25,7 +26,7 @@ internal static class ServiceRoutes
         voters.AddUnary(KeyValues, "DeleteRange", new DeleteRangeHandler(store, gates));
         voters.AddUnary(KeyValues, "Txn", new TxnHandler(store, metrics, gates));
         voters.AddUnary(KeyValues, "Compact", new CompactHandler(store));
-        voters.AddBidiStream("etcdserverpb.Watch", "Watch", new WatchHandler(store, gates));
+        voters.AddBidiStream("etcdserverpb.Watch", "Watch", new WatchHandler(store, gates, logger));
         voters.AddUnary(Leases, "LeaseGrant", new LeaseGrantHandler(store, metrics));
         voters.AddUnary(Leases, "LeaseRevoke", new LeaseRevokeHandler(store));
         voters.AddBidiStream(Leases, "LeaseKeepAlive", new LeaseKeepAliveHandler(store));

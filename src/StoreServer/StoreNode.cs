@@ -222,7 +222,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         NodeGauges.AddTo(_meter, store, metrics);
         Gates.AddTo(_meter);
         _disk.AddTo(_meter, _member!);
-        ServiceRoutes.AddTo(router, store, metrics, Gates);
+        ServiceRoutes.AddTo(router, store, metrics, Gates, _logger);
         var local = new LocalKeyValueStore(router, store);
         KeyValues = local;
         ServiceRoutes.AddDerivedTo(router, store, local);

@@ -46,6 +46,15 @@ public class PooledBuffer : IBufferWriter<byte>
         _capacity = Math.Min(_bytes.Length, bytesMax);
     }
 
+    /// <summary>Overflows now if so much other memory, which a writer needs first, is above the limit.</summary>
+    internal void GiveUpIfAbove(long bytes)
+    {
+        if (_bytesMax > 0 && bytes > _bytesMax)
+        {
+            Overflow(0);
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Clear()
     {

@@ -24,6 +24,9 @@ public sealed class EpochGate : IDisposable
     /// </summary>
     private const int SlotStride = 16;
 
+    /// <summary>Beside its slot, a renewed pin has the epoch in which it entered.</summary>
+    private const int EnteredOffset = 1;
+
     /// <summary>Far longer than a thread is preempted. A reader that stays longer has leaked its pin.</summary>
     private const int LeaveMillisecondsMax = 30_000;
 
@@ -50,18 +53,32 @@ public sealed class EpochGate : IDisposable
         {
             for (int step = 0; step < ReadersMax; step++)
             {
-                ref long slot = ref _slots[(start + step) % ReadersMax * SlotStride];
+                int index = (start + step) % ReadersMax * SlotStride;
+                ref long slot = ref _slots[index];
                 // The compare-exchange is a full fence: the reads of the caller come after the announcement.
                 if (Volatile.Read(ref slot) == 0
                     && Interlocked.CompareExchange(ref slot, Volatile.Read(ref _epoch), 0) == 0)
                 {
-                    return new EpochPin(ref slot);
+                    return new EpochPin(ref slot, index);
                 }
             }
 
             spinner.SpinOnce();
         }
     }
+
+    /// <summary>
+    /// Moves a pin to the current epoch, so that the memory which its reader has seen may be freed. To
+    /// <see cref="HasPassed"/> it stays an old reader until <see cref="EndRenewals"/>.
+    /// </summary>
+    internal void Renew(int index)
+    {
+        Interlocked.CompareExchange(ref _slots[index + EnteredOffset], _slots[index], 0);
+        Interlocked.Exchange(ref _slots[index], Volatile.Read(ref _epoch));
+    }
+
+    /// <summary>Called before a renewed pin is disposed.</summary>
+    internal void EndRenewals(int index) => Volatile.Write(ref _slots[index + EnteredOffset], 0);
 
     /// <summary>Takes over memory that no new reader can reach any more.</summary>
     public void Retire(NativeBlock block)
@@ -130,7 +147,7 @@ public sealed class EpochGate : IDisposable
     public long Mark() => Interlocked.Increment(ref _epoch);
 
     /// <summary>True when no reader from before <paramref name="mark"/> is inside.</summary>
-    public bool HasPassed(long mark) => OldestAnnounced() >= mark;
+    public bool HasPassed(long mark) => OldestAnnounced() >= mark && OldestAnnounced(EnteredOffset) >= mark;
 
     /// <summary>
     /// Frees everything. Waits for readers that entered only to find their store closed; no other may be inside.
@@ -149,10 +166,10 @@ public sealed class EpochGate : IDisposable
         }
     }
 
-    private long OldestAnnounced()
+    private long OldestAnnounced(int offset = 0)
     {
         long oldest = long.MaxValue;
-        for (int index = 0; index < _slots.Length; index += SlotStride)
+        for (int index = offset; index < _slots.Length; index += SlotStride)
         {
             long announced = Volatile.Read(ref _slots[index]);
             if (announced != 0)

@@ -8,10 +8,14 @@ public ref struct EpochPin
 {
     private ref long _slot;
 
-    internal EpochPin(ref long slot)
+    internal EpochPin(ref long slot, int index)
     {
         _slot = ref slot;
+        Index = index;
     }
+
+    /// <summary>Identifies the pin to <see cref="EpochGate.Renew"/>.</summary>
+    internal int Index { get; }
 
     public void Dispose()
     {

@@ -25,7 +25,7 @@ internal static class KeyPages
         for (bool more = true; more;)
         {
             RpcResult<RangeReply> result = await store.RangeAsync(
-                new RangeCommand(keys) { Limit = limit, Revision = revision }, cancellationToken);
+                new RangeCommand(keys) { Limit = limit, BytesMax = BytesMax, Revision = revision }, cancellationToken);
             using RangeReply page = result.Value ?? throw MirrorException.Of(name, result.Status);
             long bytes = 0;
             foreach (StoredValue value in page.Values)
@@ -36,7 +36,7 @@ internal static class KeyPages
             }
 
             more = page.More && page.Values.Count > 0;
-            limit = NextLimit(limit, bytes);
+            limit = NextLimit(page.Values.Count, bytes);
             if (more)
             {
                 keys = keys with { Key = (byte[])[.. page.Values[^1].Key.Span, 0] };

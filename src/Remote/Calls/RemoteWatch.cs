@@ -178,15 +178,15 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
 
     private static void ThrowIfCanceled(ReadOnlySpan<byte> response)
     {
+        string reason = Encoding.UTF8.GetString(RemoteMessages.FieldOf(response, ReasonField));
         if (ResponseDecoder.Number(response, CompactRevisionField) != 0)
         {
-            throw new StoreException(StoreError.Compacted);
+            throw new StoreException(StoreError.Compacted, reason.Length == 0 ? null : new IOException(reason));
         }
 
         if (ResponseDecoder.Number(response, CanceledField) != 0)
         {
             // The reason is a status as Go prints it: "rpc error: code = … desc = …".
-            string reason = Encoding.UTF8.GetString(RemoteMessages.FieldOf(response, ReasonField));
             throw new RpcException(new Status(StatusCode.Unknown, reason.Split(" desc = ")[^1]));
         }
     }

@@ -8,9 +8,9 @@ namespace Keelson.Store.Mvcc;
 /// <summary>
 /// Decides whether keys satisfy a compare. One thread at a time, inside an epoch pin or on the owner's thread.
 /// </summary>
-internal sealed class CompareReader(PageStore pages, HistoryStore history)
+internal sealed class CompareReader(PageStore pages, HistoryStore history, ReadScope scope)
 {
-    private readonly VersionReader _versions = new(pages);
+    private readonly VersionReader _versions = new(pages, scope);
     private readonly TreeCursor _changed = new(pages);
 
     /// <summary>The key that did not satisfy the last compare of an interval.</summary>
@@ -85,7 +85,9 @@ internal sealed class CompareReader(PageStore pages, HistoryStore history)
                 return false;
             }
 
-            more = to == leaf.Count && _changed.NextLeafAfter();
+            bool goesOn = to == leaf.Count;
+            scope.Step();
+            more = goesOn && _changed.NextLeafAfter();
         }
 
         return true;

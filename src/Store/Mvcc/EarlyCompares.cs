@@ -15,9 +15,9 @@ namespace Keelson.Store.Mvcc;
 /// all have it at revision 500. When the transaction is applied, at revision 510, each member looks only at the keys of
 /// the ten revisions in between.
 /// </remarks>
-internal sealed class EarlyCompares(PageStore pages, HistoryStore history)
+internal sealed class EarlyCompares(PageStore pages, HistoryStore history, ReadScope scope)
 {
-    private readonly CompareReader _reader = new(pages, history);
+    private readonly CompareReader _reader = new(pages, history, scope);
     private ReadView _view;
     private bool _trustsResults;
 

@@ -28,8 +28,11 @@ namespace Keelson.Store.Mvcc;
 /// </remarks>
 internal sealed class LargeDeletions(PageStore pages, WorkingState state)
 {
-    /// <summary>The limit of postponed deletions, since each pins the pages of its state.</summary>
-    private const int OpenMax = 256;
+    /// <summary>Batches wait behind so many postponed deletions, since each pins the pages of its state.</summary>
+    private const int OverdueMin = 256;
+
+    /// <summary>One batch may bring many more.</summary>
+    private const int OpenMax = 1024;
 
     /// <summary>
     /// A transaction may split a large deletion into this many parts; smaller parts are not postponed.
@@ -45,7 +48,7 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     private long _prepared;
     private long _writtenBytes;
 
-    /// <summary>Deletions of fewer keys are not postponed.</summary>
+    /// <summary>Deletions of fewer keys are not postponed, unless memory is short.</summary>
     public int KeysMin { get; set; } = int.MaxValue;
 
     /// <summary>Whether something is left to write. The owner then calls <see cref="Step"/> between batches.</summary>
@@ -58,11 +61,18 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     /// Whether the open deletions must be written before the next batch, because only their end frees memory, or allows
     /// another one to be postponed.
     /// </summary>
-    public bool AreOverdue => state.History.Pending.Bytes > PendingBytesMax || _pins.Count >= OpenMax
+    public bool AreOverdue => state.History.Pending.Bytes > PendingBytesMax || _pins.Count >= OverdueMin
         || (AreOfSeveralRequests && pages.HeldBytes > HeldBytesMax);
 
     /// <summary>The total bytes of pages and history that steps have put into memory. Any thread.</summary>
     public long WrittenBytes => Volatile.Read(ref _writtenBytes);
+
+    /// <summary>
+    /// Many smaller deletions that arrive together change as many leaves as a large one, and a batch cannot wait for a
+    /// checkpoint. So they are postponed too while changed pages fill the cache, but leave places for large ones.
+    /// </summary>
+    private bool PostponesSmaller => KeysMin < int.MaxValue && pages.DirtyBytes > pages.Options.ResidentBytesMax
+        && _pins.Count < OpenMax - OverdueMin;
 
     /// <summary>The first request keeps two states, its own and the published one; each later request one.</summary>
     private bool AreOfSeveralRequests => state.Before?.Before?.Before is not null;
@@ -129,7 +139,8 @@ internal sealed class LargeDeletions(PageStore pages, WorkingState state)
     }
 
     private bool MayPostpone(long deleted) =>
-        deleted >= KeysMin && _pins.Count < OpenMax && state.KeepsRequestStart;
+        (deleted >= KeysMin || (deleted > KeysMin / PartsMax && PostponesSmaller))
+        && _pins.Count < OpenMax && state.KeepsRequestStart;
 
     /// <summary>The number of keys to delete; 0 if there are too few in the whole tree.</summary>
     private long Count(scoped KeyInterval interval) => state.Keys.Root.LiveCount < KeysMin

@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Memory;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
 using Keelson.Store.Tree;
@@ -28,6 +29,7 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
 
     private readonly List<LateRead> _reads = [];
     private readonly List<PagePin> _pins = [];
+    private readonly ReadScope _scope = new(pages);
 
     /// <summary>Adds a read of the current state, and its placeholder to the response.</summary>
     /// <param name="kind">The operation: a range, or a deletion that returns what it deletes.</param>
@@ -59,8 +61,9 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
     /// Replaces the response that has placeholders by the complete one, inside an epoch pin. A response of more than
     /// <paramref name="bytesMax"/> is dropped.
     /// </summary>
-    public void Complete(RequestKind request, ProtoBuffer response, int bytesMax)
+    public void Complete(scoped in EpochPin pin, RequestKind request, ProtoBuffer response, int bytesMax)
     {
+        using ReadScope.OpenRead read = _scope.Begin(pin, state: null);
         byte[] marked = response.Written.ToArray();
         response.Clear();
         response.GiveUpAbove(bytesMax);
@@ -116,7 +119,8 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
 
     private long Measure(LateRead read)
     {
-        new RangeReader(pages, history).Measure(read.View, RangeRequest.Parse(read.Range), out ResponseSize size);
+        var reader = new RangeReader(pages, history, _scope);
+        reader.Measure(read.View, RangeRequest.Parse(read.Range), out ResponseSize size);
         return size.Bytes + ReadOverheadBytesMax;
     }
 
@@ -126,7 +130,7 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
         var range = RangeRequest.Parse(read.Range);
         range.WithoutCount = isDeletion;
         int field = isDeletion ? DeleteRangeApplier.PreviousField : RangeReader.KeyValuesField;
-        var reader = new RangeReader(pages, history, keyValuesField: field) { CountsByChanges = false };
+        var reader = new RangeReader(pages, history, _scope, keyValuesField: field) { CountsByChanges = false };
         reader.Execute(read.View, range, response);
     }
 

@@ -12,6 +12,7 @@ namespace Keelson.Store.Mvcc;
 /// </summary>
 /// <param name="pages">The pages of the trees.</param>
 /// <param name="history">The source of the values.</param>
+/// <param name="scope">Frees what a long range has read.</param>
 /// <param name="counts">
 /// The counts that earlier pages of lists have left. Null for readers within a batch, whose revision is not complete.
 /// </param>
@@ -19,6 +20,7 @@ namespace Keelson.Store.Mvcc;
 internal sealed class RangeReader(
     PageStore pages,
     HistoryStore history,
+    ReadScope scope,
     RemainingCountCache? counts = null,
     int keyValuesField = RangeReader.KeyValuesField)
 {
@@ -27,8 +29,8 @@ internal sealed class RangeReader(
     private const int MoreField = 3;
     private const int CountField = 4;
 
-    private readonly VersionReader _versions = new(pages);
-    private readonly RangeSorter _sorter = new(history);
+    private readonly VersionReader _versions = new(pages, scope);
+    private readonly RangeSorter _sorter = new(history, scope);
     private readonly RangeValueWriter _values = new(history, keyValuesField);
     private readonly KeyValueCollector _collector = new(history);
     private readonly ProtoBuffer _key = new();
@@ -257,39 +259,22 @@ internal sealed class RangeReader(
     }
 
     /// <summary>
-    /// With a sort order or filters, all keys are gathered, filtered and sorted before the limit applies, and the count
-    /// ignores the filters (etcd 3.5, apply: executeRange).
+    /// With a sort order or filters, the keys are filtered and sorted before the limit applies, and the count ignores
+    /// the filters (etcd 3.5, apply: executeRange).
     /// </summary>
     private void WriteSorted(ReadView view, scoped in RangeRequest request, Revision revision, ProtoBuffer output)
     {
-        KeyInterval interval = request.Interval;
-        long count = 0;
-        // Without a sort order, etcd applies the limit before sorting, and reads one key more than requested (etcd 3.5
-        // to 3.8: rangeLimit).
-        bool limitsFirst = request is { SortOrder: SortOrder.None, HasRevisionFilter: false, Limit: > 0 };
-        long gatheredMax = limitsFirst ? Math.Min(request.Limit, int.MaxValue) + 1 : int.MaxValue;
-        _sorter.Clear();
-        if (!interval.IsEmpty)
+        _sorter.Begin(request.SortTarget, request.SortOrder == SortOrder.Descend);
+        long count = request.Interval.IsEmpty ? 0 : Gather(view, request, revision, output);
+        if (request.NeedsSorting && !output.IsOverflown)
         {
-            _versions.Begin(view, interval, revision);
-            while (_versions.MoveNext(interval, out VersionEntry entry))
-            {
-                count++;
-                if (_sorter.Count < gatheredMax && RangeFilter.Passes(request, entry))
-                {
-                    _versions.CopyKey(_sorter.Add(entry, _versions.KeyLength));
-                }
-            }
-        }
-
-        if (request.NeedsSorting)
-        {
-            _sorter.Sort(request.SortTarget, request.SortOrder == SortOrder.Descend);
+            _sorter.Sort();
         }
 
         long limit = request.Limit > 0 ? Math.Min(request.Limit, _sorter.Count) : _sorter.Count;
         for (int index = 0; index < limit && !output.IsOverflown; index++)
         {
+            scope.Step();
             WriteKeyValue(_sorter.KeyAt(index), _sorter.EntryAt(index), request.KeysOnly, output);
         }
 
@@ -297,6 +282,30 @@ internal sealed class RangeReader(
         output.Bool(MoreField, limit < _sorter.Count);
         output.Int64(CountField, count);
         _sorter.Clear();
+    }
+
+    /// <summary>Gives the sorter the keys that may be in the response, and one more. Returns the count of all.</summary>
+    private long Gather(ReadView view, scoped in RangeRequest request, Revision revision, ProtoBuffer output)
+    {
+        KeyInterval interval = request.Interval;
+        // Without a sort order, etcd applies the limit before sorting, and reads one key more than requested (etcd 3.5
+        // to 3.8: rangeLimit).
+        bool limitsFirst = !request.NeedsSorting || request is { SortOrder: SortOrder.None, HasRevisionFilter: false };
+        int needed = request.Limit is > 0 and < int.MaxValue ? (int)request.Limit + 1 : int.MaxValue;
+        long count = 0;
+        _versions.Begin(view, interval, revision);
+        while (!output.IsOverflown && _versions.MoveNext(interval, out VersionEntry entry))
+        {
+            count++;
+            if ((!limitsFirst || _sorter.Count < needed) && RangeFilter.Passes(request, entry))
+            {
+                _versions.CopyKey(_sorter.Add(entry, _versions.KeyLength));
+                _sorter.Prune(needed);
+                output.GiveUpIfAbove(_sorter.Bytes);
+            }
+        }
+
+        return count;
     }
 
     private void WriteCurrent(VersionEntry entry, bool keysOnly, ProtoBuffer output)

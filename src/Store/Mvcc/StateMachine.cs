@@ -1,6 +1,7 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Memory;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
 using Keelson.Store.Tree;
@@ -41,7 +42,7 @@ internal sealed class StateMachine
         LargeDeletions = new LargeDeletions(pages, _state);
         LateReads = new LateReads(pages, _state);
         _deletes = new DeleteRangeApplier(_state, leaseTable, LargeDeletions, LateReads);
-        _txns = new TxnApplier(_state, new TxnReader(pages, history), _puts, _deletes, LateReads);
+        _txns = new TxnApplier(_state, new TxnReader(pages, history, state.Scope), _puts, _deletes, LateReads);
         _leases = new LeaseApplier(_state, leaseTable, _deletes, LargeDeletions);
         _compactions = new CompactApplier(_state);
         _alarms = new AlarmApplier(_state);
@@ -106,6 +107,8 @@ internal sealed class StateMachine
     /// </exception>
     public StoreState Apply(LogIndex index, Term term, ReadOnlySpan<byte> batch, IRequestOutcomes? outcomes)
     {
+        using EpochPin pin = _pages.Epochs.Enter();
+        using ReadScope.OpenRead read = _state.Scope.Begin(pin, state: null);
         if (batch.IsEmpty)
         {
             return Publish(index, term, batch);
@@ -154,6 +157,20 @@ internal sealed class StateMachine
         _state.IsProtected = SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, AuthSettings.Enabled);
         _state.AuthIndex = opened.AppliedIndex;
         return opened with { IsProtected = _state.IsProtected, AuthIndex = _state.AuthIndex };
+    }
+
+    /// <summary>Writes a slice of the large deletions, in a store that has no readers yet.</summary>
+    public StoreState ReplayDeletions(int versionsMax)
+    {
+        using (_pages.Epochs.Enter())
+        {
+            LargeDeletions.Step(versionsMax);
+        }
+
+        StoreState state = PublishPart();
+        LargeDeletions.Release();
+        _pages.Epochs.Collect();
+        return state;
     }
 
     /// <summary>The state to publish after work between batches.</summary>

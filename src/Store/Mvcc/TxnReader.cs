@@ -9,10 +9,10 @@ namespace Keelson.Store.Mvcc;
 /// Evaluates what a transaction reads from the state before it: which branches its compares select, and whether its
 /// ranges are readable. One thread at a time, inside an epoch pin or on the owner's thread.
 /// </summary>
-internal sealed class TxnReader(PageStore pages, HistoryStore history)
+internal sealed class TxnReader(PageStore pages, HistoryStore history, ReadScope scope)
 {
-    private readonly CompareReader _compares = new(pages, history);
-    private readonly RangeReader _ranges = new(pages, history);
+    private readonly CompareReader _compares = new(pages, history, scope);
+    private readonly RangeReader _ranges = new(pages, history, scope);
     private readonly List<bool> _path = [];
 
     /// <summary>

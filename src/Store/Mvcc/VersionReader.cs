@@ -8,12 +8,14 @@ namespace Keelson.Store.Mvcc;
 /// Finds versions in the tree. Readers use it inside an epoch pin on a published root, the owner on its working root.
 /// One thread at a time; allocates nothing after construction.
 /// </summary>
-internal sealed class VersionReader(PageStore pages)
+internal sealed class VersionReader(PageStore pages, ReadScope? scope = null)
 {
     private readonly TreeCursor _cursor = new(pages);
     private ChangeRevision _atMost;
     private EndedLeases? _ended;
+    private bool _isNewest;
     private bool _started;
+    private long _renewals;
 
     /// <summary>The length of the key that <see cref="MoveNext"/> has found.</summary>
     public int KeyLength => _cursor.KeyLength;
@@ -34,6 +36,7 @@ internal sealed class VersionReader(PageStore pages)
     public void Begin(in ReadView view, scoped KeyInterval interval, Revision revision)
     {
         _atMost = ChangeRevision.LastOf(revision);
+        _isNewest = revision == view.Current;
         _ended = view.Ended;
         _cursor.Seek(view.Keys, interval.Start, ChangeRevision.Last);
         _started = false;
@@ -44,13 +47,14 @@ internal sealed class VersionReader(PageStore pages)
     /// </summary>
     public bool MoveNext(scoped KeyInterval interval, out VersionEntry entry)
     {
+        Step();
         if (_started)
         {
             _cursor.NextKey();
         }
 
         _started = true;
-        while (_cursor.Valid && IsInside(interval))
+        for (; _cursor.Valid && IsInside(interval); Step())
         {
             if (_cursor.Revision > _atMost && !_cursor.SeekVersion(_atMost))
             {
@@ -64,7 +68,14 @@ internal sealed class VersionReader(PageStore pages)
                 return true;
             }
 
-            _cursor.NextKey();
+            if (entry.Tombstone && _isNewest)
+            {
+                _cursor.SkipDead();
+            }
+            else
+            {
+                _cursor.NextKey();
+            }
         }
 
         entry = default;
@@ -72,6 +83,16 @@ internal sealed class VersionReader(PageStore pages)
     }
 
     public void CopyKey(Span<byte> destination) => _cursor.CopyKey(destination);
+
+    private void Step()
+    {
+        scope?.Step();
+        if (scope is not null && scope.Renewals != _renewals)
+        {
+            _renewals = scope.Renewals;
+            _cursor.Reload();
+        }
+    }
 
     private bool TryGet(TreeRoot keys, ReadOnlySpan<byte> key, ChangeRevision atMost, out VersionEntry entry)
     {

@@ -33,7 +33,8 @@ internal sealed class WorkingState
         LeaseDeadlines = new EditableTree(pages, state.LeaseDeadlines);
         Settings = new EditableTree(pages, state.Settings);
         Versions = new VersionReader(pages);
-        Ranges = new RangeReader(pages, history);
+        Scope = new ReadScope(pages);
+        Ranges = new RangeReader(pages, history, Scope);
         Cursor = new TreeCursor(pages);
         Detachments = new LateDetachments(this, pages);
         Revision = state.Revision;
@@ -59,6 +60,8 @@ internal sealed class WorkingState
 
     /// <summary>Finds versions in the working trees.</summary>
     public VersionReader Versions { get; }
+
+    public ReadScope Scope { get; }
 
     public RangeReader Ranges { get; }
 

@@ -16,11 +16,14 @@ internal sealed class PagePin : IDisposable
         _batches = batches;
     }
 
-    public void Dispose()
+    public void Dispose() => Release(isShared: true);
+
+    /// <param name="isShared">Whether other readers may have reached the roots only thanks to this pin.</param>
+    public void Release(bool isShared)
     {
         if (Interlocked.Exchange(ref _released, 1) == 0)
         {
-            _pages.Release(_batches);
+            _pages.Release(_batches, isShared);
         }
     }
 }

@@ -23,6 +23,10 @@ internal sealed partial class PageStore
     private List<int> _replacedNow = [];
     private List<int> _replacedBefore = [];
     private long _heldBytes;
+    private long _retiredBytes;
+
+    /// <summary>Roughly the bytes of pages that only the epochs of readers keep in memory. Any thread.</summary>
+    public long RetiredBytes => Volatile.Read(ref _retiredBytes);
 
     /// <summary>
     /// Bytes of replaced pages that pins keep and that cannot be evicted: inner pages, and leaves that were never
@@ -89,7 +93,7 @@ internal sealed partial class PageStore
         }
     }
 
-    internal void Release(IReadOnlyList<long> batches)
+    internal void Release(IReadOnlyList<long> batches, bool isShared)
     {
         lock (_lock)
         {
@@ -99,9 +103,9 @@ internal sealed partial class PageStore
             }
 
             // A reader may have just loaded the pinned root, so its pages pass through the queue again, and those
-            // already queued get a new stamp.
+            // already queued get a new stamp. If the frequent pins of single reads did that, nothing would be freed.
             long stamp = _epochs.Stamp();
-            for (int left = _retiredPages.Count; left > 0; left--)
+            for (int left = isShared ? _retiredPages.Count : 0; left > 0; left--)
             {
                 _retiredPages.Enqueue(_retiredPages.Dequeue() with { Stamp = stamp });
             }
@@ -151,6 +155,7 @@ internal sealed partial class PageStore
             }
         }
 
+        Volatile.Write(ref _retiredBytes, (long)_retiredPages.Count * _options.SplitBytes);
         CloseUnusedLocked(oldest);
     }
 

@@ -9,8 +9,17 @@ internal sealed partial class TreeCursor
     /// <summary>Comes after every version of a key.</summary>
     private static readonly ChangeRevision Oldest = new(long.MinValue, int.MinValue);
 
-    /// <summary>Subtrees created up to this batch are skipped; if null, subtrees with only live entries are.</summary>
-    private long? _unchangedUntil;
+    private SkippedSubtrees _skipped;
+    private long _unchangedUntil;
+
+    private enum SkippedSubtrees
+    {
+        AllLive,
+        AllDead,
+
+        /// <summary>Those created up to the batch <see cref="_unchangedUntil"/>.</summary>
+        Unchanged,
+    }
 
     /// <summary>The leaf of the current entry, and its slot there; valid as long as the pin.</summary>
     public LeafPage Page(out int slot)
@@ -76,6 +85,20 @@ internal sealed partial class TreeCursor
         return Seek(_root, RememberKey(), Oldest);
     }
 
+    /// <summary>Moves forward to a live entry, and reads no leaf that has none; false at the end.</summary>
+    public bool SkipDead()
+    {
+        _skipped = SkippedSubtrees.AllDead;
+        SameKey = false;
+        while (Valid && !Live)
+        {
+            _slot++;
+            Valid = _slot < _count || NextLeafNotSkipped();
+        }
+
+        return Valid;
+    }
+
     /// <summary>
     /// Moves forward to the first entry of this key with a revision of at most <paramref name="atMost"/>. If there is
     /// none, returns false and stands on the first entry of the next key, or at the end (not <see cref="Valid"/>).
@@ -115,7 +138,7 @@ internal sealed partial class TreeCursor
     /// </summary>
     public bool SeekLeafWithDead(TreeRoot root, ReadOnlySpan<byte> key, ChangeRevision revision)
     {
-        _unchangedUntil = null;
+        _skipped = SkippedSubtrees.AllLive;
         if (root.LiveCount == root.EntryCount)
         {
             SameKey = false;
@@ -131,6 +154,7 @@ internal sealed partial class TreeCursor
     /// </summary>
     public bool SeekLeafAfter(long batch, TreeRoot root, ReadOnlySpan<byte> key)
     {
+        _skipped = SkippedSubtrees.Unchanged;
         _unchangedUntil = batch;
         if (!root.IsEmpty && _pages.IsOlder(root.Frame, batch))
         {
@@ -218,7 +242,12 @@ internal sealed partial class TreeCursor
     private bool IsSkipped(nint address, int slot)
     {
         var inner = new InnerPage(PageStore.BytesAt(address));
-        return _unchangedUntil is { } batch ? _pages.IsOlder(inner.Frame(slot), batch) : inner.IsAllLive(slot);
+        return _skipped switch
+        {
+            SkippedSubtrees.AllLive => inner.IsAllLive(slot),
+            SkippedSubtrees.AllDead => inner.Child(slot).LiveCount == 0,
+            _ => _pages.IsOlder(inner.Frame(slot), _unchangedUntil),
+        };
     }
 
     private ReadOnlySpan<byte> RememberKey()

@@ -121,6 +121,20 @@ internal sealed partial class TreeCursor
         return Valid;
     }
 
+    /// <summary>
+    /// Replaces a new seek in a new epoch, if the root's pages are pinned. Only the leaf can have been evicted then.
+    /// </summary>
+    public void Reload()
+    {
+        if (Valid)
+        {
+            int frame = _depth == 0
+                ? _root.Frame
+                : new InnerPage(PageStore.BytesAt(_inner[_depth - 1])).Frame(_slots[_depth - 1]);
+            _leaf = _pages.PageAt(frame);
+        }
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private nint Push(nint address, int slot)
     {

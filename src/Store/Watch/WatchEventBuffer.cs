@@ -11,13 +11,24 @@ internal sealed class WatchEventBuffer
     /// </summary>
     private const int SharedDivisor = 4;
 
+    /// <summary>A longer list is not kept for the next scan.</summary>
+    private const int KeptMarksMax = 1 << 15;
+
     private readonly List<RevisionOffset> _marks = [];
     private byte[] _bytes = [];
     private int _used;
+    private long _lastRevision;
+    private int _lastRevisionOffset;
 
     public int Count => _marks.Count;
 
     public int Bytes => _used;
+
+    /// <summary>The revision after the buffer's events, if it did not fit into memory.</summary>
+    public long? DroppedRevision { get; private set; }
+
+    /// <summary>The bytes that a revision has so far. No later one has been added.</summary>
+    public int BytesOf(long revision) => revision == _lastRevision ? _used - _lastRevisionOffset : 0;
 
     public void Add(long revision, bool isDelete, ReadOnlySpan<byte> keyValue, ReadOnlySpan<byte> previous)
     {
@@ -25,12 +36,28 @@ internal sealed class WatchEventBuffer
         if (_bytes.Length - _used < size)
         {
             // Most scans find one event for a group, so the first allocation has exactly its size.
-            Array.Resize(ref _bytes, Math.Max(_used + size, _bytes.Length * 2));
+            Array.Resize(ref _bytes, (int)Math.Clamp(2L * _bytes.Length, _used + size, Array.MaxLength));
+        }
+
+        if (revision != _lastRevision)
+        {
+            _lastRevision = revision;
+            _lastRevisionOffset = _used;
         }
 
         WatchEventCodec.Write(_bytes.AsSpan(_used, size), isDelete, keyValue, previous);
         _marks.Add(new RevisionOffset(revision, _used));
         _used += size;
+    }
+
+    /// <summary>Frees the events of the last revision.</summary>
+    public void DropLastRevision()
+    {
+        DroppedRevision = _lastRevision;
+        _used = _lastRevisionOffset;
+        Array.Resize(ref _bytes, _used);
+        CollectionsMarshal.SetCount(_marks, Find(_lastRevision));
+        _marks.TrimExcess();
     }
 
     public long Revision(int mark) => _marks[mark].Revision;
@@ -92,8 +119,11 @@ internal sealed class WatchEventBuffer
     public void Clear()
     {
         _marks.Clear();
+        _marks.Capacity = Math.Min(_marks.Capacity, KeptMarksMax);
         _bytes = [];
         _used = 0;
+        _lastRevision = 0;
+        DroppedRevision = null;
     }
 
     private int OffsetOf(int mark) => mark == _marks.Count ? _used : _marks[mark].Offset;

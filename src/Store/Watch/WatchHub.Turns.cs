@@ -21,10 +21,14 @@ namespace Keelson.Store.Watch;
 /// </remarks>
 internal sealed partial class WatchHub
 {
+    /// <summary>A scan begins no further revision once it has this fraction of the memory for large ones.</summary>
+    private const int ScanDivisor = 4;
+
     private readonly List<WatchGroup> _matched = [];
     private readonly List<WatchGroup> _groupsWithEvents = [];
     private readonly List<Watcher> _joined = [];
     private long _scan;
+    private long _scanBytes;
     private long _liveCursorNext = -1;
 
     /// <summary>
@@ -56,7 +60,7 @@ internal sealed partial class WatchHub
         {
             WatchStream stream = turn.Value;
             Unschedule(stream);
-            if (!stream.HasCapacity || stream.Lagging.First is not { } node)
+            if (!stream.TakesEvents || stream.Lagging.First is not { } node)
             {
                 continue;
             }
@@ -86,10 +90,15 @@ internal sealed partial class WatchHub
             return;
         }
 
+        End(watcher, new Revision(_compactRevision), reason: "");
+    }
+
+    private void End(Watcher watcher, Revision watchableFrom, string reason)
+    {
         Leave(watcher);
         ReleaseGroup(watcher);
         watcher.Stream.Watchers.Remove(watcher.Id);
-        Queue(watcher.Stream, new WatchItem.Compacted(watcher.Id, Acknowledged, new Revision(_compactRevision)));
+        Queue(watcher.Stream, new WatchItem.Compacted(watcher.Id, Acknowledged, watchableFrom) { Reason = reason });
     }
 
     private void PromoteFuture()
@@ -116,7 +125,6 @@ internal sealed partial class WatchHub
     {
         try
         {
-            using EpochPin pin = _history.Epochs.Enter();
             bool isPositioned = _liveCursorNext == _next;
             // Reset first: if damaged data ends the loop early, the next call must seek again.
             _liveCursorNext = -1;
@@ -125,14 +133,7 @@ internal sealed partial class WatchHub
                 _liveCursor.Seek(new Revision(_next));
             }
 
-            while (_liveCursor.TryNext(new Revision(upTo), out HistoryFrame frame))
-            {
-                if (Collect(frame, isLive: true))
-                {
-                    upTo = frame.Revision.Main;
-                }
-            }
-
+            upTo = Read(_liveCursor, upTo, isLive: true);
             _liveCursorNext = upTo + 1;
             foreach (WatchGroup group in _groupsWithEvents)
             {
@@ -169,7 +170,8 @@ internal sealed partial class WatchHub
         try
         {
             Join(starter);
-            long readThrough = Read(starter.Next);
+            _cursor.Seek(new Revision(starter.Next));
+            long readThrough = Read(_cursor, _next - 1, isLive: false);
             foreach (Watcher watcher in _joined)
             {
                 bool isReached = watcher.Next <= readThrough;
@@ -204,7 +206,7 @@ internal sealed partial class WatchHub
 
     private void JoinStream(WatchStream stream, long start)
     {
-        if (stream.HasCapacity)
+        if (stream.TakesEvents)
         {
             foreach (Watcher watcher in stream.Lagging)
             {
@@ -226,25 +228,26 @@ internal sealed partial class WatchHub
     /// <summary>
     /// Collects events until the turn's byte limit or an item is full; returns the last complete revision.
     /// </summary>
-    private long Read(long start)
+    private long Read(HistoryCursor cursor, long upTo, bool isLive)
     {
-        using EpochPin pin = _history.Epochs.Enter();
-        _cursor.Seek(new Revision(start));
-        long upTo = _next - 1;
-        long limit = upTo;
         long bytes = 0;
-        while (_cursor.TryNext(new Revision(limit), out HistoryFrame frame))
+        while (true)
         {
-            bool isItemFull = Collect(frame, isLive: false);
+            // One pin for a whole revision would keep every block and page that is read for it.
+            using EpochPin pin = _history.Epochs.Enter();
+            if (!cursor.TryNext(new Revision(upTo), out HistoryFrame frame))
+            {
+                return upTo;
+            }
+
+            bool isItemFull = Collect(frame, isLive);
             bytes += frame.Bytes.Length;
-            if (limit == upTo && (isItemFull || bytes >= _options.TurnBytesMax))
+            if (isItemFull || (!isLive && bytes >= _options.TurnBytesMax))
             {
                 // The turn includes the rest of this revision.
-                limit = frame.Revision.Main;
+                upTo = frame.Revision.Main;
             }
         }
-
-        return limit;
     }
 
     /// <summary>Adds the event to all matching groups; true when one of them has enough for an item.</summary>
@@ -262,8 +265,17 @@ internal sealed partial class WatchHub
         foreach (WatchGroup group in _matched)
         {
             bool isWaiting = isLive ? group.Live.Count > 0 : group.Scan == _scan;
-            if (!isWaiting || !group.Range.Wants(frame.IsTombstone))
+            if (!isWaiting || !group.Range.Wants(frame.IsTombstone) || group.Found.DroppedRevision is not null)
             {
+                continue;
+            }
+
+            int revisionBytes = group.Found.BytesOf(frame.Revision.Main);
+            if (!HasRoom(group, revisionBytes))
+            {
+                group.Found.DropLastRevision();
+                _scanBytes -= revisionBytes;
+                isFull = true;
                 continue;
             }
 
@@ -277,8 +289,14 @@ internal sealed partial class WatchHub
             isFull |= group.Found.Bytes >= _backlog.ItemBytesMax;
         }
 
-        return isFull;
+        return isFull || _scanBytes >= _options.RevisionBytesMax / ScanDivisor;
     }
+
+    /// <summary>When many groups share a huge revision, the starter's goes first, and others get later turns.</summary>
+    private bool HasRoom(WatchGroup group, int revisionBytes) => _backlog.HasRoom(revisionBytes)
+        && (_scanBytes < _options.RevisionBytesMax || revisionBytes <= _options.CrowdedBytesMax || HasStarter(group));
+
+    private bool HasStarter(WatchGroup group) => _joined.Count > 0 && ReferenceEquals(_joined[0].Group, group);
 
     private void AddTo(WatchGroup group, HistoryFrame frame, ReadOnlySpan<byte> previous)
     {
@@ -287,12 +305,14 @@ internal sealed partial class WatchHub
             _groupsWithEvents.Add(group);
         }
 
+        int before = group.Found.Bytes;
         group.Found.Add(frame.Revision.Main, frame.IsTombstone, frame.KeyValue, previous);
+        _scanBytes += group.Found.Bytes - before;
     }
 
     private void PromoteIfCaughtUp(Watcher watcher)
     {
-        if (watcher.Next == _next)
+        if (watcher.Next == _next && watcher.State == WatcherState.Lagging)
         {
             Leave(watcher);
             Enter(watcher);
@@ -311,7 +331,7 @@ internal sealed partial class WatchHub
         {
             Invariant.Require(found.Revision(first) >= watcher.Next);
             watcher.Next = found.Revision(first);
-            if (!watcher.Stream.HasCapacity)
+            if (!watcher.Stream.TakesEvents)
             {
                 return false;
             }
@@ -319,13 +339,34 @@ internal sealed partial class WatchHub
             int end = found.EndOfRun(first, _backlog.ItemBytesMax);
             long last = found.Revision(end - 1);
             Revision header = isLive ? new Revision(Math.Max(last, _acknowledged.Value)) : Acknowledged;
-            var sent = new Revision(end < found.Count ? last : readThrough);
+            var sent = new Revision(end < found.Count || found.DroppedRevision is not null ? last : readThrough);
             QueueRun(watcher, first, end, new WatchItem.Events(watcher.Id, header, sent));
             watcher.Next = last + 1;
             watcher.IsBusy = true;
             first = end;
         }
 
+        return found.DroppedRevision is not { } dropped || TryEnd(watcher, dropped);
+    }
+
+    /// <summary>
+    /// Ends a watch at a revision that did not fit. False if it may fit later: in a turn of its own, or once its client
+    /// has read an earlier large one.
+    /// </summary>
+    private bool TryEnd(Watcher watcher, long dropped)
+    {
+        watcher.Next = dropped;
+        if (!HasStarter(watcher.Group) || !watcher.Stream.TakesEvents)
+        {
+            return false;
+        }
+
+        End(
+            watcher,
+            new Revision(dropped + 1),
+            FormattableString.Invariant($"revision {dropped} has more events than fit into memory ")
+            + FormattableString.Invariant($"(at most {_options.RevisionBytesMax >> 20} MiB): ")
+            + "list the keys again, and delete large ranges in parts");
         return true;
     }
 
@@ -335,15 +376,13 @@ internal sealed partial class WatchHub
     private void QueueRun(Watcher watcher, int first, int end, WatchItem.Events item)
     {
         WatchEventBuffer found = watcher.Group.Found;
+        ReadOnlyMemory<byte> rest = found.Slice(first, end);
         while (first < end)
         {
             int last = watcher.Fragment ? found.EndOfFragment(first, end, _options.FragmentBytesMax) : end;
-            Queue(watcher.Stream, item with
-            {
-                Encoded = found.Slice(first, last),
-                Count = last - first,
-                IsFragment = last < end,
-            });
+            int size = found.SizeOf(first, last);
+            Queue(watcher.Stream, item with { Encoded = rest[..size], Count = last - first, IsFragment = last < end });
+            rest = rest[size..];
             first = last;
         }
     }
@@ -356,5 +395,6 @@ internal sealed partial class WatchHub
         }
 
         _groupsWithEvents.Clear();
+        _scanBytes = 0;
     }
 }

@@ -17,7 +17,8 @@ namespace Keelson.Store.Watch;
 /// <para>
 /// A client that does not read costs the byte limit of its stream and a cursor per watch. Beyond the limit, its watches
 /// lag behind, but they lose nothing. A watch whose next revision was compacted ends with
-/// <see cref="WatchItem.Compacted"/>, even if its stream was full for long.
+/// <see cref="WatchItem.Compacted"/>, even if its stream was full for long. So does one whose next revision exceeds
+/// <see cref="WatchOptions.RevisionBytesMax"/>, since that is the one end from which all clients recover by a new list.
 /// </para>
 /// <para>
 /// A live <see cref="Watcher"/> has everything queued that was published. A lagging one is in the list of its stream,
@@ -222,13 +223,14 @@ internal sealed partial class WatchHub
     public bool TryTake(WatchStreamId id, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out WatchItem? item)
     {
         item = null;
-        if (!_streams.TryGetValue(id, out WatchStream? stream) || !stream.TryTake(out item))
+        if (!_streams.TryGetValue(id, out WatchStream? stream))
         {
             return false;
         }
 
+        bool isTaken = stream.TryTake(out item);
         Schedule(stream);
-        return true;
+        return isTaken;
     }
 
     /// <summary>False while the items queued for the stream reach its byte limit.</summary>
@@ -351,7 +353,7 @@ internal sealed partial class WatchHub
 
     private void Schedule(WatchStream stream)
     {
-        if (stream is { TurnNode: null, HasCapacity: true, Lagging.Count: > 0 } && IsOpen(stream))
+        if (stream is { TurnNode: null, TakesEvents: true, Lagging.Count: > 0 } && IsOpen(stream))
         {
             stream.TurnNode = _turns.AddLast(stream);
         }

@@ -50,9 +50,13 @@ internal abstract record WatchItem(long WatchId, Revision HeaderRevision)
     /// <summary>The watch has received every event up to the header's revision.</summary>
     internal sealed record Progress(long WatchId, Revision HeaderRevision) : WatchItem(WatchId, HeaderRevision);
 
-    /// <summary>The watch needs a revision that was compacted. Nothing follows.</summary>
+    /// <summary>The watch needs a revision that was compacted, or is too large. Nothing follows.</summary>
     internal sealed record Compacted(long WatchId, Revision HeaderRevision, Revision CompactRevision)
-        : WatchItem(WatchId, HeaderRevision);
+        : WatchItem(WatchId, HeaderRevision)
+    {
+        /// <summary>Empty after a compaction.</summary>
+        public string Reason { get; init; } = "";
+    }
 
     /// <summary>Canceled by the client, or by the server with a reason. Nothing follows.</summary>
     internal sealed record Canceled(long WatchId, Revision HeaderRevision, string Reason)

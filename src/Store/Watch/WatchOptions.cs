@@ -2,6 +2,15 @@ namespace Keelson.Store.Watch;
 
 internal sealed record WatchOptions
 {
+    /// <summary>A buffer of this size cannot double again.</summary>
+    public const long RevisionBytesDefault = 1L << 30;
+
+    /// <summary>
+    /// The most bytes of events that a watch gets for one revision. They are queued whole, and one deletion may have
+    /// millions.
+    /// </summary>
+    public long RevisionBytesMax { get; init; } = RevisionBytesDefault;
+
     /// <summary>
     /// A stream with more queued bytes receives no more events, only the last items of watches that end.
     /// </summary>

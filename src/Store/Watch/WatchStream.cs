@@ -5,6 +5,11 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
 {
     private readonly Queue<WatchItem> _items = new();
 
+    /// <summary>The consumer keeps this item until it asks for the next.</summary>
+    private WatchItem? _taken;
+
+    private int _largeItems;
+
     public WatchStreamId Id { get; } = id;
 
     public Dictionary<long, Watcher> Watchers { get; } = [];
@@ -25,6 +30,9 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
 
     public bool HasCapacity => Bytes < backlog.StreamBytesMax;
 
+    /// <summary>Also false while a large revision is being sent, so that a client never holds two.</summary>
+    public bool TakesEvents => HasCapacity && _largeItems == 0;
+
     public bool IsEmpty => _items.Count == 0;
 
     public void Queue(WatchItem item)
@@ -32,11 +40,21 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
         _items.Enqueue(item);
         Bytes += item.Bytes;
         backlog.Bytes += item.Bytes;
+        if (backlog.HoldIfLarge(item))
+        {
+            _largeItems++;
+        }
     }
 
     public bool TryTake([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out WatchItem? item)
     {
+        if (backlog.ReleaseIfLarge(_taken))
+        {
+            _largeItems--;
+        }
+
         bool taken = _items.TryDequeue(out item);
+        _taken = item;
         int bytes = item?.Bytes ?? 0;
         Bytes -= bytes;
         backlog.Bytes -= bytes;
@@ -46,8 +64,9 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
     /// <summary>Discards the remaining items.</summary>
     public void Drop()
     {
-        backlog.Bytes -= Bytes;
-        Bytes = 0;
-        _items.Clear();
+        while (TryTake(out _))
+        {
+            // Taking an item releases the one before it.
+        }
     }
 }

@@ -70,11 +70,9 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         call,
         keys,
         () => Measure(request.Span),
-        () =>
-        {
-            TryRead(call, Parse(call, request.Span), Array.MaxLength, response, out RpcStatus status);
-            return status;
-        });
+        () => TryRead(call, Parse(call, request.Span), gates.ResponseBytesMax, response, out RpcStatus status)
+            ? status
+            : null);
 
     /// <summary>Counts the keys of a list without a limit, since most such lists are short anyway.</summary>
     private long CountKeys(scoped in Store.Requests.RangeRequest range)
@@ -98,14 +96,13 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         return range;
     }
 
-    /// <summary>A response that is too large for a message is refused before any of it is read.</summary>
     private (RpcStatus Status, ResponseSize Size) Measure(ReadOnlySpan<byte> request)
     {
         try
         {
             StoreError error =
                 store.Engine.Readers.Measure(Store.Requests.RangeRequest.Parse(request), out ResponseSize size);
-            return (size.IsTooLarge ? RpcStatus.MessageTooLarge(size.Bytes) : ErrorStatus.Of(error), size);
+            return (ErrorStatus.Of(error), size);
         }
         catch (StoreException exception)
         {
@@ -122,11 +119,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         out RpcStatus status)
     {
         ProtoBuffer body = store.Buffers.Rent();
-        if (bytesMax < Array.MaxLength)
-        {
-            body.GiveUpAbove(bytesMax);
-        }
-
+        body.GiveUpAbove(bytesMax);
         try
         {
             StoreError error = store.Engine.Range(range, body, out Revision current);

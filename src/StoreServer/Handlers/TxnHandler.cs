@@ -63,11 +63,9 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         call,
         RequestedKeyCount.Of(new Store.Requests.TxnRequest(request.Span)),
         () => Measure(ref request),
-        () =>
-        {
-            TryRead(Parse(call, request.Span), Array.MaxLength, response, out RpcStatus status);
-            return status;
-        });
+        () => TryRead(Parse(call, request.Span), gates.ResponseBytesMax, response, out RpcStatus status)
+            ? status
+            : null);
 
     private (RpcStatus Status, ResponseSize Size) Measure(ref ReadOnlyMemory<byte> request)
     {
@@ -76,7 +74,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
             // What was compared to measure the response need not be compared again to write it.
             request = store.Engine.Readers.CompareEarly(request);
             ResponseSize size = store.Engine.Readers.Measure(new Store.Requests.TxnRequest(request.Span));
-            return (size.IsTooLarge ? RpcStatus.MessageTooLarge(size.Bytes) : RpcStatus.OK, size);
+            return (RpcStatus.OK, size);
         }
         catch (StoreException exception)
         {
@@ -92,11 +90,7 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         Store.Requests.TxnRequest txn, int bytesMax, IBufferWriter<byte> response, out RpcStatus status)
     {
         ProtoBuffer body = store.Buffers.Rent();
-        if (bytesMax < Array.MaxLength)
-        {
-            body.GiveUpAbove(bytesMax);
-        }
-
+        body.GiveUpAbove(bytesMax);
         try
         {
             StoreError error = store.Engine.Readers.Txn(txn, body, out Revision current, out int ranges);

@@ -5,6 +5,7 @@ using Keelson.Store.Host.Engine;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Handlers;
 
@@ -12,7 +13,7 @@ namespace Keelson.StoreServer.Handlers;
 /// Serves any number of watches on one stream. As with etcd, a client that closes its sending half continues to
 /// receive. The stream ends with the call, with a malformed request, or with the server.
 /// </summary>
-internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStreamHandler
+internal sealed class WatchHandler(ServedStore store, ReadGates gates, ILogger logger) : IStreamHandler
 {
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
@@ -33,7 +34,12 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStream
             var backpressure = new WatchBackpressure(subscription);
             var permits = new WatchPermits(store.Access, call);
             var receiver = new WatchReceiver(subscription, backpressure, permits);
-            var sender = new WatchSender(store, subscription, backpressure) { Gates = gates, Permits = permits };
+            var sender = new WatchSender(store, subscription, backpressure)
+            {
+                Gates = gates,
+                Permits = permits,
+                Logger = logger,
+            };
             Task<RpcStatus> receiving = receiver.RunAsync(requests, ended.Token);
             Task<RpcStatus> sending = sender.RunAsync(responses, ended.Token);
             Task<RpcStatus> first = await Task.WhenAny(receiving, sending);

@@ -6,8 +6,10 @@ using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Watch;
 using Keelson.StoreServer.Access;
+using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Handlers;
 
@@ -17,6 +19,8 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
     public required ReadGates Gates { get; init; }
 
     public required WatchPermits Permits { get; init; }
+
+    public required ILogger Logger { get; init; }
 
     public async Task<RpcStatus> RunAsync(IMessageWriter responses, CancellationToken cancellationToken)
     {
@@ -92,6 +96,11 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
             response.Write(events.Encoded.Span);
             store.Metrics.EventsSent(events.Count);
         }
+        else if (item is WatchItem.Compacted { Reason: not "" } tooLarge)
+        {
+            // etcd's Go client shows no reason beside a compact revision (client/v3, watch.go: WatchResponse.Err).
+            Logger.WatchOverflowed(tooLarge.Reason);
+        }
     }
 
     /// <summary>Everything but the events (etcd 3.5, v3rpc/watch.go).</summary>
@@ -110,6 +119,7 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
                 Header = store.Header(default),
                 Canceled = true,
                 CompactRevision = compacted.CompactRevision.Value,
+                CancelReason = compacted.Reason,
             },
             WatchItem.Canceled canceled => head with { Canceled = true, CancelReason = canceled.Reason },
             _ => throw new UnreachableException(),

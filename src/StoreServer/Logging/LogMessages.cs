@@ -269,4 +269,7 @@ internal static partial class LogMessages
 
     [LoggerMessage(92, LogLevel.Warning, "this member's disk is nearly full: free space on it")]
     public static partial void DiskIsLow(this ILogger logger, string directory, long bytesBeyondReserve);
+
+    [LoggerMessage(140, LogLevel.Warning, "ended a watch as compacted")]
+    public static partial void WatchOverflowed(this ILogger logger, string reason);
 }

@@ -12,9 +12,9 @@ internal sealed class AdmittedReads(ReadGates gates)
 {
     /// <param name="keys">How many keys the read visits, as far as is known.</param>
     /// <param name="measure">The size of the response, or why there will be none.</param>
-    /// <param name="read">Writes the response.</param>
+    /// <param name="read">Writes the response; null if that exceeds <see cref="ReadGates.ResponseBytesMax"/>.</param>
     public async ValueTask<RpcStatus> ReadAsync(
-        RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure, Func<RpcStatus> read)
+        RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure, Func<RpcStatus?> read)
     {
         // Not on the thread of the connection, whose other calls would wait.
         await Task.Yield();
@@ -26,12 +26,17 @@ internal sealed class AdmittedReads(ReadGates gates)
             return status;
         }
 
+        if (size.IsExact && size.Bytes > gates.ResponseBytesMax)
+        {
+            return gates.TooLarge(size.Bytes);
+        }
+
         using IDisposable? memory = await gates.EnterWideAsync(size, call.CancellationToken);
         using IDisposable? turn = memory is null
             ? null
             : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
-        return turn is null ? EtcdErrors.TooManyRequests : read();
+        return turn is null ? EtcdErrors.TooManyRequests : read() ?? gates.TooLarge(gates.ResponseBytesMax + 1L);
     }
 
     private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(

@@ -57,6 +57,7 @@ internal sealed class LargerThanMemoryTests
         await CheckReadsAsync(store);
         await WriteAsync(store, 10);
         await CheckWatchAsync(store, _compacted);
+        await AskForTooMuchAsync(store);
         Assert.Multiple(() =>
         {
             Assert.That(limit.KillsCount, Is.Zero);
@@ -66,6 +67,22 @@ internal sealed class LargerThanMemoryTests
             $"{_revision * WideKeys.GroupKeys * (long)WideKeys.ValueBytes >> 20} MiB of values under "
             + $"{limit.Bytes >> 20} MiB (enforced: {limit.IsEnforced}): {store.AnonymousBytesMax >> 20} MiB at most");
         await store.StopAsync();
+
+        (string program, string[] arguments) = limit.Wrap([.. KeelsonProcess.Program, "store", "verify", _directory]);
+        using var verify = KeelsonProcess.StartWrapped(program, arguments);
+        Assert.That(await verify.WaitForExitAsync(), Is.Zero, verify.Text);
+    }
+
+    private async Task AskForTooMuchAsync(LimitedStore store)
+    {
+        var all = new RangeCommand(KeyBounds.All) { SortOrder = RangeRequest.Types.SortOrder.Descend };
+        Assert.That((await store.Client.RangeAsync(all, default)).Status.Message, Does.Contain("in pages"), store.Text);
+
+        await store.Client.DeleteRangeAsync(new DeleteRangeCommand(KeyBounds.All), default);
+        var deletion = new WatchCommand(KeyBounds.All) { Start = new Revision(++_revision), ReturnPrevious = true };
+        WatchReply last = await store.Client.WatchAsync(deletion, default)
+            .FirstAsync(static reply => reply.End is not null || reply.Events.Count > 0);
+        Assert.That(last.CompactRevision.Value, Is.EqualTo(_revision + 1), store.Text);
     }
 
     private async Task WriteAsync(LimitedStore store, int groups)

@@ -149,6 +149,25 @@ public sealed class SpillTests : IDisposable
     }
 
     [Test]
+    public void SmallDeletions_InOneBatch_TakeBoundedMemory()
+    {
+        const int leases = 10;
+        const int keysEach = 50;
+        Start(Small);
+        _store.Execute(Enumerable.Range(2, leases).Select(static lease => new Model.Operation.LeaseGrant(lease, 1000)));
+        for (int leaf = 0; leaf < leases * keysEach; leaf++)
+        {
+            _store.Execute(new Model.Operation.Put(KeyOf(20 * leaf), "") { Lease = 2 + (leaf % leases) });
+        }
+
+        _store.Stop();
+        Start(Small);
+        _store.Execute(Enumerable.Range(2, leases).Select(static lease => new Model.Operation.LeaseRevoke(lease)));
+        SaveAndVerify(Keys - (leases * keysEach));
+        Assert.That(_peakBytes, Is.LessThan(3 * MemoryBytesMax));
+    }
+
+    [Test]
     public void Deletion_OnAFullDisk_EndsInMemory([Values] bool isReplayed, [Values] bool isSudden)
     {
         Start(Small);

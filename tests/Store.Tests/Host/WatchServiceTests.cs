@@ -31,7 +31,6 @@ public sealed class WatchServiceTests : IDisposable
             at => new WatchHub(
                 _engine.History, new NoPreviousValues(), options, at.Revision, new Revision(at.CompactRevision)),
             state,
-            _epochs,
             new ManualClock(),
             TimeSpan.FromMinutes(1));
         _service.RunOn(_loop, EngineThreads.Instance);

@@ -34,10 +34,11 @@ internal sealed class DirectEngine : IDisposable
         History = history;
         _machine = machine;
         State = state;
-        _ranges = new RangeReader(_pages, History, new RemainingCountCache());
-        _txns = new TxnReader(_pages, History);
+        var scope = new ReadScope(pages);
+        _ranges = new RangeReader(_pages, History, scope, new RemainingCountCache());
+        _txns = new TxnReader(_pages, History, scope);
         _leases = new LeaseReader(_pages);
-        _compares = new EarlyCompares(_pages, History) { KeysMin = 2 };
+        _compares = new EarlyCompares(_pages, History, scope) { KeysMin = 2 };
     }
 
     /// <summary>Called with the index and payload of each batch before it is applied, as a log would be.</summary>
@@ -96,10 +97,10 @@ internal sealed class DirectEngine : IDisposable
         _batch.Finish(time);
         var entry = new LogIndex(State.AppliedIndex.Value + 1);
         Log(entry, _batch.Payload.ToArray());
-        using (_pages.Epochs.Enter())
+        using (EpochPin pin = _pages.Epochs.Enter())
         {
             State = _machine.Apply(entry, new Term(1), _batch.Payload, answered ? outcomes : null);
-            outcomes.CompleteLate();
+            outcomes.CompleteLate(pin);
         }
 
         _pages.Epochs.Collect();
@@ -272,12 +273,12 @@ internal sealed class DirectEngine : IDisposable
             _decided.Add((error, revision, late));
 
         /// <summary>Reads what responses still lack.</summary>
-        public void CompleteLate()
+        public void CompleteLate(in EpochPin pin)
         {
             for (int index = 0; index < _decided.Count; index++)
             {
                 (Model.Operation operation, ProtoBuffer response) = _expected[index];
-                _decided[index].Late?.Complete(ModelRequests.KindOf(operation), response, Array.MaxLength);
+                _decided[index].Late?.Complete(pin, ModelRequests.KindOf(operation), response, Array.MaxLength);
                 _decided[index].Late?.Release();
             }
         }

@@ -5,6 +5,7 @@ using Keelson.Simulation.Disk;
 using Keelson.Store.History;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Tests.History;
+using Keelson.Store.Tree;
 
 namespace Keelson.Store.Tests.Mvcc;
 
@@ -27,7 +28,9 @@ public sealed class RangeSorterTests
         using var epochs = new EpochGate();
         using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, HistoryHost.Decode(host.Newer));
         using EpochPin pin = epochs.Enter();
-        var sorter = new RangeSorter(history);
+        using var pages = new PageStore(new PageStoreOptions(), epochs, disk);
+        var sorter = new RangeSorter(history, new ReadScope(pages));
+        sorter.Begin(Keelson.Store.Requests.SortTarget.Value, isDescending: false);
         foreach (HistoryChange change in changes)
         {
             sorter.Add(new VersionEntry(change.Revision, 0, 1, default, 0, Tombstone: false), 1)[0] = 1;
@@ -36,8 +39,6 @@ public sealed class RangeSorterTests
         disk.Faults = static call => call.Kind == DiskCallKind.Read
             ? new DiskFault(DiskFaultKind.ErrorBefore)
             : DiskFault.None;
-        Assert.That(
-            () => sorter.Sort(Keelson.Store.Requests.SortTarget.Value, descending: false),
-            Throws.InstanceOf<DiskException>());
+        Assert.That(sorter.Sort, Throws.InstanceOf<DiskException>());
     }
 }

@@ -308,7 +308,7 @@ public sealed class StateMachineTests : IRequestOutcomes, IDisposable
         var request = new ProtoBuffer();
         RequestEncoder.Range(request, query);
         var response = new ProtoBuffer();
-        var reader = new RangeReader(_pages, _history);
+        var reader = new RangeReader(_pages, _history, new ReadScope(_pages));
         using EpochPin pin = _epochs.Enter();
         StoreError error = reader.Execute(
             ReadView.Of(_state), RangeRequest.Parse(request.Written), response);

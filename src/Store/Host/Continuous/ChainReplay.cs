@@ -105,6 +105,7 @@ internal sealed class ChainReplay : IDisposable
             LastRevision = _goal.AtRevision?.Value ?? long.MaxValue,
         };
         _machine = new StateMachine(_parts.Pages, _parts.History, working);
+        _machine.LargeDeletions.KeysMin = _parts.Tuning.LargeRequestKeys;
         _load = new BulkLoad(_parts, working);
         using (_parts.Epochs.Enter())
         {
@@ -133,11 +134,8 @@ internal sealed class ChainReplay : IDisposable
             return $"entry {record.Index} after entry {State.AppliedIndex}";
         }
 
-        using (_parts.Epochs.Enter())
-        {
-            State = _machine!.Apply(record.Index, record.Term, record.Batch, outcomes: null);
-        }
-
+        State = _machine!.Apply(record.Index, record.Term, record.Batch, outcomes: null);
+        WriteDeletions(_machine);
         _load!.End(State);
         Time = record.Time > _goal.AtTime ? _goal.AtTime.Value : record.Time;
         // The revision may lie within this batch, whose hash is then not reached.
@@ -145,5 +143,21 @@ internal sealed class ChainReplay : IDisposable
         return _hasEnded || record.Hash == 0 || record.Hash == State.ChainHash
             ? null
             : $"an entry {record.Index} that leads to another state than it did in its store";
+    }
+
+    private void WriteDeletions(StateMachine machine)
+    {
+        long dueBytes = Math.Min(_parts.LeafBytesDue, _parts.Tuning.CheckpointBytes);
+        long savedBytes = machine.LargeDeletions.WrittenBytes;
+        while (State.Before is not null)
+        {
+            State = machine.ReplayDeletions(_parts.Tuning.DeletionStepVersions);
+            if (machine.LargeDeletions.WrittenBytes - savedBytes >= dueBytes)
+            {
+                savedBytes = machine.LargeDeletions.WrittenBytes;
+                // No root is written, so half a deletion is a portion like any other.
+                _load!.Save(State with { Before = null });
+            }
+        }
     }
 }

@@ -106,7 +106,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         };
         _commitThread = _threads.CreateLoop("keelson commit", _commit.Step, Fail);
         segments.Connect(WakeMaintenance, _commitThread.Wake);
-        Watches = new WatchService(CreateWatchHub, parts.State, parts.Epochs, clock, options.WatchProgressInterval);
+        Watches = new WatchService(CreateWatchHub, parts.State, clock, options.WatchProgressInterval);
         _watchThread = _threads.CreateLoop("keelson watch", Watches.Step, Fail);
         Watches.RunOn(_watchThread, _threads);
         _maintenance = CreateMaintenance(segments, clock);
@@ -429,6 +429,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         {
             FragmentBytesMax = _options.RequestBytesMax + FragmentSlackBytes,
             BacklogBytesMax = _options.WatchBacklogBytesMax,
+            RevisionBytesMax = _options.WatchRevisionBytesMax,
         },
         state.Revision,
         new Revision(state.CompactRevision));

@@ -1,5 +1,4 @@
 using Keelson.Base.Identity;
-using Keelson.Base.Memory;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Mvcc;
@@ -18,7 +17,6 @@ internal sealed class WatchService
 
     private readonly Lock _lock = new();
     private readonly Func<StoreState, WatchHub> _createHub;
-    private readonly EpochGate _epochs;
     private readonly IClock _clock;
     private readonly long _progressMilliseconds;
     private readonly Dictionary<WatchStreamId, WatchSubscription> _subscriptions = [];
@@ -37,19 +35,16 @@ internal sealed class WatchService
     private volatile bool _isSuspended;
 
     /// <param name="createHub">Creates a hub that starts at a given state.</param>
-    /// <param name="epochs">Where history readers announce themselves.</param>
     /// <param name="clock">For the progress interval.</param>
     /// <param name="progressInterval">How often idle watches that asked for progress notifications get one.</param>
     public WatchService(
         Func<StoreState, WatchHub> createHub,
         StoreState state,
-        EpochGate epochs,
         IClock clock,
         TimeSpan progressInterval)
     {
         _createHub = createHub;
         _latest = state;
-        _epochs = epochs;
         _clock = clock;
         _progressMilliseconds = progressInterval.Ticks / TimeSpan.TicksPerMillisecond;
         _nextProgressMilliseconds = clock.MonotonicMilliseconds + _progressMilliseconds;
@@ -158,7 +153,6 @@ internal sealed class WatchService
         lock (_lock)
         {
             PublishLatest(hub);
-            using EpochPin pin = _epochs.Enter();
             more = Advance(hub);
             NotifyProgress(hub);
             SignalReady(hub, isInStep: true);
@@ -170,7 +164,6 @@ internal sealed class WatchService
 
     private void PublishLatest(WatchHub hub)
     {
-        using EpochPin pin = _epochs.Enter();
         StoreState state = Volatile.Read(ref _latest);
         StoreState whole = state.Whole;
         hub.Publish(whole.Revision, new Revision(whole.CompactRevision));
@@ -190,7 +183,6 @@ internal sealed class WatchService
 
             // A watch without a start revision begins after all acknowledged writes, even if this thread lags behind.
             PublishLatest(hub);
-            using EpochPin pin = _epochs.Enter();
             result = call(hub);
             SignalReady(hub, isInStep: false);
         }

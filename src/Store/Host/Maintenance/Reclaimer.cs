@@ -44,6 +44,7 @@ internal sealed class Reclaimer
     private HistoryReclaim? _replaced;
     private int _rootsSinceReplaced;
     private long _lookups;
+    private long? _copiedMark;
 
     /// <param name="reserve">Whether the disk has space for a copy.</param>
     /// <param name="betweenPieces">Called between pieces, for work that must not wait for a whole pass.</param>
@@ -88,7 +89,7 @@ internal sealed class Reclaimer
         }
     }
 
-    /// <summary>Copies the next slice, if a pass has begun. Returns false if more slices are left.</summary>
+    /// <summary>Copies the next slice, if a pass has begun. Returns false while the pass is not complete.</summary>
     /// <param name="hasReplaced">Whether segments were replaced; the next checkpoint makes that durable.</param>
     public bool TryFinishPass(IClock clock, out bool hasReplaced)
     {
@@ -100,7 +101,7 @@ internal sealed class Reclaimer
 
         try
         {
-            if (!CopySlice(pass, clock))
+            if (_copiedMark is null && !CopySlice(pass, clock))
             {
                 return false;
             }
@@ -114,8 +115,15 @@ internal sealed class Reclaimer
             return true;
         }
 
+        // Readers of older states may still need frames that the newest state does not, so they must finish first.
+        _copiedMark ??= _parts.Epochs.Mark();
+        if (!_parts.Epochs.HasPassed(_copiedMark.Value))
+        {
+            return false;
+        }
+
+        _copiedMark = null;
         _copying = null;
-        WaitForOlderReaders();
         pass.Complete();
         _replaced = pass;
         _rootsSinceReplaced = 0;
@@ -146,15 +154,6 @@ internal sealed class Reclaimer
 
         _files.Sync();
         return !hasMore;
-    }
-
-    /// <summary>
-    /// Readers of older states may still need frames that the newest state does not, so they must finish first.
-    /// </summary>
-    private void WaitForOlderReaders()
-    {
-        long stamp = _parts.Epochs.Stamp();
-        SpinWait.SpinUntil(() => _parts.Epochs.Advance() > stamp);
     }
 
     /// <summary>Whether further checkpoints free the files that the last pass replaced.</summary>

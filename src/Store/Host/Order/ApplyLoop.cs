@@ -258,7 +258,6 @@ internal sealed class ApplyLoop
 
     private StoreState Decide(Batch batch)
     {
-        using EpochPin pin = _epochs.Enter();
         batch.BeginApply();
         return _machine.Apply(batch.Index, batch.Term, batch.Payload, batch);
     }

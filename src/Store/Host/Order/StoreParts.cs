@@ -267,7 +267,7 @@ internal sealed class StoreParts : IDisposable
                 MakeRoom(trySpill);
                 while (State.Before is not null)
                 {
-                    WriteDeletions();
+                    State = Machine.ReplayDeletions(Tuning.DeletionStepVersions);
                     MakeRoom(trySpill);
                 }
             }
@@ -288,11 +288,7 @@ internal sealed class StoreParts : IDisposable
             throw Gap($"entry {State.AppliedIndex.Value + 1}, the first that no whole root has applied", entry.Index);
         }
 
-        using (Epochs.Enter())
-        {
-            State = Machine.Apply(entry.Index, entry.Term, entry.Payload, outcomes: null);
-        }
-
+        State = Machine.Apply(entry.Index, entry.Term, entry.Payload, outcomes: null);
         Epochs.Collect();
     }
 
@@ -312,18 +308,6 @@ internal sealed class StoreParts : IDisposable
         }
 
         _spilledBytes = changed;
-    }
-
-    private void WriteDeletions()
-    {
-        using (Epochs.Enter())
-        {
-            Machine.LargeDeletions.Step(Tuning.DeletionStepVersions);
-        }
-
-        State = Machine.PublishPart();
-        Machine.LargeDeletions.Release();
-        Epochs.Collect();
     }
 
     private static StoreDamageException Gap(string expected, LogIndex found) =>

@@ -84,7 +84,7 @@ internal sealed class LateResponder(
         if (!proposal.IsAbandoned && proposal.Response is { } response)
         {
             using EpochPin pin = readers.Enter();
-            reply.Late.Complete(proposal.Operation, response, bytesMax);
+            reply.Late.Complete(pin, proposal.Operation, response, bytesMax);
             StoreError error = response.IsOverflown ? StoreError.AnswerTooLarge : proposal.Outcome.Error;
             proposal.Outcome = proposal.Outcome with { Error = error };
         }

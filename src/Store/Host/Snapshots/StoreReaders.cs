@@ -63,9 +63,13 @@ internal sealed class StoreReaders(
         ReadTools tools = Rent();
         StoreState state = published();
         current = state.Revision;
-        StoreError error = state.Admits(request.Permit)
-            ? tools.Ranges.Execute(ReadView.Of(state), request, response)
-            : StoreError.ConditionFailed;
+        StoreError error = StoreError.ConditionFailed;
+        if (state.Admits(request.Permit))
+        {
+            using ReadScope.OpenRead read = tools.Scope.Begin(pin, state);
+            error = tools.Ranges.Execute(ReadView.Of(state), request, response);
+        }
+
         Return(tools);
         return error;
     }
@@ -90,7 +94,12 @@ internal sealed class StoreReaders(
         ReadTools tools = Rent();
         StoreState state = published();
         current = state.Revision;
-        StoreError error = tools.Ranges.Collect(ReadView.Of(state), request, results, response);
+        StoreError error;
+        using (tools.Scope.Begin(pin, state))
+        {
+            error = tools.Ranges.Collect(ReadView.Of(state), request, results, response);
+        }
+
         Return(tools);
         return error;
     }
@@ -100,7 +109,13 @@ internal sealed class StoreReaders(
     {
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
-        StoreError error = tools.Ranges.Measure(ReadView.Of(published()), request, out size);
+        StoreState state = published();
+        StoreError error;
+        using (tools.Scope.Begin(pin, state))
+        {
+            error = tools.Ranges.Measure(ReadView.Of(state), request, out size);
+        }
+
         Return(tools);
         return error;
     }
@@ -110,7 +125,13 @@ internal sealed class StoreReaders(
     {
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
-        ResponseSize size = tools.ResponseSizes.Of(ReadView.Of(published()), request);
+        StoreState state = published();
+        ResponseSize size;
+        using (tools.Scope.Begin(pin, state))
+        {
+            size = tools.ResponseSizes.Of(ReadView.Of(state), request);
+        }
+
         Return(tools);
         return size;
     }
@@ -122,7 +143,13 @@ internal sealed class StoreReaders(
     {
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
-        ResponseSize size = tools.ResponseSizes.Of(ReadView.Of(published()), request);
+        StoreState state = published();
+        ResponseSize size;
+        using (tools.Scope.Begin(pin, state))
+        {
+            size = tools.ResponseSizes.Of(ReadView.Of(state), request);
+        }
+
         Return(tools);
         return size;
     }
@@ -147,7 +174,12 @@ internal sealed class StoreReaders(
         using EpochPin pin = Enter();
         ReadTools tools = Rent();
         var copy = new ProtoBuffer();
-        tools.Compares.Copy(ReadView.Of(published()), new TxnRequest(txn), isCopy, copy);
+        StoreState state = published();
+        using (tools.Scope.Begin(pin, state))
+        {
+            tools.Compares.Copy(ReadView.Of(state), new TxnRequest(txn), isCopy, copy);
+        }
+
         Return(tools);
         byte[] request = copy.Written.ToArray();
         copy.Release();
@@ -163,9 +195,13 @@ internal sealed class StoreReaders(
         ReadTools tools = Rent();
         StoreState state = published();
         current = state.Revision;
-        StoreError error = state.Admits(request.Permit)
-            ? tools.Txns.Execute(ReadView.Of(state), request, response)
-            : StoreError.ConditionFailed;
+        StoreError error = StoreError.ConditionFailed;
+        if (state.Admits(request.Permit))
+        {
+            using ReadScope.OpenRead read = tools.Scope.Begin(pin, state);
+            error = tools.Txns.Execute(ReadView.Of(state), request, response);
+        }
+
         ranges = tools.Txns.Ranges;
         Return(tools);
         return error;
@@ -294,14 +330,17 @@ internal sealed class StoreReaders(
     {
         public ReadTools(PageStore pages, HistoryStore history, RemainingCountCache counts, int comparedKeysMin)
         {
-            Ranges = new RangeReader(pages, history, counts);
-            Txns = new TxnReader(pages, history);
+            Scope = new ReadScope(pages);
+            Ranges = new RangeReader(pages, history, Scope, counts);
+            Txns = new TxnReader(pages, history, Scope);
             ResponseSizes = new ResponseSizeEstimator(Txns, Ranges);
-            Compares = new EarlyCompares(pages, history) { KeysMin = comparedKeysMin };
+            Compares = new EarlyCompares(pages, history, Scope) { KeysMin = comparedKeysMin };
             Leases = new LeaseReader(pages);
             Cursor = new TreeCursor(pages);
             Versions = new VersionReader(pages);
         }
+
+        public ReadScope Scope { get; }
 
         public RangeReader Ranges { get; }
 

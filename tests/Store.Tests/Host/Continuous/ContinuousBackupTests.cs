@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using Keelson.Base.Identity;
+using Keelson.Simulation;
+using Keelson.Simulation.Disk;
 using Keelson.Store.Host.Continuous;
 
 namespace Keelson.Store.Tests.Host.Continuous;
@@ -38,6 +40,43 @@ public sealed class ContinuousBackupTests : IDisposable
 
         Assert.That(Files("*").Select(File.ReadAllText), Has.None.Contain("secret"));
         Assert.That(await RefusalOfAsync(new() { AtRevision = new Revision(202) }), Does.Contain("revisions 1 to 201"));
+    }
+
+    [Test]
+    public async Task Restore_OfALargeDeletion_SavesItInPortions([Values] bool isLease)
+    {
+        await using (var filling = KeyValueStore.Open(Path.Combine(_root, "data")))
+        {
+            LeaseGrant lease = await filling.GrantLeaseAsync(TimeSpan.FromHours(1));
+            await Task.WhenAll(Enumerable.Range(0, 4000).Select(key =>
+                filling.PutAsync($"k{key}", "", new PutOptions { Lease = key % 2 == 0 ? lease.Id : default }).AsTask()));
+        }
+
+        await using KeyValueStore store = await OpenAsync();
+        var tuning = new EngineTuning { LargeRequestKeys = 100, DeletionStepVersions = 50, CheckpointBytes = 8 << 10 };
+        int CountSyncs()
+        {
+            int syncs = 0;
+            var disk = new SimulatedDisk(new SeededRandom(1));
+            disk.Faults = call =>
+            {
+                syncs += call.Kind == DiskCallKind.Sync ? 1 : 0;
+                return DiskFault.None;
+            };
+            new MomentRestore(BackupLocation.OfFolder(Folder), new() { Tuning = tuning }, default)
+                .Replay(disk, PieceCipher.Of(KeyFile)).Replay.Dispose();
+            return syncs;
+        }
+
+        int before = CountSyncs();
+        await (isLease
+            ? store.RevokeLeaseAsync(store.ListLeases()[0]).AsTask()
+            : (Task)store.DeleteAsync(KeyRange.All).AsTask());
+        await ShippedAsync(store);
+
+        Assert.That(CountSyncs(), Is.GreaterThan(before + 20));
+        await using KeyValueStore restored = await RestoreAsync(new() { Tuning = tuning });
+        Assert.That(await restored.HashAsync(), Is.EqualTo(await store.HashAsync()));
     }
 
     [Test]
