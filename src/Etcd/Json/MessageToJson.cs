@@ -12,6 +12,9 @@ namespace Keelson.Etcd.Json;
 /// </summary>
 public static class MessageToJson
 {
+    /// <summary>The encoded bytes between two flushes.</summary>
+    internal const int PartBytes = 128 << 10;
+
     public static void Write(ReadOnlySpan<byte> message, MessageSchema schema, Utf8JsonWriter json)
     {
         json.WriteStartObject();
@@ -25,28 +28,73 @@ public static class MessageToJson
                 continue;
             }
 
-            if (list != 0 && list != field.Number)
-            {
-                json.WriteEndArray();
-                list = 0;
-            }
-
-            if (field.IsRepeated && list == 0)
-            {
-                json.WriteStartArray(field.Name);
-                list = field.Number;
-            }
-
+            SwitchList(ref list, field, json);
             WriteField(ref reader, field, json);
         }
 
-        if (list != 0)
-        {
-            json.WriteEndArray();
-        }
-
+        SwitchList(ref list, next: null, json);
         json.WriteEndObject();
         Invariant.Require(!reader.Malformed);
+    }
+
+    /// <summary>Like <see cref="Write"/>, for a message whose JSON should not be in memory all at once.</summary>
+    internal static async ValueTask WriteInPartsAsync(
+        ReadOnlyMemory<byte> message, MessageSchema schema, Utf8JsonWriter json, Func<ValueTask> flush)
+    {
+        json.WriteStartObject();
+        int list = 0;
+        int flushedAt = message.Length;
+        while (!message.IsEmpty)
+        {
+            var reader = new ProtoReader(message.Span);
+            Invariant.Require(reader.Next());
+            ProtoReader value = reader;
+            reader.Skip();
+            Invariant.Require(!reader.Malformed);
+            ReadOnlyMemory<byte> encoded = message[..reader.Position];
+            message = message[reader.Position..];
+            if (schema.Find(value.Field) is not { } field)
+            {
+                continue;
+            }
+
+            SwitchList(ref list, field, json);
+            if (field.Type == FieldType.Message && encoded.Length > PartBytes)
+            {
+                WriteName(field, json);
+                ReadOnlyMemory<byte> inner = encoded[^value.ReadBytes().Length..];
+                await WriteInPartsAsync(inner, field.Message!, json, flush);
+            }
+            else
+            {
+                WriteField(ref value, field, json);
+            }
+
+            if (flushedAt - message.Length > PartBytes)
+            {
+                flushedAt = message.Length;
+                await flush();
+            }
+        }
+
+        SwitchList(ref list, next: null, json);
+        json.WriteEndObject();
+    }
+
+    /// <param name="list">The number of the field whose array is open; 0 for none.</param>
+    private static void SwitchList(ref int list, MessageField? next, Utf8JsonWriter json)
+    {
+        if (list != 0 && list != next?.Number)
+        {
+            json.WriteEndArray();
+            list = 0;
+        }
+
+        if (next is { IsRepeated: true } && list == 0)
+        {
+            json.WriteStartArray(next.Name);
+            list = next.Number;
+        }
     }
 
     private static void WriteField(ref ProtoReader reader, MessageField field, Utf8JsonWriter json)

@@ -284,7 +284,7 @@ internal sealed class RangeReader(
         _sorter.Clear();
     }
 
-    /// <summary>Gives the sorter the keys that may be in the response, and one more. Returns the count of all.</summary>
+    /// <summary>Gives the sorter the keys that may be in the response, and one more. Counts all keys.</summary>
     private long Gather(ReadView view, scoped in RangeRequest request, Revision revision, ProtoBuffer output)
     {
         KeyInterval interval = request.Interval;

@@ -4,6 +4,8 @@ using Keelson.Base.Codec;
 using Keelson.Etcd.Json;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
+using Keelson.Rpc.Server.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.StoreServer.Gateway;
@@ -92,7 +94,11 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
             ReadOnlyMemory<byte> request = await requests.ReadAsync() ?? default;
             return requests.Error.IsOK ? await target.Handler.HandleAsync(call, request, response) : requests.Error;
         });
-        if (status.IsOK)
+        if (status.IsOK && response.Length > MessageToJson.PartBytes)
+        {
+            await WriteInPartsAsync(context, response.WrittenMemory, target.Schema.Response);
+        }
+        else if (status.IsOK)
         {
             await WriteAsync(context, json => MessageToJson.Write(response.Written, target.Schema.Response, json));
         }
@@ -159,6 +165,34 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         }
 
         return WriteAsync(context, json => GatewayErrors.Write(status, json));
+    }
+
+    /// <summary>JSON has several times the size for which a response was admitted.</summary>
+    private static async Task WriteInPartsAsync(HttpContext context, ReadOnlyMemory<byte> message, MessageSchema schema)
+    {
+        context.Response.ContentType = GatewayErrors.ContentType;
+        await using var json = new Utf8JsonWriter(context.Response.BodyWriter, GatewayErrors.Json);
+        var memory = context.Features.Get<IMemoryPoolFeature>() as ConnectionMemory;
+        memory?.Hold(message.Length);
+        try
+        {
+            await MessageToJson.WriteInPartsAsync(message, schema, json, FlushAsync);
+            await FlushAsync();
+        }
+        catch (Exception exception) when (exception is IOException or OperationCanceledException)
+        {
+            // The client has left. The call is counted all the same.
+        }
+        finally
+        {
+            memory?.Free(message.Length);
+        }
+
+        async ValueTask FlushAsync()
+        {
+            await json.FlushAsync(context.RequestAborted);
+            await context.Response.BodyWriter.FlushAsync(context.RequestAborted);
+        }
     }
 
     private static async Task WriteAsync(HttpContext context, Action<Utf8JsonWriter> write)

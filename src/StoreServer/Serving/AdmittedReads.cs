@@ -28,7 +28,7 @@ internal sealed class AdmittedReads(ReadGates gates)
 
         if (size.IsExact && size.Bytes > gates.ResponseBytesMax)
         {
-            return gates.TooLarge(size.Bytes);
+            return size.IsTooLarge ? RpcStatus.MessageTooLarge(size.Bytes) : TooLarge();
         }
 
         using IDisposable? memory = await gates.EnterWideAsync(size, call.CancellationToken);
@@ -36,8 +36,27 @@ internal sealed class AdmittedReads(ReadGates gates)
             ? null
             : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
-        return turn is null ? EtcdErrors.TooManyRequests : read() ?? gates.TooLarge(gates.ResponseBytesMax + 1L);
+        return turn is null ? EtcdErrors.TooManyRequests : Read(read);
     }
+
+    private RpcStatus Read(Func<RpcStatus?> read)
+    {
+        try
+        {
+            return read() ?? TooLarge();
+        }
+        catch (OutOfMemoryException)
+        {
+            // A small heap may have no room for one large array, which harms nothing else.
+            return TooLarge();
+        }
+    }
+
+    private RpcStatus TooLarge() => new(
+        StatusCode.ResourceExhausted,
+        "the range is too large for this member's memory, which allows responses of up to "
+        + FormattableString.Invariant($"{gates.ResponseBytesMax >> 20} MiB, and less if they are sorted: ")
+        + "read it in pages, with a limit");
 
     private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(
         RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure)

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Store.Mvcc;
 
@@ -45,15 +44,6 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// A response above the budget is admitted alone. Its copies may take twice the budget, which is half the memory.
     /// </summary>
     public int ResponseBytesMax => (int)Math.Min(Array.MaxLength, 2 * responses.Capacity / CopiesOfResponse);
-
-    /// <summary>The refusal of a read whose response has at least this size.</summary>
-    public RpcStatus TooLarge(long bytes) => ResponseBytesMax == Array.MaxLength
-        ? RpcStatus.MessageTooLarge(bytes)
-        : new RpcStatus(
-            StatusCode.ResourceExhausted,
-            "grpc: trying to send message larger than max "
-            + FormattableString.Invariant($"({bytes} vs. {ResponseBytesMax}), ")
-            + "which is what this member's memory allows: read the range in pages, with a limit");
 
     /// <summary>Long reads that wait for a processor.</summary>
     public int LongWaiting => _long.Waiting;

@@ -49,7 +49,7 @@ public sealed class ContinuousBackupTests : IDisposable
         {
             LeaseGrant lease = await filling.GrantLeaseAsync(TimeSpan.FromHours(1));
             await Task.WhenAll(Enumerable.Range(0, 4000).Select(key =>
-                filling.PutAsync($"k{key}", "", new PutOptions { Lease = key % 2 == 0 ? lease.Id : default }).AsTask()));
+                filling.PutAsync($"k{key}", "", new() { Lease = key % 2 == 0 ? lease.Id : default }).AsTask()));
         }
 
         await using KeyValueStore store = await OpenAsync();
