@@ -73,8 +73,7 @@ internal sealed class ServerMetrics : IDisposable
 
         lock (_lock)
         {
-            if (_isDisposed || !IsServed(info)
-                || !_deprecated.Add(((info.Group, info.Version, info.Resource), info.Subresource)))
+            if (_isDisposed || !_deprecated.Add(((info.Group, info.Version, info.Resource), info.Subresource)))
             {
                 return;
             }
