@@ -1,5 +1,4 @@
 using Keelson.Base.Identity;
-using Keelson.Base.Memory;
 using Keelson.Simulation;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
@@ -19,7 +18,6 @@ public sealed class WatchServiceTests : IDisposable
     private const int CrowdedBytes = 500;
 
     private readonly DirectEngine _engine = DirectEngine.InMemory(splitBytes: 4096);
-    private readonly EpochGate _epochs = new();
     private readonly WatchService _service;
     private readonly WokenLoop _loop = new();
 
@@ -39,7 +37,6 @@ public sealed class WatchServiceTests : IDisposable
     public void Dispose()
     {
         _engine.Dispose();
-        _epochs.Dispose();
     }
 
     [TestCase(true)]
