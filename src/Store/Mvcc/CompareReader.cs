@@ -85,6 +85,7 @@ internal sealed class CompareReader(PageStore pages, HistoryStore history, ReadS
                 return false;
             }
 
+            // The step may free the leaf, so its count is read first.
             bool goesOn = to == leaf.Count;
             scope.Step();
             more = goesOn && _changed.NextLeafAfter();

@@ -146,10 +146,6 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         {
             status = ErrorStatus.Of(exception.Error);
         }
-        catch (MessageTooLargeException exception)
-        {
-            status = RpcStatus.MessageTooLarge(exception.Bytes);
-        }
         finally
         {
             store.Buffers.Return(body);

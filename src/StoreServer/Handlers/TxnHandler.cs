@@ -110,10 +110,6 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         {
             status = ErrorStatus.Of(exception.Error);
         }
-        catch (MessageTooLargeException exception)
-        {
-            status = RpcStatus.MessageTooLarge(exception.Bytes);
-        }
         finally
         {
             store.Buffers.Return(body);

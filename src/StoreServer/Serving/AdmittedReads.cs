@@ -1,3 +1,4 @@
+using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store.Mvcc;
@@ -44,6 +45,10 @@ internal sealed class AdmittedReads(ReadGates gates)
         try
         {
             return read() ?? TooLarge();
+        }
+        catch (MessageTooLargeException exception)
+        {
+            return RpcStatus.MessageTooLarge(exception.Bytes);
         }
         catch (OutOfMemoryException)
         {

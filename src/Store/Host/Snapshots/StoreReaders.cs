@@ -32,46 +32,35 @@ internal sealed class StoreReaders(
     /// <summary>The current version of a key, for the program that owns the store; null if there is none.</summary>
     public KeyValue? Get(ReadOnlySpan<byte> key)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        KeyValue? found = tools.Versions.TryGetNewest(ReadView.Of(published()), key, out VersionEntry entry)
+        using StateRead read = Begin();
+        KeyValue? found = read.Tools.Versions.TryGetNewest(read.View, key, out VersionEntry entry)
             ? entry.Copy(key, entry.ValueIn(history.Read(entry.Modified), key.Length))
             : null;
-        Return(tools);
-        return found;
+        return read.Complete(found);
     }
 
     /// <summary>Copies the current value of a key; false if there is none.</summary>
     public bool TryCopyValue(ReadOnlySpan<byte> key, IBufferWriter<byte> destination)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        bool found = tools.Versions.TryGetNewest(ReadView.Of(published()), key, out VersionEntry entry);
+        using StateRead read = Begin();
+        bool found = read.Tools.Versions.TryGetNewest(read.View, key, out VersionEntry entry);
         if (found)
         {
             destination.Write(entry.ValueIn(history.Read(entry.Modified), key.Length));
         }
 
-        Return(tools);
-        return found;
+        return read.Complete(found);
     }
 
     /// <summary>Serves a RangeRequest; <paramref name="current"/> is what the response header carries.</summary>
     public StoreError Range(scoped in RangeRequest request, ProtoBuffer response, out Revision current)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        current = state.Revision;
-        StoreError error = StoreError.ConditionFailed;
-        if (state.Admits(request.Permit))
-        {
-            using ReadScope.OpenRead read = tools.Scope.Begin(pin, state);
-            error = tools.Ranges.Execute(ReadView.Of(state), request, response);
-        }
-
-        Return(tools);
-        return error;
+        using StateRead read = Begin();
+        current = read.State.Revision;
+        StoreError error = read.State.Admits(request.Permit)
+            ? read.Tools.Ranges.Execute(read.View, request, response)
+            : StoreError.ConditionFailed;
+        return read.Complete(error);
     }
 
     /// <summary>
@@ -90,50 +79,23 @@ internal sealed class StoreReaders(
     public StoreError Range(
         scoped in RangeRequest request, List<KeyValue> results, ProtoBuffer response, out Revision current)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        current = state.Revision;
-        StoreError error;
-        using (tools.Scope.Begin(pin, state))
-        {
-            error = tools.Ranges.Collect(ReadView.Of(state), request, results, response);
-        }
-
-        Return(tools);
-        return error;
+        using StateRead read = Begin();
+        current = read.State.Revision;
+        return read.Complete(read.Tools.Ranges.Collect(read.View, request, results, response));
     }
 
     /// <summary>An upper bound for the size of the response to a RangeRequest; reads the tree only.</summary>
     public StoreError Measure(scoped in RangeRequest request, out ResponseSize size)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        StoreError error;
-        using (tools.Scope.Begin(pin, state))
-        {
-            error = tools.Ranges.Measure(ReadView.Of(state), request, out size);
-        }
-
-        Return(tools);
-        return error;
+        using StateRead read = Begin();
+        return read.Complete(read.Tools.Ranges.Measure(read.View, request, out size));
     }
 
     /// <summary>An upper bound for the size of the response to a deletion that returns the deleted keys.</summary>
     public ResponseSize Measure(scoped in DeleteRangeRequest request)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        ResponseSize size;
-        using (tools.Scope.Begin(pin, state))
-        {
-            size = tools.ResponseSizes.Of(ReadView.Of(state), request);
-        }
-
-        Return(tools);
-        return size;
+        using StateRead read = Begin();
+        return read.Complete(read.Tools.ResponseSizes.Of(read.View, request));
     }
 
     /// <summary>
@@ -141,17 +103,8 @@ internal sealed class StoreReaders(
     /// </summary>
     public ResponseSize Measure(TxnRequest request)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        ResponseSize size;
-        using (tools.Scope.Begin(pin, state))
-        {
-            size = tools.ResponseSizes.Of(ReadView.Of(state), request);
-        }
-
-        Return(tools);
-        return size;
+        using StateRead read = Begin();
+        return read.Complete(read.Tools.ResponseSizes.Of(read.View, request));
     }
 
     /// <summary>
@@ -171,19 +124,12 @@ internal sealed class StoreReaders(
 
     private byte[] CompareEarly(ReadOnlySpan<byte> txn, bool isCopy)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
+        using StateRead read = Begin();
         var copy = new ProtoBuffer();
-        StoreState state = published();
-        using (tools.Scope.Begin(pin, state))
-        {
-            tools.Compares.Copy(ReadView.Of(state), new TxnRequest(txn), isCopy, copy);
-        }
-
-        Return(tools);
+        read.Tools.Compares.Copy(read.View, new TxnRequest(txn), isCopy, copy);
         byte[] request = copy.Written.ToArray();
         copy.Release();
-        return request;
+        return read.Complete(request);
     }
 
     /// <summary>
@@ -191,75 +137,55 @@ internal sealed class StoreReaders(
     /// </summary>
     public StoreError Txn(TxnRequest request, ProtoBuffer response, out Revision current, out int ranges)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        current = state.Revision;
-        StoreError error = StoreError.ConditionFailed;
-        if (state.Admits(request.Permit))
-        {
-            using ReadScope.OpenRead read = tools.Scope.Begin(pin, state);
-            error = tools.Txns.Execute(ReadView.Of(state), request, response);
-        }
-
-        ranges = tools.Txns.Ranges;
-        Return(tools);
-        return error;
+        using StateRead read = Begin();
+        current = read.State.Revision;
+        StoreError error = read.State.Admits(request.Permit)
+            ? read.Tools.Txns.Execute(read.View, request, response)
+            : StoreError.ConditionFailed;
+        ranges = read.Tools.Txns.Ranges;
+        return read.Complete(error);
     }
 
     /// <summary>The settings whose names begin with <paramref name="prefix"/>.</summary>
     public IReadOnlyList<(byte[] Name, byte[] Value)> Settings(ReadOnlySpan<byte> prefix)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        List<(byte[] Name, byte[] Value)> settings = SettingsApplier.Read(tools.Cursor, published().Settings, prefix);
-        Return(tools);
-        return settings;
+        using StateRead read = Begin();
+        return read.Complete(SettingsApplier.Read(read.Tools.Cursor, read.State.Settings, prefix));
     }
 
     /// <summary>Reads settings from one consistent state. The result must not refer to their memory.</summary>
-    public T ReadSettings<T>(Func<ISettings, T> read)
+    public T ReadSettings<T>(Func<ISettings, T> select)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        T result = read(new SettingsReader(tools.Cursor, published().Settings));
-        Return(tools);
-        return result;
+        using StateRead read = Begin();
+        return read.Complete(select(new SettingsReader(read.Tools.Cursor, read.State.Settings)));
     }
 
     /// <summary>The lease and, if requested, the keys attached to it; false when it is unknown.</summary>
     public bool TryGetLease(LeaseId id, ICollection<byte[]>? keys, out LeaseEntry lease)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        StoreState state = published();
-        bool found = tools.Leases.TryGet(state, id, out lease);
+        using StateRead read = Begin();
+        bool found = read.Tools.Leases.TryGet(read.State, id, out lease);
         if (found && keys is not null)
         {
-            tools.Leases.CopyKeys(state, id, keys);
+            read.Tools.Leases.CopyKeys(read.State, id, keys);
         }
 
-        Return(tools);
-        return found;
+        return read.Complete(found);
     }
 
     /// <summary>All lease ids, in order of expiry.</summary>
     public IReadOnlyList<LeaseId> ListLeases()
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        IReadOnlyList<LeaseId> ids = tools.Leases.List(published());
-        Return(tools);
-        return ids;
+        using StateRead read = Begin();
+        return read.Complete(read.Tools.Leases.List(read.State));
     }
 
     /// <summary>Writes the raised alarms of a kind as alarms (2) of AlarmResponse.</summary>
     public void Alarms(AlarmKind kind, ProtoBuffer response)
     {
-        using EpochPin pin = Enter();
-        ReadTools tools = Rent();
-        AlarmApplier.Write(tools.Cursor, published().Settings, kind, response);
-        Return(tools);
+        using StateRead read = Begin();
+        AlarmApplier.Write(read.Tools.Cursor, read.State.Settings, kind, response);
+        read.Complete();
     }
 
     /// <summary>Refuses new readers and returns when the last one has left.</summary>
@@ -290,6 +216,14 @@ internal sealed class StoreReaders(
         throw new StoreException(StoreError.Stopped);
     }
 
+    private StateRead Begin()
+    {
+        // Renting comes first because it may throw, which would leak the pin.
+        ReadTools tools = Rent();
+        EpochPin pin = Enter();
+        return new StateRead(this, tools, pin, published());
+    }
+
     private ReadTools Rent()
     {
         // Without other readers at the same time the lock is not needed.
@@ -309,7 +243,6 @@ internal sealed class StoreReaders(
         return new ReadTools(pages, history, _counts, ComparedKeysMin);
     }
 
-    /// <summary>A reader that threw an exception is discarded, since its state is unknown.</summary>
     private void Return(ReadTools tools)
     {
         if (Interlocked.CompareExchange(ref _spare, tools, null) is null)
@@ -322,6 +255,57 @@ internal sealed class StoreReaders(
             if (_kept.Count < KeptMax)
             {
                 _kept.Push(tools);
+            }
+        }
+    }
+
+    /// <summary>One read of one state, whose memory stays valid until this is disposed.</summary>
+    private ref struct StateRead
+    {
+        private readonly StoreReaders _owner;
+        private readonly ReadScope.OpenRead _scope;
+        private EpochPin _pin;
+
+        public StateRead(StoreReaders owner, ReadTools tools, EpochPin pin, StoreState state)
+        {
+            _owner = owner;
+            _pin = pin;
+            _scope = tools.Scope.Begin(pin, state);
+            tools.IsReusable = false;
+            Tools = tools;
+            State = state;
+        }
+
+        public ReadTools Tools { get; }
+
+        public StoreState State { get; }
+
+        public readonly ReadView View => ReadView.Of(State);
+
+        /// <summary>Lets the next read have the tools. After an exception their state is unknown.</summary>
+        public readonly void Complete() => Tools.IsReusable = true;
+
+        /// <inheritdoc cref="Complete()"/>
+        public readonly T Complete<T>(T result)
+        {
+            Complete();
+            return result;
+        }
+
+        public void Dispose()
+        {
+            try
+            {
+                _scope.Dispose();
+            }
+            finally
+            {
+                _pin.Dispose();
+            }
+
+            if (Tools.IsReusable)
+            {
+                _owner.Return(Tools);
             }
         }
     }
@@ -339,6 +323,8 @@ internal sealed class StoreReaders(
             Cursor = new TreeCursor(pages);
             Versions = new VersionReader(pages);
         }
+
+        public bool IsReusable { get; set; }
 
         public ReadScope Scope { get; }
 
