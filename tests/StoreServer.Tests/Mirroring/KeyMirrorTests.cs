@@ -45,6 +45,24 @@ public sealed class KeyMirrorTests
     }
 
     [Test]
+    public async Task Copy_OfLargeValues_ReadsFewAtATime_FromTheFirstPageOn()
+    {
+        const int keys = 12;
+        for (int index = 0; index < keys; index++)
+        {
+            await PutAsync(_source, $"heavy/{index:00}", new string('v', 1 << 20));
+        }
+
+        IKeyValueStore source = SlowPages.Create(_source, static () => Task.CompletedTask);
+        byte[] prefix = "heavy/"u8.ToArray();
+        var options = new MirrorOptions { Keys = new MirrorKeys(prefix, prefix), OperationsMax = 16, Follows = false };
+        MirrorProgress end =
+            await new KeyMirror(source, _target, options).RunAsync(Task.CompletedTask, CancellationToken.None);
+        Assert.That(end.Written, Is.EqualTo(keys));
+        Assert.That(((SlowPages)source).KeysMax, Is.InRange(1, keys - 1));
+    }
+
+    [Test]
     public async Task Copy_OntoKeys_NeedsAPermissionAndMakesThemEqual()
     {
         await PutAsync(_source, "full/a", "1");

@@ -10,6 +10,9 @@ public class SlowPages : DispatchProxy
     private IKeyValueStore? _store;
     private Func<Task>? _before;
 
+    /// <summary>The most keys that a page has had.</summary>
+    public int KeysMax { get; private set; }
+
     public static IKeyValueStore Create(IKeyValueStore store, Func<Task> before)
     {
         IKeyValueStore slow = Create<IKeyValueStore, SlowPages>();
@@ -29,6 +32,8 @@ public class SlowPages : DispatchProxy
             await before();
         }
 
-        return await _store!.RangeAsync(page, cancellationToken);
+        RpcResult<RangeReply> result = await _store!.RangeAsync(page, cancellationToken);
+        KeysMax = Math.Max(KeysMax, result.Value?.Values.Count ?? 0);
+        return result;
     }
 }
