@@ -17,10 +17,12 @@ etcd_at() { echo "etcd-$("$1" --version | sed -n 's/^etcd Version: //p')=$1"; }
 
 # Sets servers, the array of NAME=COMMAND that the functions below run. The first is the yardstick.
 beside_etcd() {
-    eng/peers.sh --etcd-servers
+    [ -n "${ETCD:-}" ] || KEELSON_WITHOUT_PEERS='' eng/peers.sh --etcd-servers \
+        || fail "etcd could not be fetched, which needs Debian: name a program of your own with ETCD=PATH"
+    local yardstick=${ETCD:-.peers/etcd-server-forky/usr/bin/etcd}
+    "$yardstick" --version >/dev/null || fail "$yardstick does not run: name an etcd with ETCD=PATH"
     find_program
-    etcd=$(etcd_at "${ETCD:-.peers/etcd-server-forky/usr/bin/etcd}")
-    old_etcd=$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)
+    etcd=$(etcd_at "$yardstick")
     keelson="keelson=$program store"
     servers=("$etcd" "$keelson")
 }

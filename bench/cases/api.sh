@@ -5,13 +5,15 @@ source "$(dirname "$0")/../lib.sh"
 
 find_program
 build_without_analyzers bench/Api
-arguments=(--server "$program" --rounds "${ROUNDS:-1}")
+arguments=(--server "$program" --rounds "${ROUNDS:-1}" --results "$results")
 [ "${OWNERS:-}" != no ] || arguments+=(--without-owners)
 [ -z "${KUBE_APISERVER:-}" ] || arguments+=(--kube-apiserver "$KUBE_APISERVER")
 if [ "${STORE:-}" = etcd ] || [ -n "${KUBE_APISERVER:-}" ]; then
-    say "downloading etcd"
-    eng/peers.sh
-    arguments+=(--etcd .peers/bin/etcd)
+    if [ -z "${ETCD:-}" ]; then
+        say "downloading the tests' programs, for their etcd; ETCD=PATH names one of your own"
+        eng/peers.sh
+    fi
+    arguments+=(--etcd "${ETCD:-.peers/bin/etcd}")
 fi
 for name in $only; do
     arguments+=(--case "$name")

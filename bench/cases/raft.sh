@@ -12,7 +12,7 @@ dotnext="dotnext=$(output_folder Keelson.Bench.Consensus)/Keelson.Bench.Consensu
 keelson="keelson=$(output_folder Keelson.Cli)/keelson store"
 servers=("$dotnext" "$keelson")
 for shape in 4x16 1x1; do
-    compare put --shape "$shape" --members 3 --value-bytes 247 --warmup-seconds 30
+    compare put --shape "$shape" --members 3 --value-bytes 247 --warmup-seconds 30 --warmup-operations 100000000
 done
 rounds=$((5 * rounds)) compare failover
 servers=("${dotnext/=/-fast=} $fast_timers" "${keelson/=/-fast=} $fast_timers")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A whole control plane under many nodes and pods
-# NODES=100,1000 PODS=3000 MODE=kubelet,agent KUBERNETES=folder RESULTS=folder
-# IDLE=20 STEADY=20 CHURN=0 MASTERS=1 RESTART=1 DEADLINE=1800
+# NODES=100,1000 PODS=3000 MODE=kubelet (or agent) KUBERNETES=folder RESULTS=folder
+# IDLE=20 STEADY=20 CHURN=0 MASTERS=1 RESTART=0 DEADLINE=1800
 source "$(dirname "$0")/../lib.sh"
 
 find_program

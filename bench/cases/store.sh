@@ -5,7 +5,7 @@ source "$(dirname "$0")/../lib.sh"
 
 beside_etcd
 compare memory
-servers+=("$old_etcd")
+[ -n "${ETCD:-}" ] || servers+=("$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)")
 compare get put
 compare curve --warmup-seconds 1
 faults=(Kill Pause)

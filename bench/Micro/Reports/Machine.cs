@@ -16,7 +16,8 @@ internal static class Machine
     public static string Commit()
     {
         string commit = Git("rev-parse", "--short=12", "HEAD");
-        bool changed = Git("status", "--porcelain", "-uno").Length > 0;
+        // The results that earlier runs appended do not change what is measured.
+        bool changed = Git("status", "--porcelain", "-uno", "--", ":/", ":/!bench/results").Length > 0;
         return commit.Length == 0 ? "unknown" : changed ? commit + "+" : commit;
     }
 
