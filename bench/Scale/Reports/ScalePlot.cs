@@ -16,7 +16,7 @@ internal static class ScalePlot
 
     private static readonly (string Title, Func<RunResult, double?> Cost)[] Panels =
     [
-        ("CPU per pod started, ms", static run => run.CpuMillisPerPod),
+        ("CPU per pod with idle load, ms", static run => run.CpuMillisPerPod),
         ("Idle CPU, cores", static run => run.IdleCores),
         ("Peak memory, GB", static run => run.MemoryBytes / 1e9),
     ];
