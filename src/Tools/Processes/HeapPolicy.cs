@@ -4,7 +4,7 @@ namespace Keelson.Tools.Processes;
 /// Keeps the heap in proportion to what is live. The runtime lets the oldest generation double before it collects it
 /// (dotnet/runtime, gc.cpp: static_data_table), and in a quiet server it keeps the memory of a burst for hours.
 /// </summary>
-internal sealed class HeapPolicy
+internal sealed class HeapPolicy(int processors)
 {
     /// <summary>Between two calls of <see cref="Decide"/>.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
@@ -20,6 +20,11 @@ internal sealed class HeapPolicy
 
     /// <summary>A large heap may grow by this fraction of its live bytes between two background collections.</summary>
     private const int GrowthDivisor = 4;
+
+    /// <summary>
+    /// Marking more live bytes takes so long that requests queue up behind it, unless half the processors are free.
+    /// </summary>
+    private const long MarkedBytesMax = 1 << 30;
 
     private const long BackgroundBytesMin = 128 << 20;
     private const long CompactingBytesMin = 24 << 20;
@@ -45,7 +50,8 @@ internal sealed class HeapPolicy
 
     public HeapStep Decide(HeapSample now)
     {
-        IsQuiet = now.Allocated - _last.Allocated <= BusyBytes && now.Computed - _last.Computed <= BusyTime;
+        TimeSpan computed = now.Computed - _last.Computed;
+        IsQuiet = now.Allocated - _last.Allocated <= BusyBytes && computed <= BusyTime;
         if (_wasCompactionDue)
         {
             _compactedBytes = now.Live;
@@ -53,6 +59,11 @@ internal sealed class HeapPolicy
 
         _last = now;
         _wasCompactionDue = IsQuiet && IsCompactionDue(now);
+        if (now.Live > MarkedBytesMax && computed > Interval * processors / 2)
+        {
+            return HeapStep.None;
+        }
+
         HeapStep step = Choose(now, _wasCompactionDue);
         if (step != HeapStep.None)
         {

@@ -7,7 +7,7 @@ namespace Keelson.Tools.Processes;
 /// </summary>
 internal sealed class HeapTrimmer : IDisposable
 {
-    private readonly HeapPolicy _policy = new();
+    private readonly HeapPolicy _policy = new(Environment.ProcessorCount);
     private readonly Timer _timer;
 
     public HeapTrimmer()

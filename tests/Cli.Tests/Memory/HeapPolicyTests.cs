@@ -15,6 +15,12 @@ public sealed class HeapPolicyTests
         RunAnHour(cores: 1, live, used, committed: 10 * used),
         Is.All.EqualTo(isCollected ? HeapStep.Background : HeapStep.None));
 
+    [TestCase(500, true)]
+    [TestCase(2000, false)]
+    public void Process_WithoutFreeProcessors_LeavesALargeHeapToTheRuntime(long live, bool isCollected) => Assert.That(
+        RunAnHour(cores: 3, live, used: 2 * live, committed: 3 * live),
+        Is.All.EqualTo(isCollected ? HeapStep.Background : HeapStep.None));
+
     [Test]
     public void QuietProcess_ThatDoesNotGrow_IsNotCompactedAgain()
     {
@@ -37,7 +43,7 @@ public sealed class HeapPolicyTests
     /// <summary>Sizes are in MiB, and one is allocated in each interval.</summary>
     private static HeapStep[] RunAnHour(double cores, long live, long used, long committed)
     {
-        var policy = new HeapPolicy();
+        var policy = new HeapPolicy(processors: 4);
         return
         [
             .. Enumerable.Range(1, ChecksPerHour).Select(check => policy.Decide(new HeapSample(
