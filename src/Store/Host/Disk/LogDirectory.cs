@@ -1,12 +1,8 @@
-using Keelson.Base.Seams;
-
 namespace Keelson.Store.Host.Disk;
 
 /// <summary>Finds a store's log, which may have a directory of its own, and moves it there and back.</summary>
 internal static class LogDirectory
 {
-    private const int PieceBytes = 1 << 20;
-
     /// <summary>Opens a store's directory together with that of its log.</summary>
     /// <exception cref="IOException">The log is not where it was, or belongs to another directory.</exception>
     public static IOwnedDisk Open(string directory, Func<string, IOwnedDisk>? open = null)
@@ -113,23 +109,32 @@ internal static class LogDirectory
     /// </summary>
     public static void Abandon(IOwnedDisk data, string directory, string wanted)
     {
-        LogLink link = LogLink.Read(directory, LogLink.InData);
         if (IsLost(directory, wanted))
         {
             NoteFile.Delete(data, LogLink.InData);
         }
-        else if (IsOrphan(directory, wanted))
+        else if (FindSeparate(directory, wanted) is { } separate)
         {
-            using IOwnedDisk log = RealDisk.Open(wanted);
+            using IOwnedDisk log = RealDisk.Open(separate);
             DamagedFiles.SetAllAside(log);
-            NoteFile.Delete(log, LogLink.InLog);
+            if (IsOrphan(directory, wanted))
+            {
+                NoteFile.Delete(log, LogLink.InLog);
+            }
         }
-        else if (link.Id.Length > 0)
+    }
+
+    /// <summary>Where the log is; null if it is beside the data, or lost.</summary>
+    /// <exception cref="IOException">The log belongs to another directory.</exception>
+    public static string? FindSeparate(string directory, string wanted)
+    {
+        LogLink link = LogLink.Read(directory, LogLink.InData);
+        if (IsOrphan(directory, wanted) || (wanted.Length > 0 && IsAt(link, wanted)))
         {
-            bool isWanted = wanted.Length > 0 && IsAt(link, wanted);
-            using IOwnedDisk log = RealDisk.Open(isWanted ? wanted : Follow(Full(directory), link));
-            DamagedFiles.SetAllAside(log);
+            return wanted;
         }
+
+        return link.Id.Length == 0 || IsLost(directory, wanted) ? null : Follow(Full(directory), link);
     }
 
     private static string CopyOut(IOwnedDisk data, string directory, LogLink link, IOwnedDisk target)
@@ -197,20 +202,7 @@ internal static class LogDirectory
     private static void Copy(IOwnedDisk source, IOwnedDisk target)
     {
         DeleteLog(target);
-        var piece = new byte[PieceBytes];
-        foreach (string name in source.List().Where(SplitDisk.IsOfLog))
-        {
-            using IDiskFile from = source.Open(name, DiskOpenMode.Existing);
-            using IDiskFile to = target.Open(name, DiskOpenMode.New);
-            for (long offset = 0; offset < from.Length; offset += PieceBytes)
-            {
-                to.Write(offset, piece.AsSpan(0, from.Read(offset, piece)));
-            }
-
-            to.Sync();
-        }
-
-        target.Sync();
+        DiskCopy.Run(source, target, source.List().Where(SplitDisk.IsOfLog));
     }
 
     private static void WriteIfChanged(IOwnedDisk disk, string directory, string name, LogLink link)
