@@ -44,6 +44,7 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
                 disk.Rename(LogSegmentName.OfPrewrite(Number), Name);
                 break;
             case LogSegmentWorkKind.Recycle:
+                RestoreSize(disk);
                 // The old records name their old segment, so they are not valid under the new name.
                 disk.Rename(LogSegmentName.Of(Source), Name);
                 break;
@@ -71,6 +72,16 @@ internal sealed record LogSegmentWork(LogSegmentWorkKind Kind, long Number, long
         {
             disk.Delete(name);
             throw;
+        }
+    }
+
+    /// <summary>Nobody reads a free segment, so one that was shortened would begin its next use as damage.</summary>
+    private void RestoreSize(IDisk disk)
+    {
+        using IDiskFile file = disk.Open(LogSegmentName.Of(Source), DiskOpenMode.Existing);
+        if (file.Length < SegmentBytes)
+        {
+            Fill(file, SegmentBytes);
         }
     }
 

@@ -120,6 +120,23 @@ public sealed class LogGrowthTests
         Assert.That(third.Replay(), Has.Count.EqualTo(3));
     }
 
+    [Test]
+    public void Recycle_AFreeSegmentThatWasShortened_HasItsFullSizeAgain()
+    {
+        const int Bytes = 4 * LogOptions.BlockBytes;
+        new LogSegmentWork(LogSegmentWorkKind.Prewrite, 1, 0, Bytes).Run(_disk);
+        using (IDiskFile free = _disk.Open(LogSegmentName.Of(1), DiskOpenMode.Existing))
+        {
+            free.Truncate(LogOptions.BlockBytes + 1);
+            free.Sync();
+        }
+
+        new LogSegmentWork(LogSegmentWorkKind.Recycle, 2, 1, Bytes).Run(_disk);
+        _disk.Crash(static _ => Survival.Lost);
+        using IDiskFile recycled = _disk.Open(LogSegmentName.Of(2), DiskOpenMode.Existing);
+        Assert.That(recycled.Length, Is.EqualTo(Bytes));
+    }
+
     private long[] LogSizes() => [.. _disk.List().Where(static name => LogSegmentName.TryParse(name, out _)).Select(
         name =>
         {

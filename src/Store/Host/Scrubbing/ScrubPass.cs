@@ -139,6 +139,13 @@ internal sealed class ScrubPass(IDisk disk, Func<IReadOnlyList<RootRecord>> root
         }
 
         using var reader = new LogReader(_disk, segment.Number);
+        if (reader.Length < segment.Bytes)
+        {
+            // Even if no record is missing, a start after a crash could not know that.
+            throw new StoreDamageException(
+                segment.Name, reader.Length, $"a segment of {segment.Bytes} bytes", $"{reader.Length} bytes");
+        }
+
         int offset = 0;
         for (long sequence = segment.First.Value; sequence <= last && segment.Number >= log.FirstSegment; sequence++)
         {
