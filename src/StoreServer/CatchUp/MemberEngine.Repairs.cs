@@ -1,6 +1,5 @@
 using Keelson.Base.Seams;
 using Keelson.Store;
-using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Repair;
@@ -14,17 +13,10 @@ namespace Keelson.StoreServer.CatchUp;
 internal sealed partial class MemberEngine
 {
     private volatile MemberRepair? _repair;
-    private Task _repairing = Task.CompletedTask;
-
-    /// <summary>Damage that waits for its repair, and the log if the store could not be opened.</summary>
-    private (StoreDamageException Damage, LogOutline? Log)? _found;
-
-    private volatile bool _isBeyondRepair;
-    private bool _hasSeenAlarm;
 
     /// <summary>Whether damage was found that a repair is about to remove.</summary>
-    public bool IsRepairing =>
-        !Volatile.Read(ref _repairing).IsCompleted && !_isBeyondRepair && _repair is not { IsHopeless: true };
+    public bool IsRepairing => _stage is MemberStage.Damaged or MemberStage.Fetching or MemberStage.Reopening
+        && _repair is not { IsHopeless: true };
 
     private bool HasOthers => _options.Repair?.ListOthers().Count > 0;
 
@@ -35,24 +27,18 @@ internal sealed partial class MemberEngine
 
     private StoreOptions WithRepairs(EngineSession session) => _options.Store with
     {
-        Damaged = damage =>
-        {
-            if (_session == session)
-            {
-                BeginRepair(damage);
-            }
-        },
+        Damaged = damage => BeginRepair(session, damage),
         Failed = failure =>
         {
             if (StoreDamageException.Find(failure) is not { } damage || !MayRepair(damage))
             {
-                _options.Store.Failed(failure);
+                Fail(failure);
             }
         },
     };
 
-    private bool MayRepair(StoreDamageException damage) =>
-        HasOthers || (_options.Repair is not null && !_isBeyondRepair && IndexRebuild.MayCure(damage));
+    private bool MayRepair(StoreDamageException damage) => HasOthers
+        || (_options.Repair is not null && _stage != MemberStage.BeyondRepair && IndexRebuild.MayCure(damage));
 
     /// <param name="known">Damage that is not repaired, which a full disk may have kept from being noted.</param>
     private void OpenOrRepair(StoreDamageException? known = null)
@@ -66,13 +52,13 @@ internal sealed partial class MemberEngine
         ExamineLog(SurvivingLog.RequireNoNote);
         try
         {
-            Begin(_options.Open());
+            Begin(_options.Open(), MemberStage.Serving);
         }
         catch (Exception exception) when (StoreDamageException.Find(exception) is { } damage)
         {
             LogOutline? log = null;
             ExamineLog(disk => log = SurvivingLog.Read(disk));
-            BeginRepair(damage, log);
+            BeginWork(MemberStage.Fetching, () => RepairAsync(damage, log));
         }
     }
 
@@ -87,129 +73,88 @@ internal sealed partial class MemberEngine
                 GiveUp(damage);
             }
 
-            Begin(dependencies!);
+            Begin(dependencies!, _stage == MemberStage.BeyondRepair ? MemberStage.BeyondRepair : MemberStage.Serving);
             return _session;
         });
     }
 
     private void GiveUp(StoreDamageException damage)
     {
-        if (!_isBeyondRepair)
+        if (_stage != MemberStage.BeyondRepair && TryEnter(MemberStage.BeyondRepair))
         {
-            _isBeyondRepair = true;
             _options.Repair?.Remains(damage);
         }
     }
 
-    private void ExamineLog(Action<IDisk> examine)
+    private void ExamineLog(Action<IDisk> examine) => UseDirectory(opened =>
     {
-        EngineDependencies dependencies = _options.Open();
-        using var disk = dependencies.Disk as IDisposable;
         try
         {
-            examine(dependencies.Disk);
+            examine(opened.Disk);
         }
         catch (StoreDamageException damage)
         {
             throw new LostLogException($"on member {_options.Replica.Self}, {damage.Message}", damage);
         }
-    }
+    });
 
-    private void BeginRepair(StoreDamageException damage, LogOutline? log = null)
+    private void BeginRepair(EngineSession session, StoreDamageException damage)
     {
-        if (!MayRepair(damage))
-        {
-            GiveUp(damage);
-            return;
-        }
-
+        bool mayRepair = MayRepair(damage);
         lock (_lock)
         {
-            _found = log is null ? _found ?? (damage, null) : (damage, log);
-            if (!_isClosed && _repairing.IsCompleted)
+            // Work that is under way replaces this engine, or looks at its damage again when it ends.
+            if (!IsIdle || _session != session)
             {
-                _isBeyondRepair = false;
-                _repairing = Task.Run(RepairAllAsync);
+                return;
+            }
+
+            if (mayRepair)
+            {
+                BeginWork(MemberStage.Damaged, () => RepairAsync(damage, log: null));
+            }
+            else
+            {
+                GiveUp(damage);
             }
         }
     }
 
-    private async Task RepairAllAsync()
-    {
-        try
-        {
-            await Volatile.Read(ref _installing);
-            while (TakeFound() is var (damage, log))
-            {
-                await RepairAsync(damage, log);
-            }
-        }
-        catch (Exception exception)
-        {
-            _options.Store.Failed(exception);
-        }
-    }
-
+    /// <param name="log">The log of a store that could not be opened.</param>
     private async Task RepairAsync(StoreDamageException damage, LogOutline? log)
     {
         _options.Repair!.Beginning(damage);
         bool isFetched = await FetchAsync(damage, log);
-        if (_isClosed)
-        {
-            return;
-        }
-
-        bool isGone = HasOutlivedDamage;
-        if (!isGone && _session is { } session)
-        {
-            await StopAsync(session);
-        }
-
-        // What was reported meanwhile was about the old state.
-        lock (_lock)
-        {
-            _found = null;
-        }
-
-        if (isGone)
+        EngineSession? session = _session;
+        if (HasOutlivedDamage && TryEnter(MemberStage.Serving))
         {
             _options.Repair.Gone();
+            BeginPendingWork(session!);
         }
-        else
+        else if (TryEnter(MemberStage.Reopening))
         {
+            if (session is not null)
+            {
+                await StopAsync(session);
+            }
+
             OpenOrRepair(isFetched ? null : damage);
         }
     }
 
-    private (StoreDamageException Damage, LogOutline? Log)? TakeFound()
-    {
-        lock (_lock)
-        {
-            if (_found is null || _isClosed)
-            {
-                // Damage that is reported from now on needs another task.
-                _repairing = Task.CompletedTask;
-                return null;
-            }
-
-            return _found;
-        }
-    }
-
-    /// <summary>Returns false if the member was closed first, has no others, or no longer needs a state.</summary>
+    /// <summary>Returns false if the member has ended first, has no others, or no longer needs a state.</summary>
     private async Task<bool> FetchAsync(StoreDamageException damage, LogOutline? log)
     {
-        using var repair = new MemberRepair(_options, new SystemClock(), damage);
+        using var repair = new MemberRepair(_options, _options.Clock, damage);
         if (log is not null)
         {
             repair.Stopped(log);
         }
 
         _repair = repair;
-        _hasSeenAlarm = false;
         try
         {
-            while (!_isClosed && HasOthers && !HasOutlivedDamage)
+            while (!HasEnded && HasOthers && !HasOutlivedDamage)
             {
                 if (await StepAsync(repair))
                 {
@@ -217,7 +162,7 @@ internal sealed partial class MemberEngine
                     return true;
                 }
 
-                await Task.Delay(TimeSpan.FromMilliseconds(_options.Replica.HeartbeatMilliseconds));
+                await Task.Delay(TimeSpan.FromMilliseconds(_options.Replica.HeartbeatMilliseconds), _options.Time);
             }
 
             return false;
@@ -239,20 +184,21 @@ internal sealed partial class MemberEngine
         bool wasHopeless = repair.IsHopeless;
         EngineSession? session = _session;
         RepairStep step = session?.Engine.Failure is null ? repair.Step(Running) : RepairStep.Stop;
-        if (step == RepairStep.Stop)
+        if (step == RepairStep.Stop && TryEnter(MemberStage.Fetching))
         {
             await StopAsync(session!);
             session!.Order.Replica.Withdraw();
+            KeepIfOutvoted(session);
             repair.Stopped(session.Engine.StoppedLog);
         }
-        else if (step == RepairStep.Reopen)
+        else if (step == RepairStep.Reopen && TryEnter(MemberStage.Reopening))
         {
             Reopen(repair);
         }
-        else if (repair.IsHopeless && !_hasSeenAlarm)
+        else if (repair.IsHopeless && !repair.HasSeenAlarm)
         {
             // The cluster may have no leader yet. Once it has the alarm, an operator may disarm it.
-            _hasSeenAlarm = session!.Engine.State.Alarms.HasFlag(AlarmFlags.Corrupt);
+            repair.HasSeenAlarm = session!.Engine.State.Alarms.HasFlag(AlarmFlags.Corrupt);
             _options.Repair!.RaiseAlarm();
         }
 
@@ -268,11 +214,12 @@ internal sealed partial class MemberEngine
     {
         try
         {
-            Begin(_options.Open());
+            Begin(_options.Open(), MemberStage.Damaged);
             repair.Reopened();
         }
         catch (Exception exception) when (StoreDamageException.Find(exception) is { } damage)
         {
+            TryEnter(MemberStage.Fetching);
             _options.Refused($"no other member has sent a state yet, and {damage.Message}");
         }
     }

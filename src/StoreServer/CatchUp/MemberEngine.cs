@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.Base.Seams;
 using Keelson.Raft.Log;
 using Keelson.Raft.Messages;
@@ -16,6 +17,10 @@ namespace Keelson.StoreServer.CatchUp;
 /// must get the current engine from here for each request. During a replacement, requests fail as if the member had
 /// been stopped.
 /// </summary>
+/// <remarks>
+/// While the member is serving or beyond repair, any thread may begin an installation or a repair. From then on only
+/// that work changes the <see cref="Stage"/>, until an engine runs again. A failure or the close ends every stage.
+/// </remarks>
 internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
 {
     /// <summary>Election timeouts after which a missing piece is requested again: 5 s with etcd's defaults.</summary>
@@ -24,7 +29,7 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly MemberEngineOptions _options;
 
-    /// <summary>The engine that takes part in the cluster; null while a repair has stopped it.</summary>
+    private volatile MemberStage _stage = MemberStage.Opening;
     private volatile EngineSession? _session;
 
     /// <summary>
@@ -33,8 +38,8 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
     /// </summary>
     private volatile EngineSession? _served;
 
-    private Task _installing = Task.CompletedTask;
-    private volatile bool _isClosed;
+    /// <summary>The latest installation or repair. It begins when the one before it has ended.</summary>
+    private volatile Task _work = Task.CompletedTask;
 
     /// <summary>Opens the directory. With damage that others can repair, see <see cref="IsServing"/>.</summary>
     /// <exception cref="StoreDamageException">Data that was durable is damaged.</exception>
@@ -45,6 +50,11 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
         _options = options;
         OpenOrRepair();
     }
+
+    public MemberStage Stage => _stage;
+
+    /// <summary>The engine that takes part in the cluster; null while the store is closed for a new state.</summary>
+    public EngineSession? Session => _session;
 
     /// <exception cref="StoreException">Stopped: the member has not served since its start.</exception>
     public StoreEngine Engine => Served.Engine;
@@ -59,7 +69,11 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
     public bool IsServing => _session is { Engine.Failure: null } session && session == _served;
 
     /// <summary>Whether a received snapshot is being installed.</summary>
-    public bool IsInstalling => !Volatile.Read(ref _installing).IsCompleted;
+    public bool IsInstalling => _stage == MemberStage.Installing;
+
+    private bool IsIdle => _stage is MemberStage.Serving or MemberStage.BeyondRepair;
+
+    private bool HasEnded => _stage is MemberStage.Failed or MemberStage.Closed;
 
     private EngineSession Served => _served ?? throw new StoreException(StoreError.Stopped);
 
@@ -94,26 +108,22 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
     /// <summary>Runs <see cref="RevisionBump"/> for a member without others that serves nobody yet.</summary>
     public async Task BumpRevisionAsync(long amount)
     {
-        await CloseAsync(_session!);
-        EngineDependencies dependencies = _options.Open();
-        using (dependencies.Disk as IDisposable)
+        await _work;
+        if (!TryEnter(MemberStage.Opening))
         {
-            RevisionBump.Run(dependencies.Disk, _options.Store, amount, dependencies.Random);
+            throw new StoreException(StoreError.Stopped);
         }
 
-        Begin(_options.Open());
+        await CloseAsync(_session!);
+        _session = null;
+        UseDirectory(opened => RevisionBump.Run(opened.Disk, _options.Store, amount, opened.Random));
+        OpenOrRepair();
     }
 
     public async ValueTask DisposeAsync()
     {
-        Task replacing;
-        lock (_lock)
-        {
-            _isClosed = true;
-            replacing = Task.WhenAll(_installing, _repairing);
-        }
-
-        await replacing;
+        TryEnter(MemberStage.Closed);
+        await _work;
         if (_session is { } session)
         {
             await CloseAsync(session);
@@ -133,8 +143,80 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
         await session.Engine.DisposeAsync();
     }
 
-    private void Begin(EngineDependencies dependencies)
+    private static Task<Store.Log.HardStateRecord> StopAsync(EngineSession session)
     {
+        session.Sender.Dispose();
+        session.Receiver.Dispose();
+        return session.Engine.StopForReplacementAsync();
+    }
+
+    /// <summary>False if the member has failed or was closed meanwhile. Any other surprise is a bug.</summary>
+    private bool TryEnter(MemberStage next)
+    {
+        lock (_lock)
+        {
+            if (HasEnded && next != MemberStage.Closed)
+            {
+                return false;
+            }
+
+            Invariant.Require(_stage.MayLeadTo(next), $"the stage {_stage} may lead to {next}");
+            Invariant.Require(next is not (MemberStage.Serving or MemberStage.Damaged) || _session is not null);
+            _stage = next;
+            if (next is MemberStage.Installing or MemberStage.Fetching or MemberStage.Reopening)
+            {
+                _session = null;
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>The work runs on another thread, because it closes what the calling one uses.</summary>
+    private void BeginWork(MemberStage stage, Func<Task> work)
+    {
+        lock (_lock)
+        {
+            if (TryEnter(stage))
+            {
+                Task previous = _work;
+                _work = _options.Run(() => WorkAsync(previous, work));
+            }
+        }
+    }
+
+    private async Task WorkAsync(Task previous, Func<Task> work)
+    {
+        try
+        {
+            await previous;
+            await work();
+        }
+        catch (Exception exception)
+        {
+            // After a failure halfway the node must stop; its next start finds either the old state or the new one.
+            Fail(exception);
+        }
+    }
+
+    private void Fail(Exception exception)
+    {
+        TryEnter(MemberStage.Failed);
+        _options.Store.Failed(exception);
+    }
+
+    private void UseDirectory(Action<EngineDependencies> use)
+    {
+        Invariant.Require(_session is null);
+        EngineDependencies dependencies = _options.Open();
+        using var disk = dependencies.Disk as IDisposable;
+        use(dependencies);
+    }
+
+    /// <summary>Opens an engine, which then runs in the given stage.</summary>
+    private void Begin(EngineDependencies dependencies, MemberStage stage)
+    {
+        Invariant.Require(_session is null);
         var session = new EngineSession();
         ReplicaOptions replica = _options.Replica;
         var ordering = new ReplicaOrdering(replica with
@@ -161,16 +243,35 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
             Completed = state => BeginInstall(session, state),
             Refused = _options.Refused,
             Progressed = _options.Progressed,
-            Failed = _options.Store.Failed,
+            Failed = Fail,
             RetryMilliseconds = RetryElectionTimeouts * replica.ElectionTicks * replica.HeartbeatMilliseconds,
         });
 
-        // The engine's threads have run before its session was the current one, so what they told is repeated.
-        _session = session;
-        Publish(session, engine.State);
-        if (engine.Damage.First is { } damage)
+        lock (_lock)
         {
-            BeginRepair(damage);
+            _session = session;
+            if (_stage != stage)
+            {
+                TryEnter(stage);
+            }
+        }
+
+        // The engine's threads have run before its session was the current one, so what they told is repeated.
+        Publish(session, engine.State);
+        BeginPendingWork(session);
+    }
+
+    /// <summary>Acts on what the engine has reported while other work was under way.</summary>
+    private void BeginPendingWork(EngineSession session)
+    {
+        if (session.Engine.Damage.First is { } damage)
+        {
+            BeginRepair(session, damage);
+        }
+
+        if (session.Received is { } state)
+        {
+            BeginInstall(session, state);
         }
     }
 
@@ -188,59 +289,41 @@ internal sealed partial class MemberEngine : IMemberEngine, IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Runs on another thread than the one that delivered the last piece, because it closes what that thread uses.
-    /// </summary>
     private void BeginInstall(EngineSession session, RootRecord state)
     {
         lock (_lock)
         {
-            if (!_isClosed && _repairing.IsCompleted)
+            session.Received = state;
+            if (IsIdle && _session == session)
             {
-                _installing = Task.Run(() => InstallAsync(session, state));
+                BeginWork(MemberStage.Installing, () => InstallAsync(session, state));
             }
         }
     }
 
     private async Task InstallAsync(EngineSession session, RootRecord state)
     {
-        try
+        Store.Log.HardStateRecord promised = await StopAsync(session);
+        var last = new EntryId(state.State.AppliedIndex, state.State.AppliedTerm);
+        if (_stage != MemberStage.Failed && session.Order.MayBeReplacedBy(last))
         {
-            Store.Log.HardStateRecord promised = await StopAsync(session);
-            if (session.Order.MayBeReplacedBy(new EntryId(state.State.AppliedIndex, state.State.AppliedTerm)))
-            {
-                EngineDependencies dependencies = _options.Open();
-                using var disk = dependencies.Disk as IDisposable;
-                StateInstallation.Run(
-                    dependencies.Disk, state, promised, _options.Store.LogSegmentBytes, dependencies.Random.Next());
-            }
+            KeepIfOutvoted(session);
+            UseDirectory(opened => StateInstallation.Run(
+                opened.Disk, state, promised, _options.Store.LogSegmentBytes, opened.Random.Next()));
+        }
 
+        if (!HasEnded)
+        {
             OpenOrRepair();
             _options.Installed(_session?.Engine.State ?? state.State);
         }
-        catch (Exception exception)
+    }
+
+    private void KeepIfOutvoted(EngineSession stopped)
+    {
+        if (stopped.Order.Replica.IsOutvoted)
         {
-            // After a failure halfway the node must stop; its next start finds either the old state or the new one.
-            _options.Store.Failed(exception);
+            UseDirectory(opened => _options.KeepOutvoted(opened.Disk));
         }
-    }
-
-    private Task<Store.Log.HardStateRecord> StopAsync(EngineSession session)
-    {
-        _session = null;
-        session.Sender.Dispose();
-        session.Receiver.Dispose();
-        return session.Engine.StopForReplacementAsync();
-    }
-
-    private sealed class EngineSession
-    {
-        public StoreEngine Engine { get; set; } = null!;
-
-        public ReplicaOrder Order { get; set; } = null!;
-
-        public StateSender Sender { get; set; } = null!;
-
-        public StateReceiver Receiver { get; set; } = null!;
     }
 }

@@ -1,5 +1,7 @@
 using Keelson.Base.Identity;
+using Keelson.Base.Seams;
 using Keelson.Store;
+using Keelson.Store.Host;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Replication;
@@ -21,6 +23,21 @@ internal sealed record MemberEngineOptions
 
     /// <summary>Null for a member that does not repair itself.</summary>
     public RepairOptions? Repair { get; init; }
+
+    /// <summary>Measures how long a repair has waited.</summary>
+    public IClock Clock { get; init; } = new SystemClock();
+
+    /// <summary>Times the pauses between the steps of a repair.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Begins work that blocks on the disk, and never does so within the call.</summary>
+    public Func<Func<Task>, Task> Run { get; init; } = Task.Run;
+
+    /// <summary>
+    /// Called with the open directory of an outvoted member, after its engine has stopped and before its state is
+    /// replaced. If it throws, nothing is replaced and the member fails.
+    /// </summary>
+    public Action<IDisk> KeepOutvoted { get; init; } = static _ => { };
 
     /// <summary>Called when a received state has replaced the old one.</summary>
     public Action<StoreState> Installed { get; init; } = static _ => { };

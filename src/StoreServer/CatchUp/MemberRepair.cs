@@ -47,6 +47,9 @@ internal sealed class MemberRepair(MemberEngineOptions options, IClock clock, St
     /// </summary>
     public bool IsHopeless { get; private set; }
 
+    /// <summary>Whether the cluster has had the CORRUPT alarm since the repair became hopeless.</summary>
+    public bool HasSeenAlarm { get; set; }
+
     /// <summary>Whether most members are sound without this one.</summary>
     public bool IsDispensable => 2 * _members.Sound.Length > options.Repair!.ListOthers().Count + 1;
 

@@ -111,7 +111,7 @@ internal static class BadDiskScenarios
     private static void LoseTrees(ScriptedCluster cluster, ClusterNode node)
     {
         node.BeginStop();
-        cluster.Require(() => node.Engine is null, "the member stops");
+        cluster.Require(() => node.Machine is null, "the member stops");
         node.HasRot = true;
         node.Disk.List().Where(static name => name.StartsWith("tree-", StringComparison.Ordinal)).ToList()
             .ForEach(node.Disk.Delete);

@@ -7,9 +7,10 @@ using Keelson.Simulation.Disk;
 using Keelson.Simulation.Network;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.World;
+using Keelson.Store;
 using Keelson.Store.Checkpoint;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Repair;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Log;
@@ -20,19 +21,19 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.Simulation.Cluster;
 
 /// <summary>
-/// A member of a simulated cluster: the production engine and replica, connected by the simulated network. It sends its
-/// state to members that are behind, and restarts after it has installed one.
+/// A member of a simulated cluster: the production <see cref="MemberEngine"/>, connected by the simulated network.
 /// </summary>
-internal sealed partial class ClusterNode : StoreNode
+internal sealed class ClusterNode : StoreNode
 {
+    private const int InterruptionsMax = 2;
+
     private readonly SimulatedNetwork<MemberMessage> _network;
     private readonly ClusterSettings _cluster;
-    private ReplicaOrdering? _ordering;
-    private StateSender? _sender;
-    private StateReceiver? _receiver;
+    private SimulatedProcess? _process;
+    private EngineSession? _session;
     private long _yieldedAt = long.MaxValue;
     private bool _hasFetched;
-    private bool _isConnected;
+    private int _interruptions;
 
     public ClusterNode(
         SimulatedWorld world,
@@ -53,45 +54,57 @@ internal sealed partial class ClusterNode : StoreNode
     /// <summary>True once it belongs to the cluster; before that it is not started.</summary>
     public bool HasJoined { get; private set; }
 
-    public override bool MayStart => base.MayStart && HasJoined && _repair is null;
+    public override bool MayStart => base.MayStart && HasJoined;
+
+    public override bool IsServing => base.IsServing && Member!.IsServing;
+
+    /// <summary>Null while there is no process.</summary>
+    public MemberEngine? Member { get; private set; }
+
+    /// <summary>Lets a scenario change the options at each start.</summary>
+    public Func<MemberEngineOptions, MemberEngineOptions> Configure { get; set; } = static options => options;
 
     /// <summary>The planted fault.</summary>
     public ClusterCanary Canary { get; init; }
 
     /// <summary>Null while it does not run.</summary>
-    public Replica? Replica => Engine is null ? null : _ordering?.Replica;
+    public Replica? Replica => Engine is null ? null : _session!.Order.Replica;
 
     /// <summary>The state that the invariants have checked last.</summary>
     public (ReplicaStatus? Status, StoreState? State) Seen { get; set; }
 
     /// <summary>Its log has the entry, or begins after it.</summary>
-    public bool Holds(EntryId entry) => _ordering!.Order.Holds(entry);
+    public bool Holds(EntryId entry) => _session!.Order.Holds(entry);
 
     /// <summary>Number of installed snapshots.</summary>
     public int InstalledStates { get; private set; }
 
+    /// <summary>Number of finished repairs.</summary>
+    public int Repairs { get; private set; }
+
+    private SeededRandom RepairRandom => field ??= World.RandomOf($"repairs of {Name}");
+
     protected override bool IsEmbedded() => false;
+
+    private bool IsBetweenStates => Engine is null && (_hasFetched || _yieldedAt < long.MaxValue);
 
     private bool IsInitialMember => _cluster.Members.Contains(Id);
 
     /// <summary>Adds it to the cluster; it may start with an empty disk.</summary>
     public void Join() => HasJoined = true;
 
-    /// <summary>After the process ended: closes its connections and abandons snapshots.</summary>
-    public void Disconnect()
+    protected override StoreOptions CreateOptions()
     {
-        _isConnected = false;
-        _network.Detach(Id);
-        _sender?.Dispose();
-        _receiver?.Dispose();
-        (_sender, _receiver) = (null, null);
-        EndRepairWithProcess();
+        StoreOptions options = base.CreateOptions();
+        return options with
+        {
+            Tuning = Canary == ClusterCanary.AgesLeasesInAStall ? options.Tuning : options.Tuning.ForRealTime(),
+            ScrubInterval = Canary == ClusterCanary.NeverScrubs ? null : options.ScrubInterval,
+        };
     }
 
-    protected override IOrdering CreateOrdering()
+    protected override void Open(StoreOptions options)
     {
-        RepeatFailure();
-        SurvivingLog.RequireNoNote(Disk);
         if (Canary == ClusterCanary.OverlooksALostSegment)
         {
             LogReach.Delete(Disk);
@@ -102,9 +115,60 @@ internal sealed partial class ClusterNode : StoreNode
             Disk.List().ToList().ForEach(Disk.Delete);
         }
 
-        _isConnected = true;
-        return _ordering = new ReplicaOrdering(Options);
+        _process = new SimulatedProcess(Machine!, Clock) { Stepped = NoticeEngine };
+        Member = new MemberEngine(Configure(new MemberEngineOptions
+        {
+            Store = options,
+            Replica = Options,
+            Open = OpenDirectory,
+            Send = Send,
+            Repair = Canary == ClusterCanary.KeepsItsDamage ? null : RepairOptions,
+            Clock = Clock,
+            Time = _process,
+            Run = _process.RunAsync,
+            // The disk is full or the sender's history is damaged. The member asks again and must succeed in the end.
+            Refused = fault => World.Note($"{Name} refuses a state: {fault}"),
+        }));
+        NoticeEngine();
+        _network.Attach(Id, Receive);
     }
+
+    protected override void Kill()
+    {
+        _network.Detach(Id);
+        _process?.Kill(() => Member?.DisposeAsync().AsTask() ?? Task.CompletedTask);
+        (_process, _session, Member) = (null, null, null);
+    }
+
+    protected override void FinishStop(StoreEngine engine) => _ = _process!.RunAsync(async () =>
+    {
+        try
+        {
+            await Member!.DisposeAsync();
+            Exit();
+        }
+        catch (Exception exception)
+        {
+            OnFailed(exception);
+        }
+    });
+
+    /// <summary>A switch of states may fail on a full disk. The next start finds the old one or the new one.</summary>
+    protected override bool MayEndWith(Exception exception) =>
+        MayThrow(exception) || (IsBetweenStates && exception is DiskException { Error: DiskError.Full });
+
+    private RepairOptions RepairOptions => new()
+    {
+        ListOthers = () => [.. _cluster.All.Where(member => member != Id)],
+        Beginning = damage =>
+        {
+            World.Note($"{Name} begins a repair: {damage.Message}");
+            OnDamaged(damage);
+            PlanInterruption(_process!);
+        },
+        Repaired = _ => EndRepair(),
+        RaiseAlarm = () => throw new InvalidOperationException($"{Name} raises CORRUPT although a majority is sound"),
+    };
 
     private ReplicaOptions Options => new()
     {
@@ -113,9 +177,6 @@ internal sealed partial class ClusterNode : StoreNode
             : IsInitialMember ? Configuration.Of(_cluster.Members)
             : Configuration.Empty,
         Send = Send,
-        Behind = leader => _receiver?.Want(leader),
-        CaughtUp = () => _receiver?.Cancel(),
-        LogNeededAfter = () => _sender?.ReleaseIfIdle(),
         LogSegmentsKept = _cluster.LogSegmentsKept,
         IsArbiter = _cluster.Arbiters.Contains(Id),
         Arbiters = () => _cluster.Arbiters,
@@ -123,6 +184,8 @@ internal sealed partial class ClusterNode : StoreNode
         ElectionTicks = _cluster.ElectionTicks,
         WindowBytesMax = _cluster.WindowBytes,
     };
+
+    protected override IDisk WrapDisk(TimedDisk disk) => new WatchedDisk(disk, new DiskCalls(Clock));
 
     protected override IClock WrapClock(SimulatedClock clock) =>
         Canary == ClusterCanary.LeasesByWallClock ? new WallClock(clock) : clock;
@@ -132,9 +195,46 @@ internal sealed partial class ClusterNode : StoreNode
             ? new EarlyReportThreads(machine, new TimedDisk(Disk, Device), Recorder)
             : base.CreateThreads(machine);
 
-    /// <summary>Uncommitted entries of the log are not applied yet, so their record is kept.</summary>
-    protected override void Opened(StoreEngine engine, EngineDependencies dependencies)
+    private EngineDependencies OpenDirectory()
     {
+        SimulatedThreads threads = _process!.Own(CreateThreads(Machine!));
+        threads.Stopping = LoseEngine;
+        _hasFetched |= Member?.Stage == MemberStage.Fetching;
+        return CreateDependencies(threads);
+    }
+
+    private void LoseEngine()
+    {
+        if (_process!.IsKilled)
+        {
+            return;
+        }
+
+        if (Member!.IsInstalling)
+        {
+            _yieldedAt = Engine!.State.AppliedIndex.Value;
+            InstalledStates++;
+        }
+
+        Ended(this);
+        Engine = null;
+    }
+
+    /// <summary>Uncommitted entries of the log are not applied yet, so their record is kept.</summary>
+    private void NoticeEngine()
+    {
+        if (Member?.Session is not { Engine: var engine } session || session == _session)
+        {
+            return;
+        }
+
+        if (_session is not null)
+        {
+            Boots++;
+        }
+
+        (_session, Engine) = (session, engine);
+        World.Note($"{Name} runs, applied", engine.State.AppliedIndex.Value);
         if (engine.State.AppliedIndex.Value > _yieldedAt)
         {
             // An installed snapshot replaces the log from this index on.
@@ -150,30 +250,45 @@ internal sealed partial class ClusterNode : StoreNode
         _hasFetched = false;
         _yieldedAt = long.MaxValue;
         Recorder.Recover(entry => Holds(new EntryId(new LogIndex(entry.Index), new Term(entry.Term))));
-        _sender = new StateSender(engine, dependencies.Clock, Send) { CannotRead = () => Replica?.YieldLeadership() };
-        _receiver = new StateReceiver(engine, dependencies, new StateReceiverOptions
+    }
+
+    /// <summary>The plan of faults strikes only members that serve, so fetches get their crashes here.</summary>
+    private void PlanInterruption(SimulatedProcess process) =>
+        World.After(1000 * _cluster.HeartbeatMilliseconds, "is it fetching", () =>
         {
-            Self = Id,
-            TrustsOwnState = () => Replica is not { IsOutvoted: true },
-            Send = Send,
-            Completed = BeginInstall,
-            // The snapshot was refused because the disk is full or the sender's history is damaged. The member asks
-            // again and must get one in the end.
-            Refused = fault => World.Note($"{Name} refuses a state: {fault}"),
-            Failed = Fail,
-            RetryMilliseconds = 5 * _cluster.ElectionTicks * _cluster.HeartbeatMilliseconds,
+            if (process.IsKilled || !Member!.IsRepairing || _interruptions == InterruptionsMax)
+            {
+                return;
+            }
+
+            PlanInterruption(process);
+            if (Member.Stage == MemberStage.Fetching && RepairRandom.Below(20) == 0)
+            {
+                _interruptions++;
+                Crash(losesPower: RepairRandom.Below(2) == 0);
+            }
         });
-        _network.Attach(Id, Receive);
-        if (engine.Damage.First is { } damage)
+
+    private void EndRepair()
+    {
+        Repairs++;
+        InstalledStates++;
+        if (Canary is ClusterCanary.RepairDropsTheLog or ClusterCanary.RepairForgetsTheVote)
         {
-            BeginRepair(damage);
+            HardStateRecord promised = SurvivingLog.Read(Disk).Tail.HardState;
+            StateInstallation.BeginLog(
+                Disk,
+                RootSlots.Read(Disk)[0].State,
+                Canary == ClusterCanary.RepairForgetsTheVote ? promised with { Vote = default } : promised,
+                Settings.LogSegmentBytes,
+                RepairRandom.Next());
         }
     }
 
     /// <summary>An engine that is killed here takes that for a failure, and would still hand over.</summary>
     private void Send(Message message)
     {
-        if (_isConnected)
+        if (_process is { IsKilled: false })
         {
             _network.Send(Id, message.To, new MemberMessage(BrokenMessages.Of(Canary, message), null));
         }
@@ -197,8 +312,7 @@ internal sealed partial class ClusterNode : StoreNode
         World.Describe(Name, message);
         if (message.Consensus is { } consensus)
         {
-            _repair?.Take(consensus);
-            Replica?.Receive(consensus);
+            Member!.Receive(consensus);
         }
         else
         {
@@ -210,64 +324,11 @@ internal sealed partial class ClusterNode : StoreNode
     {
         try
         {
-            if (_repair?.TryTake(message) == true)
-            {
-                return;
-            }
-
-            if (message.Kind == StateMessageKind.Request)
-            {
-                _sender?.Take(message);
-            }
-            else
-            {
-                _receiver?.Take(message);
-            }
+            Member!.Receive(message);
         }
         catch (Exception exception) when (MayThrow(exception))
         {
             World.Note($"{Name} gives or takes no state: {exception.Message}");
         }
-    }
-
-    /// <summary>Runs beside the connection, as in a server.</summary>
-    private void BeginInstall(RootRecord state)
-    {
-        StoreEngine? engine = Engine;
-        World.After(0, $"{Name} installs a state", () =>
-        {
-            if (Engine == engine && IsServing && _repair is null)
-            {
-                Install(state);
-            }
-        });
-    }
-
-    private void Install(RootRecord state)
-    {
-        ReplicaOrder order = _ordering!.Order;
-        _yieldedAt = Engine!.State.AppliedIndex.Value;
-        if (StopForReplacement() is not { } promised)
-        {
-            return;
-        }
-
-        InstalledStates++;
-        try
-        {
-            if (order.MayBeReplacedBy(new EntryId(state.State.AppliedIndex, state.State.AppliedTerm)))
-            {
-                var disk = new TimedDisk(Disk, Device);
-                StateInstallation.Run(disk, state, promised, Settings.LogSegmentBytes, World.Seed);
-            }
-        }
-        catch (DiskException exception) when (MayFail || exception.Error == DiskError.Full)
-        {
-            // A server exits here too, and its next start finds the old state or the new one.
-            World.Note($"{Name} does not install a state: {exception.Message}");
-            return;
-        }
-
-        Start();
     }
 }

@@ -170,6 +170,7 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         ClusterNode? leader = Core.Find(node => node.IsServing && node.Replica!.Status.Role == RaftRole.Leader);
         return leader?.Replica!.Status is { Configuration.IsJoint: false } status
             && leader.Engine!.State.AppliedTerm == status.Term && leader.Engine.State.AppliedIndex >= status.Since
+            && stage.MembershipChanges?.IsPendingAt(leader) != true
             && Core.Where(node => status.Configuration.Contains(node.Id) && !node.IsDownForGood)
                 .All(node => Follows(node, status))
             ? status.Configuration

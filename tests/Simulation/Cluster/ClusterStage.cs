@@ -161,11 +161,7 @@ internal sealed class ClusterStage
         Watchers.Where(watcher => watcher.Node == node).ToList().ForEach(watcher => watcher.Lose());
     }
 
-    private void Lose(StoreNode node)
-    {
-        ((ClusterNode)node).Disconnect();
-        LoseCalls((ClusterNode)node);
-    }
+    private void Lose(StoreNode node) => LoseCalls((ClusterNode)node);
 
     /// <summary>A quorum must remain that can be repaired.</summary>
     private bool MayDestroy(ClusterNode node) =>
@@ -177,7 +173,7 @@ internal sealed class ClusterStage
         {
             if (!ClientLoad.IsOver)
             {
-                Nodes.Where(node => node.Engine is not null).ToList().ForEach(node => node.Crash(losesPower: true));
+                Nodes.Where(node => node.Machine is not null).ToList().ForEach(node => node.Crash(losesPower: true));
                 PlanBlackout(random, pause);
             }
         });

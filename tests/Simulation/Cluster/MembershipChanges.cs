@@ -35,6 +35,10 @@ internal sealed class MembershipChanges
     public static FirstMembers ListFounders(ClusterSettings cluster) =>
         new([.. cluster.Members.Select(id => new InitialMember(id, $"{id}", UrlsOf(id)))]);
 
+    /// <summary>Whether this member was asked for a change, and may still make it.</summary>
+    public bool IsPendingAt(ClusterNode node) => _inProgress is var (leader, boot, _, request)
+        && leader == node && leader.Boots == boot && !request.Outcome.IsCompleted;
+
     private void PlanNext() => _world.After(_interval.Draw(_random), "members change", () =>
     {
         if (!_stage.ClientLoad.IsOver)

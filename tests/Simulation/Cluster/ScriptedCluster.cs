@@ -37,11 +37,7 @@ internal sealed class ScriptedCluster : IDisposable
             Faults = [],
         };
         _network = new SimulatedNetwork<MemberMessage>(_world, NetworkSettings.Good, MemberMessage.Format);
-        Nodes = [.. members.Select(id => new ClusterNode(_world, machine, cluster, _network, id)
-        {
-            Canary = canary,
-            Ended = static node => ((ClusterNode)node).Disconnect(),
-        })];
+        Nodes = [.. members.Select(id => new ClusterNode(_world, machine, cluster, _network, id) { Canary = canary })];
 
         // A plan without faults only starts its node whenever that is down.
         Nodes.ForEach(node => _ = new FaultPlan(_world, node, machine));

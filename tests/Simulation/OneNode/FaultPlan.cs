@@ -63,7 +63,7 @@ internal sealed class FaultPlan
         }
 
         // The node may not have noticed the dead disk yet, and would fail later, when everything must work.
-        if (_node.Disk.IsDead && _node.Engine is not null)
+        if (_node.Disk.IsDead && _node.Machine is not null)
         {
             _node.Crash(losesPower: false);
         }
@@ -87,7 +87,7 @@ internal sealed class FaultPlan
     /// <summary>Checks periodically whether the node is down, and restarts it.</summary>
     private void PlanStart() => _world.After(1000 + _random.Below(1_000_000), "is it down", () =>
     {
-        if (_node.Engine is null && _node.MayStart)
+        if (_node.Machine is null && _node.MayStart)
         {
             if (_needsReboot)
             {

@@ -4,9 +4,13 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Simulation.OneNode;
 
 /// <summary>A loop of the engine, run by the simulation.</summary>
-internal sealed class SimulatedLoop(SimulatedActor actor) : ILoop
+internal sealed class SimulatedLoop(SimulatedActor actor, Action started) : ILoop
 {
-    public void Start() => actor.Start();
+    public void Start()
+    {
+        started();
+        actor.Start();
+    }
 
     public void Wake() => actor.Wake();
 

@@ -12,16 +12,17 @@ namespace Keelson.Simulation.OneNode;
 /// </summary>
 internal class SimulatedThreads(SimulatedMachine machine, TimedDisk disk, LogRecorder recorder) : IEngineThreads
 {
+    private readonly TaskCompletionSource _stopped = new();
     private Action<Exception>? _fail;
     private Action? _stop;
     private bool _isKilled;
     private SimulatedLogWriters? _logWriters;
 
     /// <summary>The engine has started completely, so it must be informed of its end.</summary>
-    public bool IsOpen { get; set; }
+    public bool IsOpen { get; private set; }
 
-    /// <summary>No work is in progress, so a stop need not wait.</summary>
-    public bool StopsAtOnce { get; set; }
+    /// <summary>Called just before the engine's loops end.</summary>
+    public Action Stopping { get; set; } = static () => { };
 
     protected SimulatedMachine Machine => machine;
 
@@ -32,7 +33,7 @@ internal class SimulatedThreads(SimulatedMachine machine, TimedDisk disk, LogRec
     public ILoop CreateLoop(string name, Func<TimeSpan> step, Action<Exception> failed)
     {
         _fail ??= failed;
-        return new SimulatedLoop(machine.Create(name, step, failed));
+        return new SimulatedLoop(machine.Create(name, step, failed), () => IsOpen = true);
     }
 
     public ILogWriters CreateLogWriters(
@@ -46,16 +47,17 @@ internal class SimulatedThreads(SimulatedMachine machine, TimedDisk disk, LogRec
     public Task Run(Action work)
     {
         _stop = work;
-        if (StopsAtOnce)
-        {
-            RunStop();
-        }
-        else if (!_isKilled)
+        if (!_isKilled)
         {
             machine.World.After(0, $"{machine.Name} stops", RunStop);
         }
 
-        return Task.CompletedTask;
+        return _stopped.Task;
+    }
+
+    /// <summary>No loop can run during the wait, so it ends as if its time were up.</summary>
+    public void WaitUntil(Func<bool> condition, TimeSpan timeout)
+    {
     }
 
     /// <summary>Ends the process: no further events, no effects of the present step; its memory is freed.</summary>
@@ -76,9 +78,25 @@ internal class SimulatedThreads(SimulatedMachine machine, TimedDisk disk, LogRec
 
     private void RunStop()
     {
-        Action? stop = _stop;
+        if (_stop is not { } stop)
+        {
+            return;
+        }
+
         _stop = null;
-        stop?.Invoke();
+        IsOpen = false;
+        Stopping();
+        try
+        {
+            stop();
+        }
+        catch (Exception failure) when (failure is DiskException || StoreDamageException.Find(failure) is not null)
+        {
+            _stopped.SetException(failure);
+            return;
+        }
+
+        _stopped.SetResult();
     }
 
     private void Execute(IThreadPoolWorkItem work)

@@ -3,8 +3,7 @@ using Keelson.Simulation.Disk;
 using Keelson.Simulation.World;
 using Keelson.Store;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Order;
-using Keelson.Store.Log;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.Simulation.OneNode;
 
@@ -55,15 +54,16 @@ internal class StoreNode
     public LogRecorder Recorder { get; }
 
     /// <summary>Null while it does not run.</summary>
-    public StoreEngine? Engine { get; private set; }
+    public StoreEngine? Engine { get; protected set; }
 
+    /// <summary>Null while there is no process.</summary>
     public SimulatedMachine? Machine { get; private set; }
 
     /// <summary>Running, not stopping and not failed.</summary>
-    public bool IsServing => Engine is not null && !_isStopping && !_isFailing;
+    public virtual bool IsServing => Engine is not null && !_isStopping && !_isFailing;
 
-    /// <summary>Number of starts.</summary>
-    public int Boots { get; private set; }
+    /// <summary>Number of starts, including those of a further engine in one process.</summary>
+    public int Boots { get; protected set; }
 
     /// <summary>Number of scrubs that found everything whole.</summary>
     public int Scrubs { get; private set; }
@@ -94,7 +94,7 @@ internal class StoreNode
 
     public long DownSince { get; private set; }
 
-    /// <summary>Called when a process ends; its calls will not be answered.</summary>
+    /// <summary>Called when a process or its engine ends; its calls will not be answered.</summary>
     public Action<StoreNode> Ended { get; set; } = static _ => { };
 
     protected SimulatedWorld World => _world;
@@ -111,19 +111,9 @@ internal class StoreNode
         }
 
         Machine = new SimulatedMachine(_world, $"{Name} {Boots}", Settings.Schedule);
-        IDisk disk = WrapDisk(new TimedDisk(Disk, _device));
-        _threads = CreateThreads(Machine);
         try
         {
-            var dependencies = new EngineDependencies(disk, WrapClock(Clock), _random)
-            {
-                Threads = _threads,
-                Ordering = CreateOrdering(),
-            };
-            Engine = StoreEngine.Open(CreateOptions() with { Batches = CreateObserver?.Invoke() }, dependencies);
-            _threads.IsOpen = true;
-            Opened(Engine, dependencies);
-            _world.Note($"{Name} runs, applied", Engine.State.AppliedIndex.Value);
+            Open(CreateOptions() with { Batches = CreateObserver?.Invoke() });
             DownMicroseconds += _world.Now - DownSince;
         }
         catch (DiskException exception) when (MayFail)
@@ -131,16 +121,16 @@ internal class StoreNode
             _world.Note($"{Name} does not start: {exception.Message}");
             GoDown();
         }
-        catch (Exception exception) when (StoreDamageException.Find(exception) is { } damage)
+        catch (Exception exception) when (FindDamage(exception) is { } damage)
         {
             GoDown();
-            Damage = TryRepair(damage) ? null : damage;
+            Damage = damage;
         }
     }
 
     /// <summary>Whether an exception of the engine has an external cause.</summary>
     public bool MayThrow(Exception exception) =>
-        (HasRot && StoreDamageException.Find(exception) is not null) || (MayFail && exception is DiskException);
+        (HasRot && FindDamage(exception) is not null) || (MayFail && exception is DiskException);
 
     /// <summary>Ends the process; with a power failure unsynced data may be lost.</summary>
     public void Crash(bool losesPower)
@@ -173,7 +163,7 @@ internal class StoreNode
             _world.Note($"{Name} stops");
             _isStopping = true;
             engine.BeginStop();
-            AwaitStop(engine, _world.Now + DrainMicroseconds);
+            AwaitStop(Machine!, engine, _world.Now + DrainMicroseconds);
         }
     }
 
@@ -196,13 +186,10 @@ internal class StoreNode
         Tuning = Settings.Tuning with { SleepsWhenIdle = IsEmbedded() },
     };
 
-    /// <summary>Called when the store does not open; false if the node stays down.</summary>
-    protected virtual bool TryRepair(StoreDamageException damage) => false;
-
     /// <summary>
     /// A scrub that runs beside checkpoints, reclaim and crashes must never see damage that is not there.
     /// </summary>
-    protected virtual void OnDamaged(StoreDamageException damage)
+    protected void OnDamaged(StoreDamageException damage)
     {
         if (!HasRot && !Disk.IsDead)
         {
@@ -210,11 +197,19 @@ internal class StoreNode
         }
     }
 
-    protected virtual IOrdering CreateOrdering() => new SingleNodeOrdering();
+    protected virtual void Open(StoreOptions options)
+    {
+        _threads = CreateThreads(Machine!);
+        Engine = StoreEngine.Open(options, CreateDependencies(_threads));
+        // A store without a cluster has applied its whole log.
+        Recorder.TruncateAfter(Engine.State.AppliedIndex.Value);
+        _world.Note($"{Name} runs, applied", Engine.State.AppliedIndex.Value);
+    }
 
-    /// <summary>A store without a cluster has applied its whole log.</summary>
-    protected virtual void Opened(StoreEngine engine, EngineDependencies dependencies) =>
-        Recorder.TruncateAfter(engine.State.AppliedIndex.Value);
+    protected virtual void Kill() => _threads?.Kill();
+
+    protected EngineDependencies CreateDependencies(SimulatedThreads threads) =>
+        new(WrapDisk(new TimedDisk(Disk, _device)), WrapClock(Clock), _random) { Threads = threads };
 
     protected virtual IDisk WrapDisk(TimedDisk disk) => disk;
 
@@ -223,46 +218,28 @@ internal class StoreNode
     protected virtual SimulatedThreads CreateThreads(SimulatedMachine machine) =>
         new(machine, new TimedDisk(Disk, _device), Recorder);
 
-    /// <summary>
-    /// Stops the engine so that a snapshot can replace its state. Returns the hard state, or null if the disk failed.
-    /// </summary>
-    protected HardStateRecord? StopForReplacement()
-    {
-        StoreEngine engine = Engine!;
-        Ended(this);
-        _threads!.StopsAtOnce = true;
-        HardStateRecord promised = engine.StopForReplacementAsync().GetAwaiter().GetResult();
-        if (_isFailing)
+    private static StoreDamageException? FindDamage(Exception exception) =>
+        StoreDamageException.Find(exception is LostLogException { InnerException: { } cause } ? cause : exception);
+
+    private void AwaitStop(SimulatedMachine process, StoreEngine engine, long deadline) =>
+        _world.After(1000, "is it stopped", () =>
         {
-            return null;
-        }
+            if (Machine != process || _isFailing)
+            {
+                return;
+            }
 
-        Machine!.Kill();
-        Leave();
-        return promised;
-    }
+            // Without a quorum there are no responses, so the engine only waits for a limited time.
+            if (process.IsPaused || (Engine == engine && !engine.IsDrained && _world.Now < deadline))
+            {
+                AwaitStop(process, engine, deadline);
+                return;
+            }
 
-    /// <summary>The engine, or a part of it, cannot continue.</summary>
-    protected void Fail(Exception exception) => OnFailed(exception);
+            FinishStop(engine);
+        });
 
-    private void AwaitStop(StoreEngine engine, long deadline) => _world.After(1000, "is it stopped", () =>
-    {
-        if (Engine != engine || _isFailing)
-        {
-            return;
-        }
-
-        // Without a quorum there are no responses, so the engine only waits for a limited time.
-        if (Machine!.IsPaused || (!engine.IsDrained && _world.Now < deadline))
-        {
-            AwaitStop(engine, deadline);
-            return;
-        }
-
-        FinishStop(engine);
-    });
-
-    private void FinishStop(StoreEngine engine)
+    protected virtual void FinishStop(StoreEngine engine)
     {
         try
         {
@@ -279,25 +256,34 @@ internal class StoreNode
         Disk.Restart();
     }
 
-    private void OnFailed(Exception exception)
+    /// <summary>Whether the process may end because of this exception.</summary>
+    protected virtual bool MayEndWith(Exception exception) => MayThrow(exception);
+
+    protected void OnFailed(Exception exception)
     {
         if (exception is ProcessKilledException)
         {
             return;
         }
 
-        if (!MayThrow(exception))
+        if (!MayEndWith(exception))
         {
-            throw new NodeFailedException(exception);
+            // The caller may be a task, which would keep the exception to itself.
+            _world.After(0, $"{Name} has a bug", () => throw new NodeFailedException(exception));
         }
 
         _world.Note($"{Name} fails: {exception.Message}");
+        Exit();
+    }
+
+    /// <summary>The process ends when its present step is complete.</summary>
+    protected void Exit()
+    {
         _isFailing = true;
-        // The present step is completed before the process ends.
-        StoreEngine? engine = Engine;
+        SimulatedMachine? process = Machine;
         _world.After(0, $"{Name} is gone", () =>
         {
-            if (Engine == engine)
+            if (Machine == process)
             {
                 Crash(losesPower: false);
             }
@@ -307,7 +293,7 @@ internal class StoreNode
     private void GoDown()
     {
         Ended(this);
-        _threads?.Kill();
+        Kill();
         Leave();
     }
 

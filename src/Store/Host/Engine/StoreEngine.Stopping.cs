@@ -47,7 +47,7 @@ internal sealed partial class StoreEngine
     private void Stop()
     {
         BeginStop();
-        SpinWait.SpinUntil(() => _isBeingReplaced || IsDrained, DrainTimeout);
+        _threads.WaitUntil(() => _isBeingReplaced || IsDrained, DrainTimeout);
         FinishStop();
     }
 

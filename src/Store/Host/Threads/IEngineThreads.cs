@@ -48,4 +48,7 @@ internal interface IEngineThreads
 
     /// <summary>Runs work that blocks until the loops end, such as stopping the store.</summary>
     Task Run(Action work);
+
+    /// <summary>Blocks work of <see cref="Run"/> until the loops have reached a condition, or the time is up.</summary>
+    void WaitUntil(Func<bool> condition, TimeSpan timeout) => SpinWait.SpinUntil(condition, timeout);
 }
