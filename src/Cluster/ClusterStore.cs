@@ -106,8 +106,7 @@ public sealed class ClusterStore : IAsyncDisposable
             if (node.Removed.IsCompleted)
             {
                 await node.DisposeAsync();
-                throw new IOException(
-                    $"{StoreNode.RemovedReason}: add it again, and start it with an empty directory");
+                throw new IOException(((IStoreMember)node).Failure!.Message);
             }
 
             WarnOfUnknownMembers(node, options);

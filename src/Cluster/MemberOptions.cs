@@ -82,7 +82,6 @@ internal static class MemberOptions
             AutoCompactionRetention = $"{(long)(options.HistoryRetention?.TotalMilliseconds ?? 0)}ms",
             PeerSecurity = SecurityOf(options.Certificates),
             ClientSecurity = options.Clients?.Scheme == "https" ? SecurityOf(options.Certificates) : new(),
-            NamesFutureMembers = true,
             ReplacesMembers = options.ReplacesMembers,
             Names = Names,
             Replicas = options.Replicas is { Count: var count }

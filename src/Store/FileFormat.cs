@@ -7,10 +7,10 @@ namespace Keelson.Store;
 internal readonly record struct FileFormat(int Oldest, int Newest)
 {
     /// <summary>
-    /// Version 2 is written only while the store has users, 3 only while its log has its own directory: older programs
-    /// refuse them.
+    /// Version 2 is written only while the store has users, 3 only while its log has its own directory, 4 only with a
+    /// generation: older programs refuse them.
     /// </summary>
-    public static FileFormat Identity => new(1, 3);
+    public static FileFormat Identity => new(1, 4);
 
     public static FileFormat Root => new(1, 1);
 

@@ -20,6 +20,7 @@ using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Keelson.StoreServer.Startup;
 using Keelson.StoreServer.Takeover;
 using Microsoft.Extensions.Logging;
 
@@ -37,18 +38,29 @@ public sealed partial class StoreNode
         StoreServerOptions options, ILogger logger, CancellationToken stopping)
     {
         logger.Starting(ServedVersion.Server, ServedVersion.Program, options.Name, options.EffectiveDataDirectory);
-        while (true)
+        try
+        {
+            return await MemberRun.RepeatAsync(options, logger, TryOpenAsync);
+        }
+        catch (VerdictException end) when (end.Decision.IsRemoval)
+        {
+            var removed = new StoreNode(options, logger);
+            removed.End(end);
+            return removed;
+        }
+        catch (VerdictException end)
+        {
+            // Callers know only the public type.
+            throw new IOException(end.Message, end);
+        }
+
+        async Task<StoreNode> TryOpenAsync(LostLogException? loss)
         {
             var node = new StoreNode(options, logger);
             try
             {
-                await node.OpenAndServeAsync(stopping);
+                await node.OpenAndServeAsync(loss, stopping);
                 return node;
-            }
-            catch (LostLogException loss)
-            {
-                await node.DisposeAsync();
-                await node.ReplaceMemberAsync(loss, stopping);
             }
             catch
             {
@@ -63,13 +75,13 @@ public sealed partial class StoreNode
 
     private PeerTls PeerSecurity => new(_tls!.Peers, !_options.PeerSecurity.SkipsAddressCheck);
 
-    private async Task OpenAndServeAsync(CancellationToken stopping)
+    private async Task OpenAndServeAsync(LostLogException? loss, CancellationToken stopping)
     {
         // Cancellation applies only during the start: a serving node is stopped gracefully by its owner.
         await using (stopping.Register(_stopping.Cancel))
         {
-            await (_options.IsInMemory ? OpenInMemoryAsync() : OpenStoreAsync());
-            await JoinAsync();
+            await (_options.IsInMemory ? OpenInMemoryAsync(loss) : OpenStoreAsync(loss));
+            await _run!.JoinAsync(_member!, _stopping.Token);
         }
 
         if (stopping.IsCancellationRequested)
@@ -84,60 +96,7 @@ public sealed partial class StoreNode
             _logger.BumpedRevision(Engine.State.Revision.Value);
         }
 
-        if (!Removed.IsCompleted)
-        {
-            await ServeAsync(stopping);
-        }
-        else if (_options.Replicas is not null)
-        {
-            throw new LostLogException("this replica has left its cluster") { IsRemoval = true };
-        }
-    }
-
-    /// <summary>Returns when the member works in its cluster, was removed from it, or is stopped.</summary>
-    private async Task JoinAsync()
-    {
-        // A member that has entries goes on although it is refused: the others have been working with it.
-        bool isNew = _member!.Running is { HasEntries: false };
-        _cluster!.Begin(_member);
-        Task publishing = _cluster.PublishAsync(_stopping.Token);
-        using var doubting = new CancellationTokenSource();
-        Task<LostLogException>? loss = isNew ? WaitForLossAsync(doubting.Token) : null;
-        Task first = await Task.WhenAny(_failed.Task, publishing, loss ?? publishing);
-        await doubting.CancelAsync();
-        if (first == publishing)
-        {
-            await publishing;
-            return;
-        }
-
-        await _stopping.CancelAsync();
-        // The cause that ended the start is thrown instead.
-        await publishing.IgnoreFailure();
-        ExceptionDispatchInfo.Throw(_failure ?? await loss!);
-    }
-
-    /// <summary>Completes when the others show that a member without entries has run before.</summary>
-    private async Task<LostLogException> WaitForLossAsync(CancellationToken cancellationToken)
-    {
-        NodeIdentity own = _cluster!.Identity;
-        if (!_options.IsInMemory && _cluster.IsFounder)
-        {
-            Task<ClusterId> other = Bootstrap.WaitForOtherClusterAsync(_options, PeerSecurity, own, cancellationToken);
-            if (await Task.WhenAny(other, _cluster.Distrusted) == other)
-            {
-                return new LostLogException(
-                    $"this member's directory was empty, and its peers already run the cluster {await other}")
-                {
-                    IsFalseStart = true,
-                };
-            }
-        }
-
-        MemberId witness = await _cluster.Distrusted.WaitAsync(cancellationToken);
-        return new LostLogException(
-            $"member {own.Member} has already been bootstrapped, as member {witness} knows, and its directory is "
-            + "empty");
+        await ServeAsync(stopping);
     }
 
     /// <summary>Awaits a part of the start that would wait for ever for a store that has failed.</summary>
@@ -151,70 +110,44 @@ public sealed partial class StoreNode
         await work;
     }
 
-    private async Task ReplaceMemberAsync(LostLogException loss, CancellationToken stopping)
+    private async Task OpenStoreAsync(LostLogException? loss)
     {
-        string directory = Path.GetFullPath(_options.EffectiveDataDirectory);
-        if (loss.IsFalseStart)
+        string path = DataDirectory.Prepare(_options);
+        _tls = NodeTls.Load(_options, path, TimeProvider.System, _logger);
+        _disk = new DiskHealth(path, _logger);
+        _disk.Start(isNeeded: _options.ForceNewCluster || PeersFile.Read(path).Count == 0);
+        var links = new SocketLinks(PeerSecurity, _options.LocalPeerAddress);
+        var platform = new MemberPlatform(links, new FolderNotes(path), _logger);
+        var directory = new FolderDirectory(path, _options, OpenDisk, _logger);
+        if (loss is null && directory.FindLostHalf() is null)
         {
-            new LostLog(directory, _options).UndoFalseStart();
+            // A log that cannot be placed ends the start before the member gets an identity.
+            _ = new LogPlacement(path, _options.LogDirectory);
+            await PrepareAsync(path);
         }
 
-        var replacement = new SelfReplacement(_options, directory, PeerSecurity, _logger);
-        bool isAllowed = _options.ReplacesMembers || loss.IsRemoval;
-        if (!isAllowed || _options.ForceNewCluster || replacement.Contacts.Length == 0)
-        {
-            ExceptionDispatchInfo.Throw(loss.InnerException ?? loss);
-        }
-
-        await replacement.RunAsync(loss, stopping);
+        MemberStart start =
+            await new MemberStartup(_options, platform, directory) { Disk = _disk }.RunAsync(loss, _stopping.Token);
+        start = start with { Origin = new LogPlacement(path, _options.LogDirectory).Move(start.Origin, _logger) };
+        OpenMember(start, platform, () => new WatchedDisk(LogDirectory.Open(path, OpenDisk), _disk.Calls), directory);
     }
 
-    private async Task OpenStoreAsync()
+    private async Task OpenInMemoryAsync(LostLogException? loss)
     {
-        long started = Stopwatch.GetTimestamp();
-        string directory = DataDirectory.Prepare(_options);
-        _tls = NodeTls.Load(_options, directory, TimeProvider.System, _logger);
-        _disk = new DiskHealth(directory, _logger);
-        _disk.Start(isNeeded: _options.ForceNewCluster || PeersFile.Read(directory).Count == 0);
-        new LostLog(directory, _options).Check();
-        var log = new LogPlacement(directory, _options.LogDirectory);
-        MemberStart start = await FindMemberAsync(directory, PeerSecurity);
-        IReadOnlyList<Peer> known = start.HasData && !_options.ForceNewCluster ? RecallPeers(directory, start) : [];
-        start = start with
-        {
-            Origin = log.Move(start.Origin, _logger),
-            // Include the configured peers too: the flags may have been corrected since the file was written.
-            Others = [.. known, .. start.Others],
-            Memory = new PeersFile(directory, known, _logger, _options.PeersCopy),
-            Directories = OpenDirectoryIds(directory, start.Origin.Identity),
-        };
-        OpenMember(
-            start, PeerSecurity, () => new WatchedDisk(LogDirectory.Open(directory, OpenDisk), _disk.Calls), started);
-    }
-
-    /// <summary>A member that has lost the file of its peers must not take itself for the only one.</summary>
-    private IReadOnlyList<Peer> RecallPeers(string directory, MemberStart start) => PeersFile.Exists(directory)
-        ? PeersFile.Read(directory)
-        : [.. PeersFile.ReadFile(_options.PeersCopy).UnionBy(start.Others, static peer => peer.Id)];
-
-    private DirectoryIds OpenDirectoryIds(string directory, NodeIdentity identity)
-    {
-        using IOwnedDisk disk = LogDirectory.Open(directory, OpenDisk);
-        bool isEmpty = disk.List().All(static name => name == IdentityFile.FileName || !DamagedFiles.HasData(name));
-        return new DirectoryIds(directory, identity.Member, isEmpty, _logger);
-    }
-
-    private async Task OpenInMemoryAsync()
-    {
-        long started = Stopwatch.GetTimestamp();
         var disk = new MemoryDisk();
-        var peers = new PeerTls(NodeTls.Load(_options, "", TimeProvider.System, _logger).Peers, checksAddresses: true);
-        OpenMember(await Bootstrap.FindAsync(disk, _options, peers, _stopping.Token), peers, () => disk, started);
+        var directory = new MemoryDirectory(disk);
+        var tls = new PeerTls(NodeTls.Load(_options, "", TimeProvider.System, _logger).Peers, checksAddresses: true);
+        var platform = new MemberPlatform(new SocketLinks(tls, _options.LocalPeerAddress), directory, _logger);
+        MemberStart start = await new MemberStartup(_options, platform, directory).RunAsync(loss, _stopping.Token);
+        OpenMember(start with { Memory = null }, platform, () => disk, directory);
     }
 
-    private void OpenMember(MemberStart start, PeerTls peers, Func<IDisk> openDisk, long started)
+    private void OpenMember(
+        MemberStart start, MemberPlatform platform, Func<IDisk> openDisk, IMemberDirectory directory)
     {
-        _cluster = new ClusterMember(_options, start, peers, _meter, _logger);
+        long started = Stopwatch.GetTimestamp();
+        _cluster = new ClusterMember(_options, start, platform, _meter);
+        _run = new MemberRun(_options, platform, _cluster, directory.Path) { Ended = End };
         string id = _cluster.Identity.Member.ToString();
         ReplicaOptions replication = _cluster.Replication;
         _member = new MemberEngine(new MemberEngineOptions
@@ -237,6 +170,7 @@ public sealed partial class StoreNode
                 Threads = EngineThreads.Serving(new SocketThreads()),
             },
             Send = _cluster.Send,
+            KeepOutvoted = disk => directory.KeepCopy(disk, "this member's state differed from the majority's"),
             Repair = start.Memory is null ? null : _disk.RepairsAmong(start.Memory, () => _ = _errors?.RaiseAsync()),
             Installed = state => _logger.InstalledState(id, state.AppliedIndex.Value, state.Revision.Value),
             Refused = reason => _logger.RefusedState(id, reason),
@@ -249,7 +183,7 @@ public sealed partial class StoreNode
                 _options.EffectiveDataDirectory, Engine.State.Revision.Value, Stopwatch.GetElapsedTime(started));
         }
 
-        _logger.LocalMember(id, _cluster.Identity.Cluster.ToString());
+        _logger.LocalMember(id, _cluster.Identity.Cluster.ToString(), $"{start.Origin.Generation.Id:x}");
     }
 
     private Store.StoreOptions EngineOptions() => ((_options.Engine ?? new Store.StoreOptions()) with
@@ -318,7 +252,8 @@ public sealed partial class StoreNode
         _disk.NoteScrub(time);
     }
 
-    private async Task<MemberStart> FindMemberAsync(string directory, PeerTls tls)
+    /// <summary>Takes over etcd's files, and discovers the members, where that applies.</summary>
+    private async Task PrepareAsync(string directory)
     {
         using IOwnedDisk disk = OpenDisk(directory);
         if (disk is LinuxDisk linux && linux.FindMissingFastPath() is { } missing)
@@ -326,13 +261,7 @@ public sealed partial class StoreNode
             _logger.SlowFileSystem(directory, missing);
         }
 
-        await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(tls, _stopping.Token);
+        await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(PeerSecurity, _stopping.Token);
         _options = await ClusterDiscovery.CompleteAsync(disk, _options, _logger, _stopping.Token);
-        if (_options.Replicas is not null)
-        {
-            _options = await new ReplicaRendezvous(_options, tls, _logger).RunAsync(disk, _stopping.Token);
-        }
-
-        return await Bootstrap.FindAsync(disk, _options, tls, _stopping.Token);
     }
 }

@@ -25,6 +25,7 @@ using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Keelson.StoreServer.Startup;
 using Keelson.StoreServer.Takeover;
 using Microsoft.Extensions.Logging;
 
@@ -34,11 +35,12 @@ namespace Keelson.StoreServer;
 public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 {
     /// <summary>Why a removed member's node stops, in etcd's words.</summary>
-    public const string RemovedReason = "the member has been permanently removed from the cluster";
+    public const string RemovedReason = StartAdvice.RemovedReason;
 
     internal const string BackupLagMetric = "keelson_backup_lag_seconds";
 
     private readonly TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly HealthService _health = new();
     private readonly Meter _meter = new("Keelson.StoreServer", ServedVersion.Program);
     private readonly CancellationTokenSource _stopping = new();
@@ -47,6 +49,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     private readonly ILogger _logger;
     private Task _background = Task.CompletedTask;
     private ClusterMember? _cluster;
+    private MemberRun? _run;
     private MemberEngine? _member;
     private DiskHealth _disk;
     private ReadErrors? _errors;
@@ -92,11 +95,14 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     /// <summary>
     /// Completes when this member was removed from its cluster; the node and its data are useless then.
     /// </summary>
-    public Task Removed => _cluster?.Removed ?? Task.Delay(Timeout.Infinite);
+    public Task Removed => _removed.Task;
 
     /// <summary>Whether this member has known no leader for longer than an election takes.</summary>
     public bool LacksMajority => _member?.Replica is { Status.Leader.Value: 0 } replica
         && replica.LeaderMilliseconds > 2 * _options.ElectionMilliseconds;
+
+    /// <summary>Whether the node has failed for a reason that its next start puts right.</summary>
+    internal bool WantsRestart => _failure is VerdictException { Decision.Step: not StartStep.Stop };
 
     /// <summary>Makes membership changes.</summary>
     internal MemberService Members => _cluster!.Service;
@@ -109,7 +115,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     StoreEngine IStoreMember.Engine => Engine;
 
-    Exception? IStoreMember.Failure => _failure ?? (Removed.IsCompleted ? new IOException(RemovedReason) : null);
+    Exception? IStoreMember.Failure => _failure;
 
     ContinuousBackupStatus? IStoreMember.BackupStatus => ReadBackupStatus();
 
@@ -323,9 +329,9 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
             await Task.Run(Backup.FinishBase);
         }
 
-        if (_cluster is not null)
+        if (_run is not null)
         {
-            await _cluster.StopAsync();
+            await _run.StopAsync();
         }
 
         if (_member is not null)
@@ -345,23 +351,32 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         }
     }
 
-    private void Fail(Exception exception)
+    private void End(VerdictException end)
     {
-        _failure ??= exception;
-        _logger.StoreFailed(exception);
-        try
+        _failure ??= end;
+        if (end.Decision.Step == StartStep.Stop)
         {
-            if (exception is LostLogException { InnerException: null } loss)
-            {
-                // Only this leader knows what the member had acknowledged, and it may be gone at the next start.
-                LostLog.Note(Path.GetFullPath(_options.EffectiveDataDirectory), loss.Cause);
-            }
+            _logger.StaysOut($"{end.Decision.Case}", end.Message);
         }
-        catch (Exception failure) when (IsExpected(failure))
+        else
         {
-            _logger.NoteNotWritten(LostLog.FileName, failure.Message);
+            _logger.Reconsiders($"{end.Decision.Case}", end.Message);
         }
 
+        (end.Decision.IsRemoval ? _removed : _failed).TrySetResult();
+    }
+
+    private void Fail(Exception exception)
+    {
+        if (exception is VerdictException)
+        {
+            // The engine was ended on purpose, which is logged already.
+            return;
+        }
+
+        _failure ??= exception;
+        _logger.StoreFailed(exception);
+        _run?.Fail(exception);
         _failed.TrySetResult();
     }
 }

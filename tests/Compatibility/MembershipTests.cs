@@ -112,7 +112,7 @@ public sealed class MembershipTests
             cluster.Kill(member);
             cluster.Empty(member);
             cluster.Launch(member, "--initial-cluster-token", "new");
-            cluster.WaitForLine(member, "starting local member");
+            cluster.WaitForLine(member, member == 0 ? "waiting for a healthy majority" : "starting local member");
         }
 
         cluster.WaitUntilReady(0);

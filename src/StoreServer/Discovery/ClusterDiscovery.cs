@@ -30,7 +30,7 @@ internal static class ClusterDiscovery
             ? options with { InitialClusterToken = options.Discovery.Token }
             : options;
         string? known = TryRead(disk);
-        if (IdentityFile.TryRead(disk) is not null)
+        if (disk.List().Contains(IdentityFile.FileName))
         {
             // The directory already belongs to a cluster, so the flags are ignored, as in etcd. The saved result still
             // says where the others are. This member may have been renamed since.

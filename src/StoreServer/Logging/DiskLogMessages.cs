@@ -1,3 +1,4 @@
+using Keelson.StoreServer.Repairs;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;
@@ -27,15 +28,6 @@ internal static partial class DiskLogMessages
 
     [LoggerMessage(126, LogLevel.Error, "this member has lost its log; asking the others to replace it")]
     public static partial void LostLog(this ILogger logger, string cause);
-
-    [LoggerMessage(127, LogLevel.Warning, "waiting for a healthy majority to replace this member")]
-    public static partial void WaitsForReplacement(this ILogger logger, string obstacle);
-
-    [LoggerMessage(135, LogLevel.Warning, "this replica is empty, and waits for the others")]
-    public static partial void WaitsForReplicas(this ILogger logger, string obstacle);
-
-    [LoggerMessage(136, LogLevel.Information, "this replica had left its cluster, and joins it as a new member")]
-    public static partial void Rejoins(this ILogger logger);
 
     [LoggerMessage(128, LogLevel.Warning, "this member has a new ID, and fetches the data")]
     public static partial void ReplacedMember(this ILogger logger, string localMemberId);

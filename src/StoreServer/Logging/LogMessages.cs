@@ -19,7 +19,8 @@ internal static partial class LogMessages
     public static partial void Opened(this ILogger logger, string dataDir, long currentRev, TimeSpan took);
 
     [LoggerMessage(4, LogLevel.Information, "starting local member")]
-    public static partial void LocalMember(this ILogger logger, string localMemberId, string clusterId);
+    public static partial void LocalMember(
+        this ILogger logger, string localMemberId, string clusterId, string generation);
 
     [LoggerMessage(5, LogLevel.Information, "serving client traffic insecurely; this is strongly discouraged!")]
     public static partial void ServingInsecurely(this ILogger logger, string address);

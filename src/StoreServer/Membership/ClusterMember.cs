@@ -20,14 +20,12 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class ClusterMember : IAsyncDisposable
 {
     private readonly Lock _following = new();
-    private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource<MemberId> _distrusted =
-        new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     private readonly CancellationTokenSource _stopping = new();
     private readonly StoreServerOptions _options;
     private readonly MemberStart _start;
     private readonly PeerNetwork _network;
+    private readonly MemberPlatform _platform;
+    private readonly CommitTracker _committed;
     private readonly ILogger _logger;
     private readonly AuthEnabledMark _users;
     private Task _reconciling = Task.CompletedTask;
@@ -35,31 +33,30 @@ internal sealed class ClusterMember : IAsyncDisposable
     private MemberChanges? _changes;
     private MembershipReconciler? _reconciler;
     private (StoreEngine Engine, TreeRoot Settings)? _seen;
+    private MemberId _contradictor;
 
-    public ClusterMember(StoreServerOptions options, MemberStart start, PeerTls tls, Meter meter, ILogger logger)
+    public ClusterMember(StoreServerOptions options, MemberStart start, MemberPlatform platform, Meter meter)
     {
         _options = options;
         _start = start;
-        _logger = logger;
+        _platform = platform;
+        _logger = platform.Logger;
         _users = new AuthEnabledMark(start.Origin);
-        _network = new PeerNetwork(options, start, tls, meter, logger)
+        _committed = new CommitTracker(start, platform);
+        _network = new PeerNetwork(options, start, platform, meter, _committed)
         {
-            Removed = () => _removed.TrySetResult(),
-            Distrusted = by => _distrusted.TrySetResult(by),
-            Appends = options.HasKeysV2 ? new AppendStatistics(TimeProvider.System) : null,
+            Appends = options.HasKeysV2 ? new AppendStatistics(platform.Time) : null,
         };
     }
 
     public NodeIdentity Identity => _start.Origin.Identity;
 
-    /// <summary>A founder computes its cluster's ID from its flags. Other members are told the ID.</summary>
-    public bool IsFounder => _start.Origin.FirstMembers.Count > 0;
+    public MemberStart Start => _start;
 
-    /// <summary>Completes when this member was removed from its cluster.</summary>
-    public Task Removed => _removed.Task;
+    public PeerNetwork Network => _network;
 
-    /// <summary>Completes with a member that knows this one with another directory, and so refuses it.</summary>
-    public Task<MemberId> Distrusted => _distrusted.Task;
+    /// <summary>The last term in which this member has known a leader.</summary>
+    public Term Term { get; private set; }
 
     /// <summary>The members in the published state.</summary>
     public MemberRoster Roster { get; private set; } = MemberRoster.Empty;
@@ -102,8 +99,12 @@ internal sealed class ClusterMember : IAsyncDisposable
         HeartbeatMilliseconds = _options.HeartbeatMilliseconds,
         ElectionTicks = (int)_options.ElectionTicks,
         RequestTimeoutMilliseconds = _options.RequestTimeoutMilliseconds,
-        ForcesNewCluster = _options.ForceNewCluster && _start.HasData,
+        ForcesNewCluster = _start.IsForced,
+        KnownCommitted = () => _committed.Last,
+        Contradicted = NoteContradiction,
     };
+
+    private bool IsOut => _network.IsIsolated || _network.IsRefusedAsRemoved || Roster.IsGone(Identity.Member);
 
     /// <summary>See <see cref="MemberEngineOptions.Send"/>.</summary>
     public void Send(StateMessage message) => _network.Send(message);
@@ -125,17 +126,19 @@ internal sealed class ClusterMember : IAsyncDisposable
         _changes = new MemberChanges(member, Identity.Member, _options)
         {
             ConnectedFor = _network.ConnectedTo,
+            Time = _platform.Time,
         };
         History = new HistoryComparison(member, _network, Identity.Member);
         Service = new MemberService(member, _changes, _network)
         {
             Identity = Identity,
             History = History,
+            Report = Report,
             MayShareUrls = _options.IsUnattended,
             ReplacesMembers = _options.ReplacesMembers,
             RequestTimeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMilliseconds),
         };
-        _reconciler = new MembershipReconciler(member, _changes, FirstMembers())
+        _reconciler = new MembershipReconciler(member, _changes, FirstMembers(), _platform)
         {
             Interval = TimeSpan.FromMilliseconds(_options.HeartbeatMilliseconds),
         };
@@ -155,25 +158,41 @@ internal sealed class ClusterMember : IAsyncDisposable
             Follow(member.Engine.State);
         }
 
-        _reconciling = Task.WhenAll(
-            _reconciler.RunAsync(_stopping.Token),
-            _options is { IsUnattended: true, ExpectsMembers: true }
-                ? new PeerSearch(member, _network, Identity.Cluster, _options).RunAsync(_stopping.Token)
-                : Task.CompletedTask);
+        _reconciling = Task.WhenAll(_reconciler.RunAsync(_stopping.Token), _committed.RunAsync(_stopping.Token));
     }
 
-    /// <summary>Returns when the cluster knows this member's name and addresses, or it was removed.</summary>
+    /// <summary>Returns when the cluster knows this member's name and addresses, or when it is stopped.</summary>
     public async Task PublishAsync(CancellationToken stopping)
     {
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        Task publishing = new MemberPublisher(_member!, Identity, _options).PublishAsync(_logger, ending.Token);
-        if (await Task.WhenAny(publishing, Removed) == Removed)
+        var publisher = new MemberPublisher(_member!, Identity, _options, _platform.Time)
         {
-            await ending.CancelAsync();
-        }
-
-        await publishing;
+            HasEntries = () => !_network.IsEmpty,
+        };
+        await publisher.PublishAsync(_logger, stopping);
         RequireOwnDirectory(Roster);
+    }
+
+    /// <summary>
+    /// What this member tells about itself. It needs no disk, so a damaged or stalled one responds too.
+    /// </summary>
+    public MemberReport Report()
+    {
+        MemberRoster roster = Roster;
+        bool hasEntries = !_network.IsEmpty;
+        long age = _platform.Time.GetUtcNow().ToUnixTimeMilliseconds() - _start.Origin.Generation.Began;
+        return _start.Origin.ToReport() with
+        {
+            Members = ListKnownMembers(roster),
+            Seen = roster.Seen,
+            Directories = hasEntries ? _start.Directories?.All ?? [] : [],
+            Removed = [.. roster.Removed.Select(static member => new MemberId(member.ID)).Where(roster.IsGone)],
+            Dismissed = roster.Dismissed,
+            Committed = _committed.Read(),
+            HasEntries = hasEntries,
+            HasPast = hasEntries,
+            HasLeader = !_network.IsIsolated && _member?.Running is { Status.Leader.Value: not 0 },
+            IsYoung = age < MemberReport.Youth.TotalMilliseconds,
+        };
     }
 
     /// <inheritdoc cref="AuthEnabledMark.Mend"/>
@@ -181,6 +200,24 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     /// <inheritdoc cref="PeerNetwork.MendFiles"/>
     public void MendPeerFiles() => _network.MendFiles();
+
+    /// <summary>
+    /// After a crash the state is that of a checkpoint until there is a leader, and may lack members.
+    /// </summary>
+    private Member[] ListKnownMembers(MemberRoster roster)
+    {
+        Member[] recorded = [.. roster.Members.Except(roster.Lost)];
+        if (recorded.Length > 0 && _member?.Running is { Status.Leader.Value: not 0 })
+        {
+            return recorded;
+        }
+
+        IEnumerable<Member> unrecorded =
+            from peer in _network.ListPeers().Prepend(new Peer(Identity.Member, _options.InitialAdvertisePeerUrls))
+            where roster.Find(peer.Id) is null && !roster.WasRemoved(peer.Id)
+            select PeerUrls.ToMember(peer);
+        return [.. recorded, .. unrecorded];
+    }
 
     /// <summary>Null while the member is being repaired.</summary>
     private static MemberRoster? TryReadRoster(MemberEngine member)
@@ -206,7 +243,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
         await _reconciling;
         // Without a leader no pending request will be decided in time; the callers have already timed out.
-        if (_member is { IsServing: true } && (Removed.IsCompleted || _member.Replica.Status.Leader.Value == 0))
+        if (_member is { IsServing: true } && (IsOut || _member.Replica.Status.Leader.Value == 0))
         {
             _member.Engine.SkipDrain();
         }
@@ -216,7 +253,6 @@ internal sealed class ClusterMember : IAsyncDisposable
     {
         await StopAsync();
         await _network.DisposeAsync();
-        _reconciler?.Dispose();
         _changes?.Dispose();
         _stopping.Dispose();
     }
@@ -262,21 +298,31 @@ internal sealed class ClusterMember : IAsyncDisposable
         // The lock makes sure that the state that is read last is also applied last.
         lock (_following)
         {
-            if (_member is not { Engine: { } engine } || _seen == (engine, state.Settings))
+            if (_member is not { Engine: { } engine })
             {
                 return;
             }
 
-            _seen = (engine, state.Settings);
-            _users.Follow(engine);
-            MemberRoster roster = Roster = MemberRoster.Read(engine);
-            IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
-            _network.Follow(roster);
-            _reconciler?.Wake();
-            if (roster.IsGone(Identity.Member))
+            if (_seen != (engine, state.Settings))
             {
-                _removed.TrySetResult();
+                _seen = (engine, state.Settings);
+                FollowSettings(engine);
             }
+
+            _committed.Follow(state, Roster);
+        }
+    }
+
+    private void FollowSettings(StoreEngine engine)
+    {
+        _users.Follow(engine);
+        MemberRoster roster = Roster = MemberRoster.Read(engine);
+        IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
+        _network.Follow(roster);
+        _reconciler?.Wake();
+        if (roster.IsGone(Identity.Member))
+        {
+            _network.Doubts.Set();
         }
     }
 
@@ -284,21 +330,31 @@ internal sealed class ClusterMember : IAsyncDisposable
     {
         _logger.RaftStatus(
             Identity.Member.ToString(), status.Role.ToString(), status.Term.Value, status.Leader.ToString());
+        Term = status.Leader.Value == 0 ? Term : status.Term;
         _reconciler?.Wake();
+        _network.Doubts.Set();
+    }
+
+    private void NoteContradiction(MemberId leader)
+    {
+        if (_contradictor != leader)
+        {
+            _contradictor = leader;
+            _logger.Contradicted(leader.ToString());
+        }
+
+        _network.Doubts.Set();
     }
 
     /// <summary>
-    /// The members that the options name. A single member keeps its identity even if its URLs changed.
+    /// The founders, with the URLs that this member knows. A single one keeps its identity even if its URLs changed.
     /// </summary>
-    private IReadOnlyList<InitialMember> FirstMembers()
-    {
-        IReadOnlyList<InitialMember> named = InitialMembers.Of(_options);
-        if (_options.Replicas is not null)
-        {
-            // A replica's options also name those that join later.
-            return [.. named.Where(each => _start.Origin.FirstMembers.Contains(each.Id))];
-        }
-
-        return named.Count == 1 ? [named[0] with { Id = Identity.Member }] : named;
-    }
+    private InitialMember[] FirstMembers() =>
+    [
+        .. from peer in _start.Others.Append(new Peer(Identity.Member, _options.InitialAdvertisePeerUrls))
+               .DistinctBy(static peer => peer.Id)
+           where _start.IsForced || _start.Origin.FirstMembers.Contains(peer.Id)
+           select new InitialMember(
+               peer.Id, "", [.. peer.Urls.Select(static url => $"{url}").Order(StringComparer.Ordinal)]),
+    ];
 }

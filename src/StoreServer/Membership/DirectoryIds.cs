@@ -17,7 +17,7 @@ namespace Keelson.StoreServer.Membership;
 /// Kafka's KIP-853). Any thread.
 /// </summary>
 /// <remarks>
-/// A directory gets a random ID when it starts empty. One that was restored, or comes from an earlier release, or has
+/// A directory gets a random ID when it starts empty or is restored. One that comes from an earlier release, or has
 /// lost only this file, has the ID 0, which is always admitted.
 /// </remarks>
 internal sealed class DirectoryIds
@@ -28,33 +28,35 @@ internal sealed class DirectoryIds
     private const int MembersMax = 1024;
 
     private readonly Lock _lock = new();
-    private readonly OrderedDictionary<ulong, ulong> _ids = [];
-    private readonly string _directory;
+    private readonly OrderedDictionary<ulong, ulong> _ids;
+    private readonly IMemberNotes _notes;
     private readonly MemberId _self;
     private readonly ILogger _logger;
     private bool _isWritten = true;
 
-    /// <param name="isEmpty">Whether the member has neither a log nor a state.</param>
-    public DirectoryIds(string directory, MemberId self, bool isEmpty, ILogger logger)
+    /// <param name="isNew">Whether the member has neither a log nor a state.</param>
+    public DirectoryIds(MemberPlatform platform, MemberId self, bool isNew)
     {
-        (_directory, _self, _logger) = (directory, self, logger);
-        if (isEmpty)
+        (_notes, _self, _logger) = (platform.Notes, self, platform.Logger);
+        _ids = isNew ? new() { [self.Value] = platform.Random.Next() | 1 } : Read(_notes);
+        if (isNew)
         {
-            _ids[self.Value] = new SystemRandom().Next() | 1;
             Write();
-        }
-        else if (NoteFile.Read(directory, FileName) is [.. var lines, var checksum] && checksum == ChecksumOf(lines))
-        {
-            foreach (string[] words in lines.Select(static line => line.Split(' ')))
-            {
-                _ids[Convert.ToUInt64(words[0], 16)] = Convert.ToUInt64(words[1], 16);
-            }
         }
 
         Own = _ids.GetValueOrDefault(self.Value);
+        Publish();
     }
 
     public ulong Own { get; }
+
+    /// <summary>All that are known. Reading them never waits for the disk.</summary>
+    public IReadOnlyList<(MemberId Member, ulong Directory)> All { get; private set; } = [];
+
+    public static ulong ReadOwn(IMemberNotes notes, MemberId self) => Read(notes).GetValueOrDefault(self.Value);
+
+    /// <summary>The file of a member that has met nobody.</summary>
+    public static string[] LinesOfNew(MemberId self, ulong own) => LinesOf(new() { [self.Value] = own });
 
     /// <summary>
     /// Whether a member connects from the directory that it had before. A new one is recorded durably.
@@ -78,6 +80,7 @@ internal sealed class DirectoryIds
 
             _ids[member.Value] = id;
             _isWritten = false;
+            Publish();
             TryWrite();
             return true;
         }
@@ -92,6 +95,22 @@ internal sealed class DirectoryIds
             TryWrite();
         }
     }
+
+    private static OrderedDictionary<ulong, ulong> Read(IMemberNotes notes)
+    {
+        OrderedDictionary<ulong, ulong> ids = [];
+        if (notes.Read(FileName) is [.. var lines, var checksum] && checksum == ChecksumOf(lines))
+        {
+            foreach (string[] words in lines.Select(static line => line.Split(' ')))
+            {
+                ids[Convert.ToUInt64(words[0], 16)] = Convert.ToUInt64(words[1], 16);
+            }
+        }
+
+        return ids;
+    }
+
+    private void Publish() => All = [.. _ids.Select(static pair => (new MemberId(pair.Key), pair.Value))];
 
     private static string ChecksumOf(string[] lines) =>
         $"{Crc32C.Compute(Encoding.UTF8.GetBytes(string.Join('\n', lines))):x8}";
@@ -114,8 +133,7 @@ internal sealed class DirectoryIds
 
     private void Write()
     {
-        PrivateFiles.Write(Path.Combine(_directory, FileName), string.Join('\n', [.. Lines(), ""]));
-        SnapshotRestore.Sync(_directory);
+        _notes.Write(FileName, LinesOf(_ids));
         _isWritten = true;
     }
 
@@ -123,7 +141,7 @@ internal sealed class DirectoryIds
     {
         try
         {
-            return NoteFile.Read(_directory, FileName) is { } found && found.SequenceEqual(Lines());
+            return _notes.Read(FileName) is { } found && found.SequenceEqual(LinesOf(_ids));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -131,9 +149,9 @@ internal sealed class DirectoryIds
         }
     }
 
-    private string[] Lines()
+    private static string[] LinesOf(OrderedDictionary<ulong, ulong> ids)
     {
-        string[] lines = [.. _ids.Select(static pair => $"{pair.Key:x} {pair.Value:x}")];
+        string[] lines = [.. ids.Select(static pair => $"{pair.Key:x} {pair.Value:x}")];
         return [.. lines, ChecksumOf(lines)];
     }
 }

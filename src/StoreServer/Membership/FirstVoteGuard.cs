@@ -7,11 +7,11 @@ using Keelson.StoreServer.Peers;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// Keeps a first member that starts empty from voting in a cluster in which it has run before. Before it hears a
+/// Keeps a member that starts empty from voting in a cluster in which it has run before. Before it hears a
 /// candidate that has entries, it asks that one for the members. <see cref="DirectoryIds"/> does not suffice: a
 /// candidate that runs an earlier release, or has just been upgraded, knows no directories. Any thread.
 /// </summary>
-internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpan timeout)
+internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpan timeout, TimeProvider time)
 {
     /// <summary>True for a candidate that does not know this member; false while it is asked, or if it does.</summary>
     private readonly ConcurrentDictionary<MemberId, bool> _cleared = new();
@@ -41,7 +41,7 @@ internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpa
         }
         else if (network.IsEmpty && list.Members.Any(each => each.ID == self.Value && QuorumRules.IsStarted(each)))
         {
-            network.DistrustedBy(candidate);
+            network.NoteDistrust();
         }
         else
         {
@@ -51,7 +51,7 @@ internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpa
 
     private async Task<MemberListResponse?> ListMembersAsync(MemberId candidate)
     {
-        using var deadline = new CancellationTokenSource(timeout);
+        using var deadline = new CancellationTokenSource(timeout, time);
         try
         {
             var request = new PeerRequest(PeerRequestKind.MemberList, default);

@@ -24,6 +24,9 @@ internal static class IdentityFile
 
     /// <summary>Older programs would begin an empty log beside the data. The store may have users, too.</summary>
     internal const int SeparateLogVersion = 3;
+
+    /// <summary>Older programs would work with members of any generation.</summary>
+    internal const int GenerationVersion = 4;
     internal const int MagicOffset = IdentityHeader.MagicOffset;
     internal const int ChecksumOffset = IdentityHeader.ChecksumOffset;
     internal const int VersionOffset = IdentityHeader.VersionOffset;
@@ -33,6 +36,9 @@ internal static class IdentityFile
     internal const int HeaderBytes = 32;
 
     private const int MembersMax = 1000;
+
+    /// <summary>The generation, and one byte each for users and a separate log.</summary>
+    private const int TrailerBytes = Generation.Bytes + 2;
 
     /// <summary>Null when the directory has no identity file yet.</summary>
     /// <exception cref="StoreVersionException">A newer program wrote the file.</exception>
@@ -98,7 +104,9 @@ internal static class IdentityFile
         }
 
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes[CountOffset..]);
-        if (count is < 0 or > MembersMax || bytes.Length != HeaderBytes + (count * sizeof(ulong)))
+        int version = BinaryPrimitives.ReadInt32LittleEndian(bytes[VersionOffset..]);
+        int trailerBytes = version == GenerationVersion ? TrailerBytes : 0;
+        if (count is < 0 or > MembersMax || bytes.Length != HeaderBytes + (count * sizeof(ulong)) + trailerBytes)
         {
             return null;
         }
@@ -110,21 +118,25 @@ internal static class IdentityFile
         }
 
         var cluster = new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(bytes[ClusterOffset..]));
-        int version = BinaryPrimitives.ReadInt32LittleEndian(bytes[VersionOffset..]);
+        ReadOnlySpan<byte> trailer = bytes[^trailerBytes..];
         return new MemberOrigin(new NodeIdentity(cluster, ReadMember(bytes, MemberOffset)), members)
         {
-            HasUsers = version >= UsersVersion,
-            HasSeparateLog = version == SeparateLogVersion,
+            Generation = Generation.Read(trailer),
+            HasUsers = trailer.IsEmpty ? version >= UsersVersion : trailer[^2] != 0,
+            HasSeparateLog = trailer.IsEmpty ? version == SeparateLogVersion : trailer[^1] != 0,
         };
     }
 
     private static byte[] Encode(MemberOrigin origin)
     {
         Invariant.Require(origin.FirstMembers.Count <= MembersMax);
-        var bytes = new byte[HeaderBytes + (origin.FirstMembers.Count * sizeof(ulong))];
+        int version = VersionOf(origin);
+        byte[] trailer = version == GenerationVersion
+            ? [.. origin.Generation.Encode(), Convert.ToByte(origin.HasUsers), Convert.ToByte(origin.HasSeparateLog)]
+            : [];
+        byte[] bytes = [.. new byte[HeaderBytes + (origin.FirstMembers.Count * sizeof(ulong))], .. trailer];
         Span<byte> span = bytes;
         BinaryPrimitives.WriteUInt32LittleEndian(span[MagicOffset..], Magic);
-        int version = origin.HasSeparateLog ? SeparateLogVersion : origin.HasUsers ? UsersVersion : Version;
         BinaryPrimitives.WriteInt32LittleEndian(span[VersionOffset..], version);
         BinaryPrimitives.WriteInt32LittleEndian(span[CountOffset..], origin.FirstMembers.Count);
         BinaryPrimitives.WriteUInt64LittleEndian(span[ClusterOffset..], origin.Identity.Cluster.Value);
@@ -139,6 +151,14 @@ internal static class IdentityFile
         BinaryPrimitives.WriteUInt32LittleEndian(span[ChecksumOffset..], Crc32C.Compute(span[VersionOffset..]));
         return bytes;
     }
+
+    private static int VersionOf(MemberOrigin origin) => origin switch
+    {
+        { Generation.Id: not 0 } => GenerationVersion,
+        { HasSeparateLog: true } => SeparateLogVersion,
+        { HasUsers: true } => UsersVersion,
+        _ => Version,
+    };
 
     private static MemberId ReadMember(ReadOnlySpan<byte> bytes, int offset) =>
         new(BinaryPrimitives.ReadUInt64LittleEndian(bytes[offset..]));

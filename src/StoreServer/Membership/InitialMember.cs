@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.StoreServer.Peers;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -6,4 +7,7 @@ namespace Keelson.StoreServer.Membership;
 /// <param name="Id">Computed from its URLs, as etcd does.</param>
 /// <param name="Name">Its --name.</param>
 /// <param name="PeerUrls">In ordinal order.</param>
-internal sealed record InitialMember(MemberId Id, string Name, IReadOnlyList<string> PeerUrls);
+internal sealed record InitialMember(MemberId Id, string Name, IReadOnlyList<string> PeerUrls)
+{
+    public Peer ToPeer() => new(Id, Membership.PeerUrls.Read([.. PeerUrls]));
+}

@@ -20,7 +20,7 @@ internal sealed record LostMembers : IMemberChange
     {
         foreach (Member member in roster.Lost)
         {
-            MemberRecord.WriteRemoved(settings, member);
+            MemberRecord.WriteDismissed(settings, member);
         }
     }
 }

@@ -19,6 +19,8 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
     /// <summary>See <see cref="MembershipView.ConnectedFor"/>.</summary>
     public required Func<MemberId, TimeSpan?> ConnectedFor { get; init; }
 
+    public required TimeProvider Time { get; init; }
+
     /// <summary>
     /// Makes a change. Returns the new members once the change is durable and applied here, or the reason for its
     /// rejection. After <see cref="EtcdErrors.NotLeader"/> nothing has happened, and the leader must be asked.
@@ -36,7 +38,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
                     return result;
                 }
 
-                await Task.Delay(RetryDelays.UntilThreadActs, cancellationToken);
+                await Task.Delay(RetryDelays.UntilThreadActs, Time, cancellationToken);
             }
         }
         finally
@@ -92,7 +94,7 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         // Polling is simple, and this is short and rare.
         while (member.Engine.State.AppliedIndex < index)
         {
-            await Task.Delay(RetryDelays.UntilThreadActs, cancellationToken);
+            await Task.Delay(RetryDelays.UntilThreadActs, Time, cancellationToken);
         }
 
         return MemberRoster.Read(member.Engine);

@@ -3,7 +3,7 @@ using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>A member's identity and initial cluster, fixed at its first start.</summary>
+/// <summary>A member's identity and initial cluster.</summary>
 /// <param name="FirstMembers">The initial voters, in ascending order.</param>
 internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberId> FirstMembers)
 {
@@ -17,7 +17,12 @@ internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberI
     /// </summary>
     public bool HasSeparateLog { get; init; }
 
+    public Generation Generation { get; init; }
+
     /// <summary>The origin of a member that starts for the first time.</summary>
     public static MemberOrigin Of(StoreServerOptions options) =>
         new(NodeIdentity.Of(options), [.. InitialMembers.Of(options).Select(member => member.Id)]);
+
+    public MemberReport ToReport() =>
+        new() { Cluster = Identity.Cluster, Self = Identity.Member, Generation = Generation, Founders = FirstMembers };
 }

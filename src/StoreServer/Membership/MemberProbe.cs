@@ -34,7 +34,7 @@ public sealed class MemberProbe(TransportSecurity security)
     public static IReadOnlyList<Member> ReadKnown(string directory, string? copy) =>
     [
         .. from peer in PeersFile.Exists(directory) ? PeersFile.Read(directory) : PeersFile.ReadFile(copy)
-           select new Member { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } },
+           select PeerUrls.ToMember(peer),
     ];
 
     /// <exception cref="IOException">The member does not respond, or refuses.</exception>

@@ -11,12 +11,16 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>Publishes the member's name, client URLs and version to the cluster when it starts.</summary>
-internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity, StoreServerOptions options)
+internal sealed class MemberPublisher(
+    MemberEngine member, NodeIdentity identity, StoreServerOptions options, TimeProvider time)
 {
     /// <summary>The first delays add to every server's start. A member without a majority waits for long.</summary>
     private const int QuickPolls = 100;
 
     private static readonly TimeSpan QuickInterval = TimeSpan.FromMilliseconds(1);
+
+    /// <inheritdoc cref="MemberReport.HasEntries"/>
+    public required Func<bool> HasEntries { get; init; }
 
     /// <summary>
     /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
@@ -36,13 +40,13 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
                 return;
             }
 
-            if (!member.IsRepairing)
+            if (!member.IsRepairing && !stopping.IsCancellationRequested)
             {
                 logger.PublishFailed(identity.Member.ToString(), error.ToString());
             }
 
             // Wait, because everything is refused at once while a received snapshot is installed.
-            await Task.Delay(RetryDelays.UntilReady, stopping).IgnoreCancellation();
+            await Task.Delay(RetryDelays.UntilReady, time, stopping).IgnoreCancellation();
         }
     }
 
@@ -51,7 +55,7 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         try
         {
             // The other members conclude that a member has lost its disk if they know it as started and it is empty.
-            if (!await WaitWhileAsync(() => member.Running is { HasEntries: false }, stopping))
+            if (!await WaitWhileAsync(() => !HasEntries(), stopping))
             {
                 return StoreError.TimedOut;
             }
@@ -81,11 +85,11 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
         }
     }
 
-    private static async Task PollWhileAsync(Func<bool> condition, CancellationToken stopping)
+    private async Task PollWhileAsync(Func<bool> condition, CancellationToken stopping)
     {
         for (int polls = 0; !stopping.IsCancellationRequested && condition(); polls++)
         {
-            await Task.Delay(polls < QuickPolls ? QuickInterval : RetryDelays.WithinRequest, stopping)
+            await Task.Delay(polls < QuickPolls ? QuickInterval : RetryDelays.WithinRequest, time, stopping)
                 .IgnoreCancellation();
         }
     }
@@ -93,10 +97,10 @@ internal sealed class MemberPublisher(MemberEngine member, NodeIdentity identity
     /// <summary>False if the condition holds for as long as a request may take.</summary>
     private async Task<bool> WaitWhileAsync(Func<bool> condition, CancellationToken stopping)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        patience.CancelAfter(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds));
+        using var patience =
+            new Deadline(TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds), time, stopping);
         await PollWhileAsync(condition, patience.Token);
-        return !patience.IsCancellationRequested;
+        return !patience.Token.IsCancellationRequested;
     }
 
     private bool AwaitsPromotion(MemberRoster roster) => roster.Find(identity.Member) is { IsLearner: false }

@@ -17,6 +17,8 @@ internal static class MemberRecord
     private const string PeerPrefix = "member/";
     private const string ClientPrefix = "attributes/";
     private const string RemovedPrefix = "removed/";
+    private const string DismissedPrefix = "dismissed/";
+    private const string TermPrefix = "term/";
     private const string VersionPrefix = "version/";
     private const string LowDiskPrefix = "low-disk/";
     private const string DowngradeName = "downgrade";
@@ -80,10 +82,25 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(RemovedPrefix, id), last.ToByteArray());
     }
 
+    /// <summary>Like <see cref="WriteRemoved"/>, for a member that is not replaced, and must not come back.</summary>
+    public static void WriteDismissed(ProtoBuffer request, Member member)
+    {
+        WriteRemoved(request, member);
+        SettingsApplier.Write(
+            request, NameOf(DismissedPrefix, new MemberId(member.ID)), new Member { ID = member.ID }.ToByteArray());
+    }
+
+    /// <summary>Adds the start of a term to a Settings request. It takes the place of an old one.</summary>
+    public static void WriteTerm(ProtoBuffer request, TermStart start) => SettingsApplier.Write(
+        request,
+        System.Text.Encoding.ASCII.GetBytes($"{TermPrefix}{start.First.Term.Value % CommittedTerms.StartsMax:x2}"),
+        start.Encode());
+
     /// <summary>Reads only the settings about members, since there may be many others.</summary>
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
         .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
+            .Concat([DismissedPrefix, TermPrefix])
             .Append(LowDiskPrefix)
             .SelectMany(prefix => settings.List(System.Text.Encoding.ASCII.GetBytes(prefix)))
             .Select(static setting => (setting.Key, setting.Value)),
@@ -111,6 +128,8 @@ internal static class MemberRecord
         return new MemberRoster(
             seen, members, Select(settings, RemovedPrefix), ConfigurationSetting.Find(settings))
         {
+            Dismissed = [.. Select(settings, DismissedPrefix).Select(static member => new MemberId(member.ID))],
+            Terms = [.. Find(settings, TermPrefix).Select(static setting => TermStart.Read(setting.Value))],
             SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
                 RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
             Arbiters = [.. from member in members where member.IsArbiter() select new MemberId(member.ID)],

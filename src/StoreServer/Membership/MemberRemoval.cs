@@ -20,5 +20,5 @@ internal sealed record MemberRemoval(MemberId Id) : IMemberChange
     }
 
     public void WriteTo(ProtoBuffer settings, MemberRoster roster) =>
-        MemberRecord.WriteRemoved(settings, roster.Find(Id)!);
+        MemberRecord.WriteDismissed(settings, roster.Find(Id)!);
 }

@@ -1,7 +1,13 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
+using Keelson.Base.Seams;
 using Keelson.Store;
+using Keelson.Store.Host;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -23,13 +29,40 @@ public static class MemberRestore
         StoreServerOptions member,
         CancellationToken cancellationToken)
     {
-        var settings = new ProtoBuffer();
-        new FirstMembers(InitialMembers.Of(member)).WriteTo(settings, MemberRoster.Empty);
-        RestoreOptions complete = options with
-        {
-            Settings = settings.WrittenMemory,
-            Finish = disk => IdentityFile.Write(disk, MemberOrigin.Of(member)),
-        };
+        RestoreOptions complete = Complete(options, member, TimeProvider.System, new SystemRandom());
         return SnapshotRestore.RunAsync(snapshotFile, directory, complete, cancellationToken);
+    }
+
+    /// <summary>Adds the members to the restored state, and the files of this one to its directory.</summary>
+    internal static RestoreOptions Complete(
+        RestoreOptions options, StoreServerOptions member, TimeProvider time, IRandom random)
+    {
+        if (InitialClusterText.FindMismatch(member) is { } mismatch)
+        {
+            throw new IOException(mismatch);
+        }
+
+        IReadOnlyList<InitialMember> first = InitialMembers.Of(member);
+        var origin = MemberOrigin.Of(member);
+        var settings = new ProtoBuffer();
+        new FirstMembers(first).WriteTo(settings, MemberRoster.Empty);
+        // A member that joins with an empty directory learns the voters from the state alone.
+        new ConfigurationSetting(default, Raft.Membership.Configuration.Of(origin.FirstMembers)).WriteTo(settings);
+        return options with { Settings = settings.WrittenMemory, Finish = WriteFiles };
+
+        void WriteFiles(IDisk disk)
+        {
+            MemberId self = origin.Identity.Member;
+            var generation = Generation.Begin(GenerationKind.Restored, StoreContent.Of(disk).Backup, time, random);
+            NoteFile.Write(disk, DirectoryIds.FileName, DirectoryIds.LinesOfNew(self, random.Next() | 1));
+            if (first.Count > 1)
+            {
+                // In etcd's guide, the members are then started without --initial-cluster.
+                IEnumerable<Peer> others = from each in first where each.Id != self select each.ToPeer();
+                NoteFile.Write(disk, PeersFile.FileName, PeersFile.LinesOf(others));
+            }
+
+            IdentityFile.Write(disk, origin with { Generation = generation });
+        }
     }
 }

@@ -24,6 +24,12 @@ internal sealed record MemberRoster(
     /// <summary>The version that the cluster goes back to; null unless a downgrade is enabled.</summary>
     public string? DowngradeTarget { get; init; }
 
+    /// <inheritdoc cref="MemberReport.Dismissed"/>
+    public IReadOnlyList<MemberId> Dismissed { get; init; } = [];
+
+    /// <summary>Where the latest terms began.</summary>
+    public IReadOnlyList<TermStart> Terms { get; init; } = [];
+
     public static MemberRoster Empty { get; } = new(default, [], [], null);
 
     /// <summary>

@@ -26,6 +26,9 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <inheritdoc cref="Options.StoreServerOptions.ReplacesMembers"/>
     public bool ReplacesMembers { get; init; }
 
+    /// <summary>Returns what this member tells about itself.</summary>
+    public required Func<MemberReport> Report { get; init; }
+
     public RelayedRenewals Renewals { get; } = new(member, network);
 
     /// <summary>How long a change may take, the search for a leader included.</summary>
@@ -39,14 +42,13 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         PeerRequestKind kind, IMessage message, CancellationToken aborted)
     {
         var request = new PeerRequest(kind, message.ToByteArray());
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(aborted);
-        timeout.CancelAfter(RequestTimeout);
+        using var timeout = new Deadline(RequestTimeout, changes.Time, aborted);
         try
         {
             PeerResponse response = await AskLeaderAsync(request, timeout.Token);
             while (response.Status == EtcdErrors.NotLeader)
             {
-                await Task.Delay(RetryDelays.WithinRequest, timeout.Token);
+                await Task.Delay(RetryDelays.WithinRequest, changes.Time, timeout.Token);
                 response = await AskLeaderAsync(request, timeout.Token);
             }
 
@@ -80,12 +82,12 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     public async Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(RequestTimeout);
+        using var timeout = new Deadline(RequestTimeout, changes.Time, cancellationToken);
         try
         {
             return request.Kind switch
             {
+                _ when MemberReportCodec.IsRequest(request) => await ReportAsync(),
                 PeerRequestKind.MemberList => ListMembers(),
                 _ when hello.Cluster != Identity.Cluster => PeerResponse.Of(EtcdErrors.ClusterIdMismatch),
                 PeerRequestKind.HistoryHash => await History.RespondAsync(request, timeout.Token),
@@ -136,7 +138,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
 
     private async Task<PeerResponse> MakeAsync(PeerRequest request, CancellationToken cancellationToken)
     {
-        RpcResult<IMemberChange> change = MemberRequests.Read(request, DateTimeOffset.UtcNow);
+        RpcResult<IMemberChange> change = MemberRequests.Read(request, changes.Time.GetUtcNow());
         if (!change.IsOK)
         {
             return PeerResponse.Of(change.Status);
@@ -176,6 +178,14 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
         return PeerResponse.Of(await network.HasTakenAddressAsync(successor, old, timeout)
             ? (await changes.MakeAsync(new MemberReplacement(old, successor), timeout)).Status
             : MemberReplacement.IsAlive);
+    }
+
+    /// <summary>A leader that was paused or cut off must not speak for the majority, so it asks that first.</summary>
+    private async Task<PeerResponse> ReportAsync()
+    {
+        bool leads = member.Running is { Status: { Role: Raft.RaftRole.Leader } before } replica
+            && await replica.ReadAsync() == StoreError.None && replica.Status.Term == before.Term;
+        return MemberReportCodec.Encode(Report() with { Leads = leads });
     }
 
     private PeerResponse ListMembers()

@@ -1,4 +1,5 @@
 using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -6,12 +7,20 @@ namespace Keelson.StoreServer.Membership;
 /// <param name="Others">The peers to connect to until the replicated state names the members.</param>
 internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Others)
 {
-    /// <summary>The member's directory has been served before.</summary>
-    public bool HasData { get; init; }
+    /// <summary>Those of <see cref="Others"/> that may have data.</summary>
+    public IReadOnlyList<Peer> Known { get; init; } = [];
+
+    /// <summary>The member drops all others.</summary>
+    public bool IsForced { get; init; }
+
+    public StoreContent Content { get; init; }
+
+    /// <summary>What the member knew to be committed when it last ran.</summary>
+    public CommittedTerms Committed { get; init; } = CommittedTerms.None;
 
     /// <summary>Saves the peers for the next start; optional.</summary>
     public PeersFile? Memory { get; init; }
 
-    /// <summary>Null for a member without a directory.</summary>
+    /// <summary>Optional.</summary>
     public DirectoryIds? Directories { get; init; }
 }

@@ -1,39 +1,40 @@
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Raft;
+using Keelson.Raft.Log;
 using Keelson.Raft.Membership;
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.CatchUp;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>
-/// The leader's background work on the membership: it records the initial members, promotes added members to voters
+/// The leader's background work on the membership: it records the initial members and its term, promotes added members
 /// once they have the log, and removes members that were lost in a forced new cluster.
 /// </summary>
 internal sealed class MembershipReconciler(
-    MemberEngine member, MemberChanges changes, IReadOnlyList<InitialMember> first) : IDisposable
+    MemberEngine member, MemberChanges changes, IReadOnlyList<InitialMember> first, MemberPlatform platform)
 {
-    private readonly SemaphoreSlim _signal = new(0);
+    private readonly WakeSignal _signal = new(platform.Time);
     private readonly Dictionary<MemberId, LogIndex> _ends = [];
+    private Term _recorded;
 
     /// <summary>How often the reconciler checks while there is work to do.</summary>
     public required TimeSpan Interval { get; init; }
 
     /// <summary>Called when the leader or the members may have changed. Any thread.</summary>
-    public void Wake()
-    {
-        if (_signal.CurrentCount == 0)
-        {
-            _signal.Release();
-        }
-    }
+    public void Wake() => _signal.Set();
 
     /// <summary>Returns when it is stopped.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
         try
         {
-            while (true)
+            while (!stopping.IsCancellationRequested)
             {
                 bool isDone = await TryReconcileAsync(stopping);
                 await _signal.WaitAsync(isDone ? Timeout.InfiniteTimeSpan : Interval, stopping);
@@ -44,8 +45,6 @@ internal sealed class MembershipReconciler(
             // The node stops.
         }
     }
-
-    public void Dispose() => _signal.Dispose();
 
     private async Task<bool> TryReconcileAsync(CancellationToken stopping)
     {
@@ -90,7 +89,32 @@ internal sealed class MembershipReconciler(
             await PromoteAsync(id, stopping);
         }
 
-        return waiting.Count == 0;
+        return TryRecordTerm(roster, stopping) && waiting.Count == 0;
+    }
+
+    /// <summary>False while the term's first entry is not committed. See <see cref="CommittedTerms"/>.</summary>
+    private bool TryRecordTerm(MemberRoster roster, CancellationToken stopping)
+    {
+        ReplicaStatus status = member.Replica.Status;
+        if (status.Role != RaftRole.Leader || status.Term == _recorded || roster.Members.Count == 1)
+        {
+            return true;
+        }
+
+        if (member.Engine.State.AppliedTerm != status.Term)
+        {
+            return false;
+        }
+
+        _recorded = status.Term;
+        var request = new ProtoBuffer();
+        MemberRecord.WriteTerm(
+            request, new TermStart(new EntryId(status.TermStart, status.Term), platform.Random.Next()));
+        // A term without its record proves less, but nothing wrong, so a failure is not worth a second attempt.
+        var timeout = new ProposalTimeout(ProposalTimeout.Forever, stopping);
+        _ = member.Engine.ProposeAsync(RequestKind.Settings, request.WrittenMemory, null, timeout: timeout).AsTask()
+            .IgnoreFailure();
+        return true;
     }
 
     /// <summary>

@@ -24,16 +24,8 @@ internal sealed record NodeIdentity(ClusterId Cluster, MemberId Member)
     public static MemberId MemberOf(IEnumerable<string> urls, string token) =>
         new(FirstOfHash(Encoding.UTF8.GetBytes(string.Concat(urls.Order(StringComparer.Ordinal)) + token)));
 
-    /// <summary>Whether the cluster began with some of the members that the options name, and their token.</summary>
-    public static bool IsFoundedBySome(ClusterId cluster, StoreServerOptions options)
-    {
-        const int MembersMax = 12;
-        MemberId[] named = [.. InitialMembers.Of(options).Select(static member => member.Id).Take(MembersMax)];
-        return Enumerable.Range(1, (1 << named.Length) - 1).Any(
-            subset => ClusterOf([.. named.Where((_, position) => (subset & (1 << position)) != 0)]) == cluster);
-    }
-
-    private static ClusterId ClusterOf(IReadOnlyCollection<MemberId> members)
+    /// <summary>The id of a cluster with these founders.</summary>
+    public static ClusterId ClusterOf(IReadOnlyCollection<MemberId> members)
     {
         var bytes = new byte[sizeof(ulong) * members.Count];
         int position = 0;

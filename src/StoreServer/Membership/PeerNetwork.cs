@@ -28,57 +28,73 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private readonly StoreServerOptions _options;
     private readonly PeerOptions _peers;
     private readonly DirectoryIds? _directories;
-    private readonly FirstVoteGuard? _firstVote;
+    private readonly FirstVoteGuard _firstVote;
     private readonly PeerMetrics _metrics;
-    private readonly PeerTransport _transport;
-    private readonly PeerCaller _caller;
+    private readonly IPeerLinks _links;
+    private readonly IPeerTransport _transport;
     private readonly ILogger _logger;
-    private PeerListener? _listener;
+    private readonly MemberStart _start;
+    private IPeerListener? _listener;
+    private volatile bool _isIsolated;
+    private volatile Peer[] _others = [];
     private PeersFile? _memory;
     private MemberRoster _roster = MemberRoster.Empty;
     private MemberEngine? _member;
     private MemberService? _service;
 
     public PeerNetwork(
-        StoreServerOptions options, MemberStart start, PeerTls tls, Meter meter, ILogger logger)
+        StoreServerOptions options, MemberStart start, MemberPlatform platform, Meter meter, CommitTracker committed)
     {
         NodeIdentity identity = start.Origin.Identity;
+        _start = start;
         _directories = start.Directories;
         _options = options;
-        _logger = logger;
+        _logger = platform.Logger;
+        _links = platform.Links;
         _peers = new PeerOptions
         {
             Cluster = identity.Cluster,
             Self = identity.Member,
+            Generation = start.Origin.Generation.Id,
             Urls = string.Join(',', options.InitialAdvertisePeerUrls),
             Directory = _directories?.Own,
-            LocalAddress = options.LocalPeerAddress,
-            Random = new SystemRandom(),
-            SecureOutgoing = tls.ConnectAsync,
-            SecureIncoming = tls.AcceptAsync,
+            ReadCommitted = committed.Read,
+            Random = platform.Random,
+            Time = platform.Time,
         };
+        Doubts = new WakeSignal(platform.Time);
         _metrics = new PeerMetrics(meter, identity.Member);
         _metrics.AddKnown(identity.Member, static () => true);
-        _transport = new PeerTransport(_peers, this, _metrics, logger);
-        _caller = new PeerCaller(_peers);
-        if (start.Origin.FirstMembers.Contains(identity.Member))
-        {
-            var timeout = TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds);
-            _firstVote = new FirstVoteGuard(this, identity.Member, timeout);
-        }
+        _transport = _links.Connect(new PeerContext(_peers, _metrics, _logger), this);
+        var timeout = TimeSpan.FromMilliseconds(options.RequestTimeoutMilliseconds);
+        _firstVote = new FirstVoteGuard(this, identity.Member, timeout, platform.Time);
     }
 
-    /// <summary>Called when a peer reports that this member was removed.</summary>
-    public required Action Removed { get; init; }
+    /// <summary>Set whenever this member has a reason to check who it is.</summary>
+    public WakeSignal Doubts { get; }
 
-    /// <summary>Called with a peer that knows this member with another directory.</summary>
-    public required Action<MemberId> Distrusted { get; init; }
+    public RecentCallers Callers { get; } = new();
+
+    /// <summary>Whether a peer has said that this member was removed.</summary>
+    public bool IsRefusedAsRemoved { get; private set; }
+
+    /// <summary>Whether a peer knows this member with another directory.</summary>
+    public bool IsDistrusted { get; private set; }
+
+    /// <summary>Whether <see cref="Isolate"/> was called.</summary>
+    public bool IsIsolated => _isIsolated;
 
     /// <summary>Null unless the v2 API is served, which reports these statistics.</summary>
     public AppendStatistics? Appends { get; init; }
 
-    /// <summary>Whether this member runs, and has never had an entry.</summary>
-    public bool IsEmpty => Volatile.Read(ref _member)?.Running is { HasEntries: false };
+    /// <summary>
+    /// Whether this member runs, and has never had an entry, except the one that stands for a backup.
+    /// </summary>
+    public bool IsEmpty => !_start.Content.HasEntries
+        && Volatile.Read(ref _member)?.Running?.LastAppended.Value <= (_start.Content.Backup == 0 ? 0 : 1);
+
+    /// <summary>Takes this member out of consensus for good.</summary>
+    public void Isolate() => _isIsolated = true;
 
     /// <summary>Listens for peers, whether they are known or not.</summary>
     /// <exception cref="IOException">The peer port cannot be listened on.</exception>
@@ -86,7 +102,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     {
         lock (_lock)
         {
-            _listener ??= PeerListener.Start(_options.ListenPeerUrls, _peers, this, _metrics, _logger);
+            _listener ??= _links.Listen(_options.ListenPeerUrls, new PeerContext(_peers, _metrics, _logger), this);
         }
     }
 
@@ -145,8 +161,11 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void Send(Message message)
     {
-        Appends?.NoteSent(message);
-        _transport.Send(message);
+        if (!_isIsolated)
+        {
+            Appends?.NoteSent(message);
+            _transport.Send(message);
+        }
     }
 
     public void Send(StateMessage message)
@@ -159,7 +178,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         _transport.Send(message);
     }
 
-    /// <inheritdoc cref="PeerTransport.ConnectedTo"/>
+    /// <inheritdoc cref="IPeerTransport.ConnectedTo"/>
     public TimeSpan? ConnectedTo(MemberId member) => _transport.ConnectedTo(member);
 
     /// <summary>Sends a request to a member and returns its response.</summary>
@@ -190,7 +209,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         {
             try
             {
-                return await _caller.CallAsync(member, urls[number], request, cancellationToken);
+                return await _links.CallAsync(_peers, member, urls[number], request, cancellationToken);
             }
             catch (PeerUnreachableException) when (number < urls.Count - 1)
             {
@@ -201,21 +220,8 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         throw new PeerUnreachableException($"no URL of member {member} is known");
     }
 
-    /// <summary>Asks whichever member is at a URL for its member list.</summary>
-    /// <exception cref="PeerUnreachableException">The request was not sent.</exception>
-    /// <exception cref="IOException">There was no response.</exception>
-    public Task<PeerResponse> ListMembersAsync(EndpointUrl url, CancellationToken cancellationToken) =>
-        new PeerCaller(_peers with { Cluster = default, Self = default })
-            .CallAsync(default, url, new PeerRequest(PeerRequestKind.MemberList, default), cancellationToken);
-
-    /// <summary>All URLs at which other members are looked for.</summary>
-    public IReadOnlyList<EndpointUrl> ListUrls()
-    {
-        lock (_lock)
-        {
-            return [.. Others().SelectMany(static peer => peer.Urls)];
-        }
-    }
+    /// <summary>The other members, with all URLs at which they are looked for.</summary>
+    public IReadOnlyList<Peer> ListPeers() => _others;
 
     /// <summary>
     /// Also looks for a known member at these URLs. A wrong one does no harm: a working connection stays, and members
@@ -263,7 +269,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     public void Received(Message message)
     {
         Appends?.NoteReceived(message);
-        if (_firstVote?.Allows(message) != false)
+        if (!_isIsolated && _firstVote.Allows(message))
         {
             Volatile.Read(ref _member)?.Receive(message);
         }
@@ -309,12 +315,43 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
         }
     }
 
-    public void RemovedBy(MemberId by) => Removed();
+    public void Greeted(PeerHello hello, PeerRefusal refusal)
+    {
+        Callers.Add(hello);
+        if (refusal != PeerRefusal.None && hello.Lane != PeerLane.Request)
+        {
+            Doubts.Set();
+        }
+    }
+
+    public void RefusedBy(MemberId member, HelloResponse response)
+    {
+        // An earlier release gives these reasons without a look at the generation.
+        bool isOfFellow = (response.Cluster, response.Member, response.Generation)
+            == (_peers.Cluster, member, _peers.Generation);
+        if (isOfFellow && response.Refusal == PeerRefusal.Removed)
+        {
+            IsRefusedAsRemoved = true;
+        }
+        else if (isOfFellow && response.Refusal == PeerRefusal.Directory)
+        {
+            IsDistrusted = true;
+        }
+
+        if (response.Refusal != PeerRefusal.Starting)
+        {
+            Doubts.Set();
+        }
+    }
 
     public bool Trusts(PeerHello hello) => hello.Directory is not { } id || _directories is null
-        || _directories.Admits(hello.From, id, Volatile.Read(ref _member)?.Running?.HasEntries != false);
+        || _directories.Admits(hello.From, id, !IsEmpty);
 
-    public void DistrustedBy(MemberId by) => Distrusted(by);
+    public void NoteDistrust()
+    {
+        IsDistrusted = true;
+        Doubts.Set();
+    }
 
     public Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>
@@ -351,7 +388,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     private void Connect()
     {
-        Peer[] others = [.. Others()];
+        Peer[] others = _others = [.. Others()];
         _memory?.Keep(others);
         _memory?.Members =
         [
@@ -377,7 +414,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     }
 
     private IEnumerable<Peer> Others() => _roster.Connected
-        .Select(member => new Peer(new MemberId(member.ID), PeerUrls.Read(member.PeerURLs)))
+        .Select(PeerUrls.ToPeer)
         .Concat(_unknownPeers.Values)
         .Where(peer => peer.Id != _peers.Self)
         .DistinctBy(peer => peer.Id)

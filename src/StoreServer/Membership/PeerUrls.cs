@@ -1,4 +1,7 @@
+using Keelson.Base.Identity;
+using Keelson.Etcd;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -19,4 +22,18 @@ internal static class PeerUrls
         Invariant.Require(urls is not null);
         return urls!;
     }
+
+    public static Peer ToPeer(Member member) => new(new MemberId(member.ID), Read(member.PeerURLs));
+
+    public static Member ToMember(Peer peer) =>
+        new() { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } };
+
+    /// <summary>Whether two lists of valid URLs share one. localhost and its address are the same.</summary>
+    public static bool Overlap(IEnumerable<string> some, IEnumerable<string> others) =>
+        some.Select(Normalize).Intersect(others.Select(Normalize)).Any();
+
+    private static string Normalize(string text) =>
+        EndpointUrl.Parse(text, out _) is { IsUnix: false } url && url.ToIPEndPoint() is { } address
+            ? $"{url.Scheme}://{address}"
+            : text;
 }

@@ -17,9 +17,11 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 /// <param name="start">The first value of <see cref="Members"/>.</param>
 /// <param name="copy">See <see cref="Options.StoreServerOptions.PeersCopy"/>.</param>
-internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILogger logger, string? copy = null)
+internal sealed class PeersFile(IMemberNotes notes, IReadOnlyList<Peer> start, ILogger logger, string? copy = null)
 {
-    private string? _written;
+    public const string FileName = "peers";
+
+    private string[]? _written;
 
     /// <summary>The other members that may have data, also while no state says who they are. Any thread.</summary>
     public IReadOnlyList<MemberId> Members { get; set; } = [.. start.Select(static peer => peer.Id)];
@@ -28,10 +30,18 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
 
     public static IReadOnlyList<Peer> Read(string directory) => ReadFile(PathIn(directory));
 
-    /// <summary>The file is only a hint, so a damaged line is skipped.</summary>
+    public static IReadOnlyList<Peer> Read(IMemberNotes notes) => Parse(notes.Read(FileName) ?? []);
+
     public static IReadOnlyList<Peer> ReadFile(string? path) =>
+        Parse(File.Exists(path) ? BusyFiles.Retry(() => File.ReadAllLines(path)) : []);
+
+    public static string[] LinesOf(IEnumerable<Peer> peers) =>
+        [.. from peer in peers orderby peer.Id.Value select $"{peer.Id} {string.Join(' ', peer.Urls)}"];
+
+    /// <summary>The file is only a hint, so a damaged line is skipped.</summary>
+    private static Peer[] Parse(string[] lines) =>
     [
-        .. from line in File.Exists(path) ? BusyFiles.Retry(() => File.ReadAllLines(path)) : []
+        .. from line in lines
            let words = line.Split(' ')
            let id = ulong.TryParse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong value)
                ? value
@@ -44,14 +54,18 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
     /// <summary>Writes the peers durably. Not for several threads at once.</summary>
     public void Keep(IReadOnlyList<Peer> peers)
     {
-        string text = TextOf(peers);
+        string[] lines = LinesOf(peers);
         try
         {
-            if (text != _written)
+            if (_written is null || !lines.SequenceEqual(_written))
             {
-                WriteIfChanged(PathIn(directory), text);
-                WriteIfChanged(copy, text);
-                _written = text;
+                WriteIfChanged(notes, FileName, lines);
+                if (copy is not null)
+                {
+                    WriteIfChanged(new FolderNotes(Path.GetDirectoryName(copy)!), Path.GetFileName(copy), lines);
+                }
+
+                _written = lines;
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or DiskException)
@@ -68,18 +82,13 @@ internal sealed class PeersFile(string directory, IReadOnlyList<Peer> start, ILo
         Keep(peers);
     }
 
-    private static void WriteIfChanged(string? path, string text)
+    private static void WriteIfChanged(IMemberNotes folder, string name, string[] lines)
     {
-        if (path is not null && TextOf(ReadFile(path)) != text)
+        if (!LinesOf(Parse(folder.Read(name) ?? [])).SequenceEqual(lines))
         {
-            PrivateFiles.Write(path, text);
-            SnapshotRestore.Sync(Path.GetDirectoryName(path)!);
+            folder.Write(name, lines);
         }
     }
 
-    private static string PathIn(string directory) => Path.Combine(directory, "peers");
-
-    private static string TextOf(IEnumerable<Peer> peers) => string.Concat(
-        peers.OrderBy(static peer => peer.Id.Value).Select(
-            static peer => $"{peer.Id} {string.Join(' ', peer.Urls)}\n"));
+    private static string PathIn(string directory) => Path.Combine(directory, FileName);
 }

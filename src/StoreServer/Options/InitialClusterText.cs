@@ -1,3 +1,5 @@
+using Keelson.Store.Requests;
+
 namespace Keelson.StoreServer.Options;
 
 /// <summary>--initial-cluster: <c>name=url,name=url</c>; a name may come more than once, with another URL.</summary>
@@ -11,9 +13,23 @@ internal static class InitialClusterText
         }
 
         string? error = Parse(options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName);
-        // As in etcd, the list counts only for the first start: a member that was added later may not be in it.
-        return error is not null ? [error] : DataDirectory.HasMember(options) ? [] : Compare(options, urlsByName);
+        if (error is not null)
+        {
+            return [error];
+        }
+
+        // Only a founder must be in the list. For any other member it supplies addresses, if it has some.
+        string[] others = [.. urlsByName.Where(each => each.Key != options.Name).SelectMany(static each => each.Value)];
+        bool leadsToOthers =
+            others.Length > 0 && !options.InitialAdvertisePeerUrls.Any(url => others.Contains($"{url}"));
+        return leadsToOthers || DataDirectory.HasMember(options) ? [] : Compare(options, urlsByName);
     }
+
+    /// <summary>Why valid options cannot found a cluster; null if they can.</summary>
+    public static string? FindMismatch(StoreServerOptions options) => options.InitialCluster.Length == 0
+        ? null
+        : Parse(options.InitialCluster, out SortedDictionary<string, SortedSet<string>> urlsByName)
+            ?? Compare(options, urlsByName).FirstOrDefault();
 
     /// <summary>Null, or what is wrong with the text.</summary>
     public static string? Parse(string text, out SortedDictionary<string, SortedSet<string>> urlsByName)

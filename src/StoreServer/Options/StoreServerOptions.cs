@@ -270,10 +270,11 @@ public sealed record StoreServerOptions
     internal bool ExpectsMembers => InitialCluster.Contains(',') || !ListenPeerUrls.SequenceEqual(Local(2380));
 
     /// <summary>
-    /// Whether a joining member may list members that do not exist yet, as an embedding program that is configured with
-    /// all future members does. etcd requires the lists to match.
+    /// Whether flags that name only this member may be those of a cluster's first member, to which others were added.
+    /// A master knows its peers from <see cref="PeersCopy"/> instead.
     /// </summary>
-    internal bool NamesFutureMembers { get; init; }
+    internal bool MayHaveGrown => ExpectsMembers && !IsInMemory && !IsUnattended
+        && ListenPeerUrls.Any(static url => url.Port != 0) && !InitialAdvertisePeerUrls.SequenceEqual(Local(2380));
 
     /// <summary>
     /// The names of the replicas that are wanted, by ordinal; null for a member that people add and remove.

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Keelson.Base.Identity;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Peers;
 
@@ -8,9 +9,13 @@ namespace Keelson.StoreServer.Peers;
 /// </summary>
 internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusal, ClusterId Cluster, MemberId Member)
 {
+    /// <summary>The ID of the responder's generation; 0 from releases before 0.6.</summary>
+    public ulong Generation { get; init; }
+
     public byte[] Encode()
     {
-        var payload = new byte[PeerFrameLayout.ReplyBytes];
+        var payload = new byte[PeerFrameLayout.ReplyBytes + sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyBytes), Generation);
         BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyVersionOffset), Version);
         BinaryPrimitives.WriteUInt16LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyReasonOffset), (ushort)Refusal);
         BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(PeerFrameLayout.ReplyClusterOffset), Cluster.Value);
@@ -30,11 +35,15 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
             return false;
         }
 
+        ReadOnlySpan<byte> rest = payload[PeerFrameLayout.ReplyBytes..];
         response = new HelloResponse(
             BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyVersionOffset..]),
             (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyReasonOffset..]),
             new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyClusterOffset..])),
-            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyMemberOffset..])));
+            new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyMemberOffset..])))
+        {
+            Generation = rest.Length < sizeof(ulong) ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(rest),
+        };
         return (frame.Kind == PeerFrameKind.Welcome) == (response.Refusal == PeerRefusal.None);
     }
 }

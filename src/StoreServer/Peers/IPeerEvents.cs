@@ -26,16 +26,18 @@ internal interface IPeerEvents
     /// </summary>
     bool Admits(PeerHello hello);
 
-    /// <summary>The given member reports that this one was removed from the cluster.</summary>
-    void RemovedBy(MemberId by);
+    /// <summary>Called for each hello, with the response that it gets.</summary>
+    void Greeted(PeerHello hello, PeerRefusal refusal)
+    {
+    }
+
+    /// <summary>Called for each connection to a member that the process at its address refuses.</summary>
+    void RefusedBy(MemberId member, HelloResponse response)
+    {
+    }
 
     /// <summary>False if a member of this cluster has connected from another directory before.</summary>
     bool Trusts(PeerHello hello) => true;
-
-    /// <summary>The given member refuses this member, which has connected from another directory before.</summary>
-    void DistrustedBy(MemberId by)
-    {
-    }
 
     /// <summary>Responds to a request; <paramref name="hello"/> identifies the sender.</summary>
     Task<PeerResponse> RespondAsync(PeerHello hello, PeerRequest request, CancellationToken cancellationToken);

@@ -41,8 +41,7 @@ internal sealed class PeerCaller(PeerOptions options)
     private async Task HandshakeAsync(
         MemberId to, Stream stream, PeerFrameReader reader, CancellationToken cancellationToken)
     {
-        var hello = new PeerHello(
-            PeerFrameLayout.ProtocolVersion, PeerLane.Request, options.Cluster, options.Self, to);
+        PeerHello hello = PeerHandshake.Greet(options, PeerLane.Request, to);
         try
         {
             await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
@@ -52,10 +51,7 @@ internal sealed class PeerCaller(PeerOptions options)
                 throw new PeerProtocolException("no response to a hello");
             }
 
-            if (response.Refusal != PeerRefusal.None)
-            {
-                throw new PeerRefusedException(response);
-            }
+            PeerHandshake.RequireWelcome(hello, response);
         }
         catch (IOException exception)
         {

@@ -96,7 +96,8 @@ internal sealed class PeerConnection
 
             Lost(reason);
             bool lasted = Options.Time.GetElapsedTime(started) > Options.RetryMax + Options.ConnectTimeout;
-            delay = _backoff.Next(lasted ? TimeSpan.Zero : delay, reason is PeerRefusedException);
+            bool isRefused = reason is PeerRefusedException { Response.Refusal: not PeerRefusal.Starting };
+            delay = _backoff.Next(lasted ? TimeSpan.Zero : delay, isRefused);
             await Task.Delay(delay, Options.Time, stopping).IgnoreCancellation();
         }
     }
@@ -140,15 +141,21 @@ internal sealed class PeerConnection
                 PeerLanes.NameOf(_lane), Options.Self.ToString(), _member.ToString(), reason.Message);
         }
 
-        // A wrong configuration is logged once, not at each attempt.
-        if (reason is PeerRefusedException refused && refused.Response.Refusal != _refusal)
+        if (reason is PeerRefusedException refused)
         {
-            _refusal = refused.Response.Refusal;
-            LogRefusal(refused.Response);
+            // A wrong configuration is logged once, not at each attempt.
+            if (refused.Response.Refusal != _refusal)
+            {
+                _refusal = refused.Response.Refusal;
+                LogRefusal(refused.Response);
+            }
+
+            _outage.ReportRefusal(refused.Response);
         }
 
         _outage.Begin(_lane, reason is SocketException ? $"{_url}: {reason.Message}" : reason.Message);
-        if (reason is SocketException { SocketErrorCode: SocketError.ConnectionRefused })
+        if (reason is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+            or PeerRefusedException { Response.Refusal: PeerRefusal.Starting })
         {
             _outage.Refused();
         }
@@ -165,12 +172,14 @@ internal sealed class PeerConnection
             case PeerRefusal.Version:
                 _logger.RefusedForVersion(_member.ToString(), response.Version, PeerFrameLayout.ProtocolVersion);
                 break;
-            case PeerRefusal.Removed when response.Cluster == Options.Cluster && response.Member == _member:
-                _outage.ReportRemoved();
+            case PeerRefusal.Removed or PeerRefusal.Starting:
+                // The member logs what it makes of a removal, and a peer's start is no fault.
                 break;
-            case PeerRefusal.Directory:
+            case PeerRefusal.Generation:
+                _logger.RefusedForGeneration(_member.ToString(), $"{response.Generation:x}", $"{Options.Generation:x}");
+                break;
+            case PeerRefusal.Directory or PeerRefusal.Diverged:
                 _logger.RefusedForDirectory(_member.ToString());
-                _outage.ReportForgetful();
                 break;
             default:
                 _logger.RefusedForMember(
@@ -215,12 +224,7 @@ internal sealed class PeerConnection
 
     private async Task HandshakeAsync(Stream stream, PeerFrameReader reader, CancellationToken cancellationToken)
     {
-        var hello = new PeerHello(
-            PeerFrameLayout.ProtocolVersion, _lane, Options.Cluster, Options.Self, _member)
-        {
-            Urls = Options.Urls,
-            Directory = Options.Directory,
-        };
+        PeerHello hello = PeerHandshake.Greet(Options, _lane, _member);
         await stream.WriteAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello.Encode()), cancellationToken);
         PeerFrame frame = await reader.ReadAsync(cancellationToken)
             ?? throw new EndOfStreamException("the other side closed the connection without a response");
@@ -229,11 +233,6 @@ internal sealed class PeerConnection
             throw new PeerProtocolException($"{frame.Kind} is not a response to a hello");
         }
 
-        bool isWelcome = response.Refusal == PeerRefusal.None
-            && response.Cluster == Options.Cluster && response.Member == _member;
-        if (!isWelcome)
-        {
-            throw new PeerRefusedException(response);
-        }
+        PeerHandshake.RequireWelcome(hello, response);
     }
 }

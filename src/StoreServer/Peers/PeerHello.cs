@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Text;
 using Keelson.Base.Identity;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Peers;
 
@@ -9,6 +11,11 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
 {
     /// <summary>Longer than any list of URLs that people write.</summary>
     private const int UrlsBytesMax = 2048;
+
+    // These offsets count from the end of the URLs, where the directory's ID is.
+    private const int GenerationOffset = 8;
+    private const int TermsLengthOffset = 16;
+    private const int TermsOffset = 18;
 
     /// <summary>
     /// The sender's URLs, separated by commas; empty for requests. A lagging member learns from them how to reach
@@ -21,6 +28,15 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     /// </summary>
     public ulong? Directory { get; init; }
 
+    /// <summary>The ID of the sender's generation; 0 from releases before 0.6.</summary>
+    public ulong Generation { get; init; }
+
+    /// <summary>What the sender knows to be committed. Null for requests, and from releases before 0.6.</summary>
+    public CommittedTerms? Committed { get; init; }
+
+    /// <summary>Whether a process that need not be a member asks whoever listens.</summary>
+    public bool IsAnonymous => Lane == PeerLane.Request && Cluster.Value == 0 && To.Value == 0;
+
     public byte[] Encode()
     {
         byte[] urls = Encoding.UTF8.GetBytes(Urls ?? "");
@@ -29,13 +45,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
             urls = [];
         }
 
-        var payload = new byte[PeerFrameLayout.HelloBytes + urls.Length + (Directory is null ? 0 : sizeof(ulong))];
-        urls.CopyTo(payload, PeerFrameLayout.HelloBytes);
-        if (Directory is { } directory)
-        {
-            BinaryPrimitives.WriteUInt64LittleEndian(payload.AsSpan(^sizeof(ulong)), directory);
-        }
-
+        byte[] payload = [.. new byte[PeerFrameLayout.HelloBytes], .. urls, .. EncodeRest()];
         BinaryPrimitives.WriteUInt16LittleEndian(
             payload.AsSpan(PeerFrameLayout.HelloUrlsLengthOffset), (ushort)urls.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(
@@ -77,6 +87,9 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
         {
             Urls = Encoding.UTF8.GetString(payload.Slice(PeerFrameLayout.HelloBytes, urls)),
             Directory = rest.Length < sizeof(ulong) ? null : BinaryPrimitives.ReadUInt64LittleEndian(rest),
+            Generation =
+                rest.Length < TermsOffset ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(rest[GenerationOffset..]),
+            Committed = ReadCommitted(rest),
         };
         return true;
     }
@@ -84,10 +97,30 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     /// <summary>Why this member must refuse the hello, if it must.</summary>
     public PeerRefusal Validate(ClusterId cluster, MemberId self) =>
         Version != PeerFrameLayout.ProtocolVersion ? PeerRefusal.Version
-        : Lane == PeerLane.Request && Cluster.Value == 0 && To.Value == 0 ? PeerRefusal.None
+        : IsAnonymous ? PeerRefusal.None
         : Cluster != cluster ? PeerRefusal.Cluster
         : To != self ? PeerRefusal.Receiver
         : From == self || From.Value == 0 ? PeerRefusal.Sender
         : !Enum.IsDefined(Lane) ? PeerRefusal.Lane
         : PeerRefusal.None;
+
+    private static CommittedTerms? ReadCommitted(ReadOnlySpan<byte> rest)
+    {
+        int length = rest.Length < TermsOffset ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(rest[TermsLengthOffset..]);
+        return length == 0 || length > rest.Length - TermsOffset
+            ? null
+            : CommittedTerms.Read(rest.Slice(TermsOffset, length));
+    }
+
+    /// <summary>Release 0.5 takes any bytes here for a directory's ID, so its requests get none.</summary>
+    private byte[] EncodeRest()
+    {
+        byte[] terms = Committed?.Encode() ?? [];
+        var rest = new byte[TermsOffset + terms.Length];
+        BinaryPrimitives.WriteUInt64LittleEndian(rest, Directory ?? 0);
+        BinaryPrimitives.WriteUInt64LittleEndian(rest.AsSpan(GenerationOffset), Generation);
+        BinaryPrimitives.WriteUInt16LittleEndian(rest.AsSpan(TermsLengthOffset), (ushort)terms.Length);
+        terms.CopyTo(rest, TermsOffset);
+        return Generation == 0 && Committed is null && Directory is null ? [] : rest;
+    }
 }

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>Accepts the other members' connections; this member only receives on them.</summary>
-internal sealed class PeerListener : IAsyncDisposable
+internal sealed class PeerListener : IPeerListener
 {
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -59,7 +59,6 @@ internal sealed class PeerListener : IAsyncDisposable
         return listener;
     }
 
-    /// <summary>Closes the connections of a member that was removed.</summary>
     public void Disconnect(MemberId member)
     {
         List<PeerReceiver> gone;
@@ -215,22 +214,22 @@ internal sealed class PeerListener : IAsyncDisposable
 
     private async Task<bool> AdmitAsync(PeerReceiver receiver, CancellationToken cancellationToken)
     {
-        PeerRefusal refusal = await receiver.ReadHelloAsync(cancellationToken);
-        bool isKept = refusal == PeerRefusal.None && receiver.Hello.Lane != PeerLane.Request;
+        HelloResponse response = await receiver.ReadHelloAsync(cancellationToken);
+        bool isKept = response.Refusal == PeerRefusal.None && receiver.Hello.Lane != PeerLane.Request;
         if (isKept)
         {
             // Before the response: the member may lose this connection right after it and open the next one.
             Add(receiver);
         }
 
-        await receiver.ReplyAsync(refusal, cancellationToken);
+        await receiver.ReplyAsync(response, cancellationToken);
         if (isKept && !_events.Admits(receiver.Hello))
         {
             // The member was removed meanwhile, and Disconnect missed this connection.
             throw new PeerProtocolException("no longer a member");
         }
 
-        return refusal == PeerRefusal.None;
+        return response.Refusal == PeerRefusal.None;
     }
 
     // Closes the previous connection: a member that reconnects has noticed its loss before this member has.

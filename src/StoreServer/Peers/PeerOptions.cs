@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Peers;
 
@@ -17,6 +18,12 @@ internal sealed record PeerOptions
 
     /// <inheritdoc cref="PeerHello.Directory"/>
     public ulong? Directory { get; init; }
+
+    /// <inheritdoc cref="PeerHello.Generation"/>
+    public ulong Generation { get; init; }
+
+    /// <summary>Returns what this member knows to be committed; null for a process without a store.</summary>
+    public Func<CommittedTerms?> ReadCommitted { get; init; } = static () => null;
 
     /// <summary>From where this member connects to others; null lets the platform choose.</summary>
     public IPAddress? LocalAddress { get; init; }

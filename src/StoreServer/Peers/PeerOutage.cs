@@ -64,11 +64,8 @@ internal sealed class PeerOutage(MemberId member, IPeerEvents events, PeerContex
 
     private void ReportEnd() => events.Ended(member);
 
-    /// <summary>The member reports that this one was removed from the cluster.</summary>
-    public void ReportRemoved() => events.RemovedBy(member);
-
-    /// <summary>The other member knows this member with another directory.</summary>
-    public void ReportForgetful() => events.DistrustedBy(member);
+    /// <inheritdoc cref="IPeerEvents.RefusedBy"/>
+    public void ReportRefusal(HelloResponse response) => events.RefusedBy(member, response);
 
     private void Report() => events.Unreachable(member);
 }

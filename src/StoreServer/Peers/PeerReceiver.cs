@@ -52,9 +52,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     public void Abort() => stream.Dispose();
 
     /// <summary>
-    /// Reads the hello and returns the reason to refuse it, if any. <see cref="ReplyAsync"/> must follow.
+    /// Reads the hello and returns the response to it. <see cref="ReplyAsync"/> must follow.
     /// </summary>
-    public async Task<PeerRefusal> ReadHelloAsync(CancellationToken cancellationToken)
+    public async Task<HelloResponse> ReadHelloAsync(CancellationToken cancellationToken)
     {
         PeerFrame frame = await _reader.ReadAsync(cancellationToken)
             ?? throw new EndOfStreamException("the connection ends before a hello");
@@ -64,29 +64,17 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
         }
 
         Hello = hello;
-        PeerRefusal refusal = hello.Validate(context.Options.Cluster, context.Options.Self);
-        if (refusal != PeerRefusal.None)
-        {
-            return refusal;
-        }
-
-        if (!events.Admits(hello))
-        {
-            return PeerRefusal.Removed;
-        }
-
-        return events.Trusts(hello) ? PeerRefusal.None : PeerRefusal.Directory;
+        return PeerHandshake.Respond(context.Options, hello, events);
     }
 
     /// <summary>Answers the hello. The connection is used only without a refusal.</summary>
-    public async Task ReplyAsync(PeerRefusal refusal, CancellationToken cancellationToken)
+    public async Task ReplyAsync(HelloResponse response, CancellationToken cancellationToken)
     {
         PeerOptions options = context.Options;
-        var response = new HelloResponse(PeerFrameLayout.ProtocolVersion, refusal, options.Cluster, options.Self);
         await stream.WriteAsync(response.Encode(), cancellationToken);
-        if (refusal != PeerRefusal.None)
+        if (response.Refusal != PeerRefusal.None)
         {
-            LogRefusal(refusal);
+            LogRefusal(response.Refusal);
         }
         else if (Hello.Lane == PeerLane.Request)
         {

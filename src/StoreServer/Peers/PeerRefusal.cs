@@ -26,4 +26,13 @@ internal enum PeerRefusal
 
     /// <summary>The sender has run in another directory before, and so has lost its log.</summary>
     Directory = 7,
+
+    /// <summary>The cluster was founded, restored or forced again, and only one of the two members took part.</summary>
+    Generation = 8,
+
+    /// <summary>The two members have committed different entries.</summary>
+    Diverged = 9,
+
+    /// <summary>The process has not decided yet who it is.</summary>
+    Starting = 10,
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>Sends to the other members over connections that it makes; they send over their own.</summary>
-internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
+internal sealed class PeerTransport : IPeerTransport
 {
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -48,7 +48,6 @@ internal sealed class PeerTransport : IPeerTransport, IAsyncDisposable
         }
     }
 
-    /// <summary>How long a member has been connected without a break; null while it is not.</summary>
     public TimeSpan? ConnectedTo(MemberId member) =>
         Volatile.Read(ref _senders).TryGetValue(member, out PeerSender? sender) ? sender.Connected : null;
 

@@ -69,6 +69,15 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
         logger.Repaired(damage.File);
     }
 
+    /// <inheritdoc cref="RepairJournal.RequireWorthRepair"/>
+    public void RequireWorthRepair(string cause) => _journal?.RequireWorthRepair(cause);
+
+    public void NoteReplacement(string cause)
+    {
+        _journal?.Add(RepairEvent.Replaced, cause);
+        Interlocked.Increment(ref _recoveries);
+    }
+
     public void NoteScrub(DateTimeOffset time)
     {
         Volatile.Write(ref _scrubbedSeconds, time.ToUnixTimeSeconds());

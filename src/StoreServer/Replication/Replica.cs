@@ -22,6 +22,7 @@ internal sealed class Replica
     private volatile ReplicaStatus _status;
     private volatile bool _isOutvoted;
     private volatile bool _isClosed;
+    private volatile Exception? _failure;
     private long _appliedTerm;
     private long _appliedIndex;
     private long _committed;
@@ -89,8 +90,14 @@ internal sealed class Replica
 
     public WriteLatency Latency { get; } = new();
 
-    /// <summary>Whether this member has ever had a log entry. Set by the commit loop.</summary>
-    public bool HasEntries { get; set; }
+    /// <summary>The entry that this member has appended last. Set by the commit loop.</summary>
+    public LogIndex LastAppended { get; set; }
+
+    /// <summary>Whether this member has ever had a log entry.</summary>
+    public bool HasEntries => LastAppended.Value > 0;
+
+    /// <summary>What the commit loop has to fail with; see <see cref="Fail"/>.</summary>
+    public Exception? Failure => _failure;
 
     /// <summary>Messages for the commit loop.</summary>
     public MessageInbox Inbox { get; } = new();
@@ -170,6 +177,13 @@ internal sealed class Replica
     public void YieldLeadership()
     {
         Transfers.Enqueue(new TransferRequest(default) { MayBeBehind = false });
+        _wake();
+    }
+
+    /// <summary>Ends the engine as a failed disk would, so that it takes no further request. Returns at once.</summary>
+    public void Fail(Exception failure)
+    {
+        _failure = failure;
         _wake();
     }
 

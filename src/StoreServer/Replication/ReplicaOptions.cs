@@ -66,6 +66,12 @@ internal sealed record ReplicaOptions
     /// </summary>
     public Action<MemberId> Outdated { get; init; } = static _ => { };
 
+    /// <summary>Returns the last entry that is known to be committed, perhaps from before a crash.</summary>
+    public Func<Raft.Log.EntryId> KnownCommitted { get; init; } = static () => default;
+
+    /// <summary>Called with a leader whose message was dropped since it contradicts that; on the commit loop.</summary>
+    public Action<MemberId> Contradicted { get; init; } = static _ => { };
+
     /// <summary>Called when this leader hands over because its disk is slow; on the commit loop.</summary>
     public Action YieldsAsSlow { get; init; } = static () => { };
 

@@ -46,6 +46,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     private long _writtenMilliseconds;
     private long _commitDueMilliseconds = long.MaxValue;
     private LogIndex _behindUntil;
+    private LogIndex _termStart;
     private bool _isAlone;
     private bool _hasOthers;
     private bool _isUndecided;
@@ -81,7 +82,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         _committed = new CommittedEntries(_own, context.Batches, context.Parts.State.AppliedTerm);
         _lastTimeMilliseconds = Math.Max(start.LastTimeMilliseconds, context.Parts.State.ClusterTimeMilliseconds);
         _tickedMilliseconds = context.Clock.LocalMilliseconds;
-        Replica = new Replica(options, context, TakeStatus()) { HasEntries = _core.Last.Index.Value > 0 };
+        Replica = new Replica(options, context, TakeStatus()) { LastAppended = _core.Last.Index };
         _corruptionCheck = new CorruptionCheck(options.Self, Replica.Hashes, options.Send);
     }
 
@@ -133,6 +134,11 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public void Poll()
     {
+        if (Replica.Failure is { } failure)
+        {
+            throw failure;
+        }
+
         TakeDurable();
         _corruptionCheck.Respond();
         if (_corruptionCheck.IsOutvoted)
@@ -230,6 +236,10 @@ internal sealed class ReplicaOrder : IBatchOrder
             {
                 _corruptionCheck.Take(message, _core.Configuration);
             }
+            else if (ContradictsCommitted(message))
+            {
+                _options.Contradicted(message.From);
+            }
             else if (message.Kind == MessageKind.Append && WaitsForSegment && _context.Segments.IsOutOfSpace)
             {
                 // Entries would pile up in memory while the disk is full. The leader sends them again.
@@ -257,6 +267,25 @@ internal sealed class ReplicaOrder : IBatchOrder
                 _core.ReportUnreachable(lost.Member);
             }
         }
+    }
+
+    /// <summary>Raft assumes that a leader has all committed entries, and would overwrite them or stall.</summary>
+    private bool ContradictsCommitted(Message message)
+    {
+        if (message.Kind is not (MessageKind.Append or MessageKind.Snapshot) || message.Term < _core.Term)
+        {
+            return false;
+        }
+
+        EntryId known = _options.KnownCommitted();
+        bool contradicts = CommittedTerms.Exclude(known, message.Previous);
+        for (int position = 0; position < message.Entries.Count && !contradicts; position++)
+        {
+            Entry entry = message.Entries[position];
+            contradicts = CommittedTerms.Exclude(known, new EntryId(entry.Index, entry.Term));
+        }
+
+        return contradicts;
     }
 
     private IOException ExplainLoss(Message heartbeat)
@@ -462,7 +491,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             return;
         }
 
-        Replica.HasEntries = true;
+        Replica.LastAppended = entries[^1].Index;
         Replica.Latency.Begin(entries[^1].Index, _core.Term, _writtenMilliseconds);
         if (_core.Role == RaftRole.Leader)
         {
@@ -498,10 +527,15 @@ internal sealed class ReplicaOrder : IBatchOrder
             return;
         }
 
-        if (before.Role != RaftRole.Leader && _core.Role == RaftRole.Leader)
+        if (_core.Role == RaftRole.Leader && (before.Role != RaftRole.Leader || before.Term != _core.Term))
         {
             // Time without a leader does not count towards leases.
             _context.Clock.ResumeFrom(_lastTimeMilliseconds);
+            _termStart = _core.Last.Index;
+            while (_core.Holds(new EntryId(_termStart.Previous, _core.Term)))
+            {
+                _termStart = _termStart.Previous;
+            }
         }
 
         Replica.NoteStatus(TakeStatus());
@@ -518,6 +552,7 @@ internal sealed class ReplicaOrder : IBatchOrder
             // A learner commits nothing, but it acknowledges its clients' writes, perhaps before they are applied here.
             IsAlone = !_hasOthers && _core.Role == RaftRole.Leader,
             Since = _core.ConfigurationIndex,
+            TermStart = _termStart,
         };
     }
 }

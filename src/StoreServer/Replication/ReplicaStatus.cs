@@ -14,4 +14,7 @@ internal sealed record ReplicaStatus(RaftRole Role, Term Term, MemberId Leader, 
 
     /// <summary>The index of the entry that set the configuration, which applies to all later entries.</summary>
     public LogIndex Since { get; init; }
+
+    /// <summary>The index of a leader's first entry in its term.</summary>
+    public LogIndex TermStart { get; init; }
 }

@@ -75,6 +75,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         RequireComplete(etcd);
         // The members get new directories under their old IDs, so what an earlier store knew of them is void.
         NoteFile.Delete(disk, DirectoryIds.FileName);
+        NoteFile.Delete(disk, CommitNote.FileName);
         NodeIdentity identity = etcd.Log.Identity!;
         IReadOnlyCollection<Member> members = FindMembers(etcd, identity.Member);
         logger.TakingOver(EtcdFiles, identity.Member.ToString(), members.Count, etcd.Log.Tail.Count);

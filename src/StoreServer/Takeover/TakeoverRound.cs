@@ -8,6 +8,7 @@ using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Takeover;
@@ -70,7 +71,12 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
     {
         if (responses.FirstOrDefault(static response => response.Cluster is not null)?.Cluster is { } begun)
         {
-            Bootstrap.RequireUnknown(begun, identity.Member);
+            if (begun.Members.Any(member => member.ID == identity.Member.Value && QuorumRules.IsStarted(member)))
+            {
+                throw new LostLogException(
+                    $"member {identity.Member} has already been bootstrapped, and its directory is empty");
+            }
+
             return false;
         }
 

@@ -23,7 +23,23 @@ internal static class StoreRunner
             IsConsole = serve.Options.LogFormat == "console",
         };
         logger.LogWarnings(serve.Warnings);
-        StoreNode? node = await StoreNode.StartAsync(serve.Options, logger, signals.Token);
+        StoreServerOptions options = serve.Options;
+        while (true)
+        {
+            if (await ServeAsync(options, logger, signals) is { } code)
+            {
+                return code;
+            }
+
+            // A person has forced one start, and not those that follow by themselves.
+            options = options with { ForceNewCluster = false };
+        }
+    }
+
+    /// <summary>Null if the member has to start again, under another identity.</summary>
+    private static async Task<int?> ServeAsync(StoreServerOptions options, JsonLineLogger logger, StopSignals signals)
+    {
+        StoreNode? node = await StoreNode.StartAsync(options, logger, signals.Token);
         if (node is null)
         {
             return signals.Received.IsCompleted ? ExitCode.Success : ExitCode.Failure;
@@ -38,6 +54,11 @@ internal static class StoreRunner
             if (first != node.Failed)
             {
                 await node.StopAsync(first == signals.Received ? await signals.Received : StoreNode.RemovedReason);
+            }
+
+            if (first == node.Failed && node.WantsRestart)
+            {
+                return null;
             }
 
             // A removed member exits with success, as etcd's does, so that service managers do not restart it.

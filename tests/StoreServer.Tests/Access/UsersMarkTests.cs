@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Keelson.Etcd;
 using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Tests.Membership;
 
 namespace Keelson.StoreServer.Tests.Access;
 
@@ -12,7 +13,7 @@ internal sealed class UsersMarkTests
     [Test]
     public async Task Identity_WhileUsersAreEnabled_HasAVersionThatOldProgramsRefuse()
     {
-        string directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
+        string directory = EarlierIdentity.WriteTo(Directory.CreateTempSubdirectory("keelson-node-").FullName);
         await using (ProtectedNode node = await ProtectedNode.StartInAsync(directory))
         {
             node.Node.KeepsDirectory = true;
@@ -27,7 +28,7 @@ internal sealed class UsersMarkTests
     [Test]
     public async Task Identity_AfterUsersAreDisabled_IsForAllPrograms()
     {
-        string directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
+        string directory = EarlierIdentity.WriteTo(Directory.CreateTempSubdirectory("keelson-node-").FullName);
         await using ProtectedNode node = await ProtectedNode.StartInAsync(directory);
         await node.CallAsync(node.Root, "AuthDisable", new AuthDisableRequest());
         Assert.That(VersionIn(directory), Is.EqualTo(1));

@@ -78,7 +78,10 @@ public sealed class CatchUpTests
         cluster.Start(late);
         var options = new StoreServerOptions();
         NodeIdentity identity = NodeIdentity.Of(options) with { Member = late.Id };
-        var publisher = new MemberPublisher(late.Served, identity, options);
+        var publisher = new MemberPublisher(late.Served, identity, options, TimeProvider.System)
+        {
+            HasEntries = () => late.Served.Running is not { HasEntries: false },
+        };
         await publisher.PublishAsync(NullLogger.Instance, CancellationToken.None).WaitAsync(TimeSpan.FromMinutes(1));
         Assert.That(late.Installations, Is.EqualTo(1));
         await cluster.ConvergeAsync();

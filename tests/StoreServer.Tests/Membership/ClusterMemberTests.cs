@@ -13,6 +13,7 @@ using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
+using Keelson.StoreServer.Startup;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Tests.Membership;
@@ -34,13 +35,15 @@ public sealed class ClusterMemberTests
         using var meter = new Meter("test");
         var tls = new PeerTls(
             NodeTls.Load(_options, "", TimeProvider.System, NullLogger.Instance).Peers, checksAddresses: true);
+        var platform = new MemberPlatform(
+            new SocketLinks(tls, local: null), new MemoryDirectory(new MemoryDisk()), NullLogger.Instance);
         var start = new MemberStart(new MemberOrigin(identity, [identity.Member]), []);
         Action<StoreState>? published = null;
         await using MemberEngine member = Open(identity, state => Volatile.Read(ref published)?.Invoke(state));
         for (int round = 0; round < Rounds; round++)
         {
             await ChangeAsync(member, round, isLearner: false, WriteLongOnes);
-            await using var cluster = new ClusterMember(_options, start, tls, meter, NullLogger.Instance);
+            await using var cluster = new ClusterMember(_options, start, platform, meter);
             Volatile.Write(ref published, cluster.Replication.Published);
             Task change = Task.Run(async () =>
             {

@@ -9,6 +9,7 @@ using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Tests.Membership;
 
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class IdentityFileTests
 {
     private static readonly MemberOrigin Origin = new(
@@ -25,6 +26,29 @@ internal sealed class IdentityFileTests
         IdentityFile.Write(_disk, Origin);
         _disk.Crash();
         AssertIsOrigin(IdentityFile.TryRead(_disk));
+    }
+
+    /// <summary>These are files of release 0.5.0. They must stay as they are, so that it can open them again.</summary>
+    [TestCase("4b4c4944fc902eea0100000001000000328c3a4e1918f8cd4d696421c5059e8e4d696421c5059e8e", false)]
+    [TestCase("4b4c49446a3163910300000001000000328c3a4e1918f8cd4d696421c5059e8e4d696421c5059e8e", true)]
+    public void Identity_WithoutAGeneration_IsReadAndWrittenUnchanged(string sample, bool hasSeparateLog)
+    {
+        MemberOrigin origin = IdentityFile.Parse(Convert.FromHexString(sample))!;
+        Assert.That((origin.Generation, origin.HasSeparateLog), Is.EqualTo((default(Generation), hasSeparateLog)));
+        IdentityFile.Write(_disk, origin);
+        Assert.That(Store.Checkpoint.IdentityHeader.Read(_disk), Is.EqualTo(Convert.FromHexString(sample)));
+    }
+
+    [Test]
+    public void Identity_WithAGeneration_KeepsItsMarks([Values] bool hasUsers, [Values] bool hasSeparateLog)
+    {
+        var generation = new Generation(1, GenerationKind.Restored, 2, 3);
+        MemberOrigin origin =
+            Origin with { Generation = generation, HasUsers = hasUsers, HasSeparateLog = hasSeparateLog };
+        IdentityFile.Write(_disk, origin);
+        MemberOrigin found = IdentityFile.TryRead(_disk)!;
+        AssertIsOrigin(found);
+        Assert.That(found with { FirstMembers = origin.FirstMembers }, Is.EqualTo(origin));
     }
 
     [Test]

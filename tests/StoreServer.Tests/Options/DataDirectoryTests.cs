@@ -44,7 +44,7 @@ public sealed class DataDirectoryTests
     [TestCase("member/snap/db")]
     public void FirstMembers_WithoutThisOne_AreRefusedOnlyAtTheFirstStart(string file)
     {
-        var options = new StoreServerOptions { DataDirectory = _root, InitialCluster = "other=http://127.0.0.1:1" };
+        var options = new StoreServerOptions { DataDirectory = _root, InitialCluster = "other=http://localhost:2380" };
         Assert.That(options.Validate(), Has.One.Contains("couldn't find local name"));
         Directory.CreateDirectory(Path.Combine(_root, "member/snap"));
         File.WriteAllText(Path.Combine(_root, file), "");

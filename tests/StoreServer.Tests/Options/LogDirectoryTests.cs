@@ -2,6 +2,7 @@ using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Tests.Membership;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Tests.Options;
@@ -25,6 +26,7 @@ internal sealed class LogDirectoryTests
         string[] places = ["data", "first", "second", "data"];
         string others = Path.Combine(Directory.CreateDirectory(PathOf("first")).FullName, "prewrite-hook");
         await File.WriteAllTextAsync(others, "mine");
+        EarlierIdentity.WriteTo(Data);
         for (int step = 0; step < places.Length; step++)
         {
             Assert.That(await PutAsync("data", places[step]), Is.EqualTo(step + 2));

@@ -106,7 +106,13 @@ internal sealed class PeerNode : IPeerEvents, IAsyncDisposable
         return !RemovedMembers.ContainsKey(hello.From);
     }
 
-    public void RemovedBy(MemberId by) => RemovalReporters.Enqueue(by);
+    public void RefusedBy(MemberId member, HelloResponse response)
+    {
+        if (response.Refusal == PeerRefusal.Removed)
+        {
+            RemovalReporters.Enqueue(member);
+        }
+    }
 
     /// <summary>Responds to a request with its own bytes.</summary>
     public Task<PeerResponse> RespondAsync(

@@ -127,7 +127,7 @@ internal sealed class DiskMember(StoreServerOptions options)
         return $"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync()}";
     }
 
-    private static byte[] ReadShared(string path)
+    public static byte[] ReadShared(string path)
     {
         using var file = File.OpenHandle(path, share: Sharing);
         var bytes = new byte[RandomAccess.GetLength(file)];

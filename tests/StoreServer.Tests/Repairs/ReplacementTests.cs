@@ -158,7 +158,7 @@ internal sealed class ReplacementTests
         }
 
         Task starting = good.StartAsync();
-        await Task.WhenAll(cluster.Members[..2].Select(static each => each.Log.WaitForAsync("share one history")));
+        await Task.WhenAll(cluster[0].Node.Failed, cluster[1].Node.Failed).WaitAsync(TestWait.Limit);
 
         Assert.That(starting.IsCompleted, Is.False);
         await good.RestartAsync(() => good.Options = good.Options with { ForceNewCluster = true });

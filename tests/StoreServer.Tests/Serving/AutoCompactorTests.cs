@@ -16,6 +16,7 @@ using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
+using Keelson.StoreServer.Startup;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -59,12 +60,14 @@ internal sealed class AutoCompactorTests
         var quota = new QuotaGuard(0, identity, NullLogger.Instance);
         var tls = new PeerTls(
             NodeTls.Load(options, _directory, TimeProvider.System, NullLogger.Instance).Peers, checksAddresses: true);
+        var platform = new MemberPlatform(
+            new SocketLinks(tls, local: null), new MemoryDirectory(new MemoryDisk()), NullLogger.Instance);
         var start = new MemberStart(new MemberOrigin(identity, [identity.Member]), []);
         _store = new ServedStore(_member, options, new StoreMetrics(_meter), quota)
         {
             Identity = identity,
             Access = new AccessGuard(_member, new NoTokens(), trustsCertificates: false),
-            Cluster = new ClusterMember(options, start, tls, _meter, NullLogger.Instance),
+            Cluster = new ClusterMember(options, start, platform, _meter),
             Disk = new Keelson.StoreServer.Repairs.DiskHealth(null, NullLogger.Instance),
             Errors = new ReadErrors(_member, identity.Member, options.RequestTimeoutMilliseconds, NullLogger.Instance),
             Stopping = CancellationToken.None,

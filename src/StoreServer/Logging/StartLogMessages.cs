@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+
+namespace Keelson.StoreServer.Logging;
+
+/// <summary>What the server logs about who its member is. See <see cref="LogMessages"/>.</summary>
+internal static partial class StartLogMessages
+{
+    [LoggerMessage(160, LogLevel.Information, "decided who this member is")]
+    public static partial void Decided(this ILogger logger, string startCase, string origin);
+
+    [LoggerMessage(161, LogLevel.Warning, "this member cannot go on as who it was")]
+    public static partial void Reconsiders(this ILogger logger, string startCase, string reason);
+
+    [LoggerMessage(162, LogLevel.Error, "this member stays out of its cluster")]
+    public static partial void StaysOut(this ILogger logger, string startCase, string reason);
+
+    [LoggerMessage(163, LogLevel.Error, "this member has no leader, and another generation has one")]
+    public static partial void MayBeStale(this ILogger logger, string reason);
+
+    [LoggerMessage(164, LogLevel.Error, "kept this member's former data, which may have writes that the cluster lacks")]
+    public static partial void KeptWrites(this ILogger logger, string folder, string cause);
+
+    [LoggerMessage(165, LogLevel.Error, "the leader's log contradicts entries that this member has committed")]
+    public static partial void Contradicted(this ILogger logger, string remotePeerId);
+
+    [LoggerMessage(
+        166, LogLevel.Warning, "a peer is of another generation; releases before 0.6 know only generation 0")]
+    public static partial void RefusedForGeneration(
+        this ILogger logger, string remotePeerId, string remoteGeneration, string localGeneration);
+
+    [LoggerMessage(127, LogLevel.Warning, "waiting for a healthy majority to replace this member")]
+    public static partial void WaitsForReplacement(
+        this ILogger logger, string startCase, string cause, string obstacle);
+
+    [LoggerMessage(135, LogLevel.Warning, "this member is new, and waits for the others")]
+    public static partial void WaitsToJoin(this ILogger logger, string startCase, string obstacle);
+}

@@ -1,0 +1,35 @@
+using System.Text;
+using Keelson.Base.Tasks;
+using Keelson.Rpc.Certificates;
+using Keelson.Store.Host.Disk;
+
+namespace Keelson.StoreServer.Membership;
+
+/// <summary>Notes in a folder of the file system.</summary>
+internal sealed class FolderNotes(string directory) : IMemberNotes
+{
+    public string[]? Read(string name) => NoteFile.Read(directory, name);
+
+    public void Write(string name, params string[] lines)
+    {
+        PrivateFiles.Write(Path.Combine(directory, name), string.Concat(lines.Select(static line => line + '\n')));
+        RealDisk.Sync(directory);
+    }
+
+    public void WriteUnsynced(string name, string line)
+    {
+        using var file = File.OpenHandle(
+            Path.Combine(directory, name), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(file, Encoding.UTF8.GetBytes(line + '\n'), 0);
+    }
+
+    public void Delete(string name)
+    {
+        string path = Path.Combine(directory, name);
+        if (File.Exists(path))
+        {
+            BusyFiles.Retry(() => File.Delete(path));
+            RealDisk.Sync(directory);
+        }
+    }
+}

@@ -1,0 +1,10 @@
+using Keelson.Base.Identity;
+
+namespace Keelson.StoreServer.Peers;
+
+/// <summary>Accepts connections at a member's peer URLs until it is disposed.</summary>
+internal interface IPeerListener : IAsyncDisposable
+{
+    /// <summary>Closes the connections of a member that was removed.</summary>
+    void Disconnect(MemberId member);
+}

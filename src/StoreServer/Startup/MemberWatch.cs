@@ -1,0 +1,149 @@
+using Keelson.Base.Identity;
+using Keelson.Base.Seams;
+using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+
+namespace Keelson.StoreServer.Startup;
+
+/// <summary>
+/// Has <see cref="StartRules"/> decide again for a running member: while it has no leader, after each election, and
+/// whenever a handshake fails. A member in a quiet cluster asks nobody.
+/// </summary>
+/// <param name="path">The directory's path, for messages.</param>
+internal sealed class MemberWatch(
+    StoreServerOptions options, MemberPlatform platform, ClusterMember cluster, string path)
+{
+    /// <summary>A new leader records its term only after it is elected, so one survey may come too early.</summary>
+    private const int SurveysPerLeader = 2;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
+
+    private long? _logged;
+
+    /// <summary>
+    /// Returns the decision that ends the member, or null when it is stopped. By then the member commits nothing more,
+    /// and its directory has the <see cref="Verdict"/>.
+    /// </summary>
+    public async Task<StartDecision?> RunAsync(CancellationToken stopping)
+    {
+        StartDecision decision;
+        try
+        {
+            decision = await WatchAsync(stopping);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            return null;
+        }
+
+        try
+        {
+            if (decision.IsVerdict)
+            {
+                Verdict.Of(decision).Write(platform.Notes, cluster.Start.Origin);
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or DiskException)
+        {
+            platform.Logger.NoteNotWritten(Verdict.FileName, exception.Message);
+        }
+
+        // A removed member has no vote to withdraw, and may still have to respond to the request that removed it.
+        if (decision.Case != StartCase.Removed)
+        {
+            cluster.Network.Isolate();
+        }
+
+        return decision;
+    }
+
+    private static bool Ends(StartDecision decision) => decision.Step != StartStep.Resume;
+
+    private async Task<StartDecision> WatchAsync(CancellationToken stopping)
+    {
+        MemberReport self = cluster.Start.Origin.ToReport();
+        var surveyor = new Surveyor(platform, report => report.Self == self.Self && report.SharesGeneration(self));
+        (Term term, int due) = (default, 0);
+        while (true)
+        {
+            Survey survey = await surveyor.RunAsync(
+                ReadFacts().Contacts, cluster.Network.Callers.Urls, IsEnough, stopping);
+            // The facts are read last: a member that others know as started has its entries by then.
+            MemberFacts facts = ReadFacts();
+            StartDecision decision = StartRules.Decide(facts, survey);
+            if (Ends(decision))
+            {
+                return decision;
+            }
+
+            Warn(decision);
+            if (!facts.Own.HasLeader)
+            {
+                SuggestUrls(survey, self);
+            }
+
+            due = term == cluster.Term ? due - 1 : SurveysPerLeader - 1;
+            term = cluster.Term;
+            if (survey.Replies.Count + survey.Failures.Count > 0)
+            {
+                // A member that is refused calls again and again, and each call raises a doubt.
+                await Task.Delay(RetryDelays.UntilOthersAct, platform.Time, stopping);
+            }
+
+            bool isSettled = due <= 0 && facts.Own.HasLeader;
+            await cluster.Network.Doubts.WaitAsync(isSettled ? Timeout.InfiniteTimeSpan : Interval, stopping);
+        }
+    }
+
+    /// <summary>A member that takes writes must not wait for silent peers before it stops.</summary>
+    private bool IsEnough(Survey survey)
+    {
+        MemberFacts facts = ReadFacts();
+        StartDecision decision = StartRules.Decide(facts, survey);
+        if (decision.Case == StartCase.Removed)
+        {
+            return facts.Own.Dismissed.Contains(facts.Own.Self);
+        }
+
+        return decision.Case == StartCase.Cofounder || (facts.Own.HasLeader && decision.IsVerdict);
+    }
+
+    private MemberFacts ReadFacts()
+    {
+        MemberReport own = cluster.Report();
+        return new MemberFacts(options)
+        {
+            Path = path,
+            Origin = cluster.Start.Origin,
+            Own = own,
+            Content = own.HasEntries ? StoreContent.Used : cluster.Start.Content,
+            Directory = cluster.Start.Directories?.Own,
+            Peers = cluster.Network.ListPeers(),
+            IsRunning = true,
+            IsRefusedAsRemoved = cluster.Network.IsRefusedAsRemoved,
+            IsDistrusted = cluster.Network.IsDistrusted,
+        };
+    }
+
+    /// <summary>Members that have moved while this one was away are found through those that have not.</summary>
+    private void SuggestUrls(Survey survey, MemberReport self)
+    {
+        foreach (PeerReply reply in survey.Replies.Where(reply => reply.Report.SharesGeneration(self)))
+        {
+            cluster.Network.Suggest(new Peer(reply.Report.Self, [reply.Url]));
+        }
+    }
+
+    private void Warn(StartDecision decision)
+    {
+        if (decision.Reason.Length > 0
+            && (_logged is not { } time || platform.Time.GetElapsedTime(time) >= LogInterval))
+        {
+            _logged = platform.Time.GetTimestamp();
+            platform.Logger.MayBeStale(decision.Reason);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.StoreServer.Membership;
+
+namespace Keelson.StoreServer.Startup;
+
+/// <summary>The part of <see cref="StartRules"/> for a member that knows who it was: may it still be that?</summary>
+internal static class ResumeRules
+{
+    public static StartDecision Decide(MemberFacts facts, Survey survey)
+    {
+        PeerReply[] fellows = [.. survey.Replies.Where(reply => reply.Report.SharesGeneration(facts.Own))];
+        PeerReply[] strangers = [.. survey.Replies.Except(fellows).Where(static reply => !reply.Report.IsUndecided)];
+        return FindOwnFault(facts, fellows)
+            ?? FindRemoval(facts, survey, fellows)
+            ?? FindBetterStart(facts, survey, fellows)
+            ?? GenerationRules.Decide(facts, survey, fellows, strangers)
+            ?? Resume(facts, survey);
+    }
+
+    private static StartDecision Resume(MemberFacts facts, Survey survey)
+    {
+        // A founder that asks first takes the others' generation without opening its engine twice.
+        if (facts is { IsRunning: false, Content.HasEntries: false, Own.Founders.Count: > 1 }
+            && ReferenceEquals(survey, Survey.None))
+        {
+            return new StartDecision(StartCase.Listening);
+        }
+
+        return new StartDecision(facts.HasDamage ? StartCase.Damaged : StartCase.Intact);
+    }
+
+    private static StartDecision? FindOwnFault(MemberFacts facts, PeerReply[] fellows)
+    {
+        MemberReport own = facts.Own;
+        if (!own.HasEntries)
+        {
+            PeerReply? witness = Array.Find(fellows, reply => reply.Report.HasRun(own.Self.Value, facts.Directory));
+            return witness is null && !facts.IsDistrusted
+                ? null
+                : new StartDecision(StartCase.Forgetful, StartAdvice.HasRun(own.Self)) { Witness = witness };
+        }
+
+        // Either side has writes that the other lacks. The one with a majority goes on.
+        PeerReply? leader =
+            Array.Find(fellows, reply => reply.Report.Leads && reply.Report.Committed.Contradicts(own.Committed));
+        return leader is null
+            ? null
+            : new StartDecision(StartCase.Diverged, StartAdvice.Diverged(own, leader)) { Witness = leader };
+    }
+
+    private static StartDecision? FindRemoval(MemberFacts facts, Survey survey, PeerReply[] fellows)
+    {
+        MemberId self = facts.Own.Self;
+        PeerReply? witness =
+            fellows.Where(reply => KnowsRemoval(reply.Report)).MaxBy(static reply => reply.Report.Seen);
+        MemberReport report = witness?.Report ?? facts.Own;
+        if (!KnowsRemoval(report))
+        {
+            return null;
+        }
+
+        // Earlier releases record no reason for a removal, but only a replacement leaves a member at the address.
+        bool isReplaced = !report.Dismissed.Contains(self)
+            && (facts.FindPlace(report, survey) is not null || report.Members.Any(IsNamesake));
+        return isReplaced
+            ? new StartDecision(StartCase.Replaced, StartAdvice.Replaced(self)) { Witness = witness }
+            : new StartDecision(StartCase.Removed, StartAdvice.Removed(facts)) { Witness = witness };
+
+        bool IsNamesake(Member member) => member.Name == facts.Options.Name;
+
+        bool KnowsRemoval(MemberReport each) => each.IsOfEarlierRelease
+            ? facts.IsRefusedAsRemoved && each.HasEntries && each.Members.All(member => member.ID != self.Value)
+            : each.Removed.Contains(self) && !each.Committed.Contradicts(facts.Own.Committed);
+    }
+
+    /// <summary>
+    /// A member without entries has promised nothing, so what it did while nobody responded is undone.
+    /// </summary>
+    private static StartDecision? FindBetterStart(MemberFacts facts, Survey survey, PeerReply[] fellows)
+    {
+        if (facts.Own.HasEntries || Array.Exists(fellows, static reply => reply.Report.HasLeader))
+        {
+            return null;
+        }
+
+        if (FoundingRules.FindCofounder(facts, survey) is { } cofounder)
+        {
+            return cofounder;
+        }
+
+        // A person has restored that data on purpose, so only a person gives it up.
+        if (facts.Content.Backup != 0)
+        {
+            return null;
+        }
+
+        PeerReply? home = JoinRules.FindHome(facts, survey);
+        return home is null || home.Report.SharesGeneration(facts.Own)
+            ? null
+            : new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, home)) { Witness = home };
+    }
+}

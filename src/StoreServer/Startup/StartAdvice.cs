@@ -1,0 +1,188 @@
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Rpc;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.StoreServer.Startup;
+
+/// <summary>What <see cref="StartRules"/> tells people: what was found, and what to do.</summary>
+internal static class StartAdvice
+{
+    public const string RemovedReason = "the member has been permanently removed from the cluster";
+
+    public static string HasRun(MemberId member) =>
+        $"member {member} has already been bootstrapped, and its directory is empty";
+
+    public static string Replaced(MemberId member) => $"member {member} was replaced while this directory was away";
+
+    public static string Diverged(MemberReport own, PeerReply leader) =>
+        $"this member has committed entries up to {own.Committed.Last.Index}, and the leader at {leader.Url} has "
+        + "others in their place: the disks of other members were set back";
+
+    public static string FalseStart(MemberFacts facts, PeerReply real) =>
+        $"this member began the generation {facts.Own.Generation} while its cluster did not respond, and "
+        + $"{real.Url} now responds for the generation {real.Report.Generation}";
+
+    public static string LostWrites(MemberFacts facts, MemberReport cluster)
+    {
+        if (facts.Origin is null)
+        {
+            return $"this directory had the generation {facts.NotedGeneration:x}, and joined {cluster.Generation}";
+        }
+
+        return cluster.SharesGeneration(facts.Own)
+            ? "the cluster has other entries in the place of committed ones: the disks of other members were set back"
+            : $"this member had the generation {facts.Own.Generation}, and joined {cluster.Generation}";
+    }
+
+    public static string Removed(MemberFacts facts) =>
+        $"{RemovedReason}: add it again, and start it with an empty directory. Or {Rejoin(facts)}";
+
+    public static string Superseded(MemberFacts facts, PeerReply later, StartCase end) =>
+        (end == StartCase.LeftOut ? $"{RemovedReason}: " : "")
+        + $"this member's generation {facts.Own.Generation} is stale, because {later.Url} runs the generation "
+        + $"{later.Report.Generation}. To join that one, {Rejoin(facts)}. To go on with this one instead, stop the "
+        + $"other's members for good, and delete {Path.Combine(facts.Path, Verdict.FileName)}";
+
+    public static string Outnumbered(MemberFacts facts, PeerReply other)
+    {
+        string found = $"expected members of the generation {facts.Own.Generation}, found the generation "
+            + $"{other.Report.Generation} at {other.Url}";
+        return facts.Content.Backup != 0
+            ? $"{found}: this member was restored while its cluster runs. Stop all members, and restore each. To "
+                + $"drop the backup and join the others instead, {Rejoin(facts)}"
+            : $"{found}. If this member's is stale, stop it, then {Rejoin(facts)}";
+    }
+
+    public static string NotAdded(MemberFacts facts, MemberReport cluster)
+    {
+        StoreServerOptions options = facts.Options;
+        string found = $"the cluster {cluster.Cluster} at "
+            + $"{string.Join(", ", cluster.Members.SelectMany(static member => member.PeerURLs))} has no member at "
+            + string.Join(", ", facts.AdvertisedUrls);
+        ClusterId expected = NodeIdentity.Of(options).Cluster;
+        if (facts.Loss is not null)
+        {
+            found = $"{facts.Loss}, and {found}";
+        }
+        else if (options.InitialClusterState != "existing" && expected != cluster.Cluster)
+        {
+            found = $"cluster ID mismatch: expected {expected}, which the members in {options.Names.Members} would "
+                + $"begin, found that {found}";
+        }
+
+        return options.IsUnattended
+            ? $"{found}: {Rejoin(facts)}"
+            : $"{found}. To add this member to it, {options.Names.Addition} comes first. Or {Rejoin(facts)}";
+    }
+
+    public static string ReplacementOff(MemberFacts facts, string cause) =>
+        $"{cause}: remove it from the cluster, add it again, and start it as a new member. Or {Rejoin(facts)}";
+
+    public static string SecondProcess(MemberFacts facts, Member place, PeerReply rival) =>
+        JoinRules.IsNewMachine(facts)
+            ? $"the member {place.Name} runs at {rival.Url}: choose another address"
+            : $"this directory has no usable member, but one runs at {rival.Url}: is this a second process for it?";
+
+    public static string NameIsTaken(Member twin) =>
+        $"the cluster has a member named {twin.Name} at {string.Join(", ", twin.PeerURLs)}: remove it first, or "
+        + "choose another name";
+
+    public static string NoLeader(MemberFacts facts) =>
+        $"the others have no leader. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
+
+    public static string NobodyResponds(MemberFacts facts, Survey survey) =>
+        $"no member of its cluster responds ({string.Join("; ", survey.Failures)}). Name a running one in "
+        + $"{facts.Options.Names.Members}. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
+
+    public static string CannotJoin(MemberFacts facts, Survey survey)
+    {
+        StoreServerOptions options = facts.Options;
+        if (options.Introducers.Count > 0)
+        {
+            return NotIntroduced(options, string.Join("; ", survey.Failures));
+        }
+
+        return InitialClusterText.FindMismatch(options) is { } mismatch
+            ? $"{mismatch}, and no member of an existing cluster responds"
+            : "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs. "
+                + $"{options.Names.Members} has to name members that run; the first member of a new cluster is "
+                + $"started without {options.Names.Joining}";
+    }
+
+    public static string NotIntroduced(StoreServerOptions options, string obstacle) =>
+        $"the cluster at {string.Join(", ", options.Introducers)} did not add this member: {obstacle}";
+
+    public static string AwaitsFounders(MemberFacts facts, Survey survey, bool haveAllResponded)
+    {
+        if (facts.Options.Replicas is not { } replicas)
+        {
+            return "";
+        }
+
+        return haveAllResponded
+            ? "the first replica does not reach all others"
+            : $"a new cluster needs all {replicas.Count} replicas: {string.Join("; ", survey.Failures)}";
+    }
+
+    public static string NothingToForce(MemberFacts facts) =>
+        $"expected data in {facts.Path} to force a new cluster from, found none. Start without "
+        + "--force-new-cluster if most other members are left; otherwise force another, or restore a backup";
+
+    public static string WasAlone(MemberFacts facts, bool isJoining) =>
+        $"{facts.Path} has the data of a store that was alone, and that of the other members would replace it: "
+        + (isJoining
+            ? "join with an empty directory"
+            : "start this member as the only one first, then add the others to it");
+
+    public static string ReplicaHasData(MemberFacts facts, bool isFirst) =>
+        $"expected {facts.Path} to be empty, since "
+        + (isFirst ? "the other replicas have a cluster already" : "only the first replica may begin with data")
+        + "; found a backup or a store that was alone. To begin with that data, give it to the first replica, and "
+        + "empty directories to the others";
+
+    /// <summary>Explains why no leader made a requested change; empty if one did.</summary>
+    public static string Refused(MemberFacts facts, RpcStatus status)
+    {
+        if (status == EtcdErrors.Unhealthy || status == EtcdErrors.NotEnoughStartedMembers)
+        {
+            return "one of its members is down, and with one more it would lack a majority. Start that one, or "
+                + "remove it";
+        }
+
+        if (status == EtcdErrors.NotLeader)
+        {
+            return JoinRules.IsNewMachine(facts) ? "it has no leader: most of its members must run" : NoLeader(facts);
+        }
+
+        return status == EtcdErrors.NotCapable || status == MemberReplacement.IsOff
+            ? $"the leader replaces no members: stop this one, then {Rejoin(facts)}"
+            : status.Message ?? "";
+    }
+
+    private static string Rejoin(MemberFacts facts)
+    {
+        if (facts.Options.IsUnattended)
+        {
+            return $"run `keelson token create {(facts.Options.IsArbiter ? "--arbiter" : "--master")}` on a working "
+                + "master, and its line here with --rejoin";
+        }
+
+        bool isPlain = facts.Path.All(static each => char.IsLetterOrDigit(each) || "/\\:._-".Contains(each));
+        return $"run `keelson store rejoin {(isPlain ? facts.Path : $"\"{facts.Path}\"")}`, and start it again";
+    }
+
+    private static string Undo(MemberFacts facts)
+    {
+        if (facts.WantsRejoin)
+        {
+            return $". To take back the wish to rejoin, delete {Path.Combine(facts.Path, DirectoryFacts.RejoinName)}";
+        }
+
+        return facts.Verdict?.Case == StartCase.FalseStart || facts is { Origin: null, Loss: null, Verdict: not null }
+            ? ". If that cluster is no longer wanted, stop its members for good, delete "
+                + $"{Path.Combine(facts.Path, Verdict.FileName)}, and start this member again"
+            : "";
+    }
+}

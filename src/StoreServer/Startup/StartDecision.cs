@@ -1,0 +1,38 @@
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+
+namespace Keelson.StoreServer.Startup;
+
+/// <summary>The result of <see cref="StartRules.Decide"/>.</summary>
+/// <param name="Reason">For people: what was found, and what to do. Empty if there is nothing to say.</param>
+internal sealed record StartDecision(StartCase Case, string Reason = "")
+{
+    /// <summary>The response on which the decision rests. The member joins or asks that one's cluster.</summary>
+    public PeerReply? Witness { get; init; }
+
+    /// <summary>The witness's member at this process's address.</summary>
+    public Member? Place { get; init; }
+
+    /// <summary>The first voters, for a member that is one of them.</summary>
+    public IReadOnlyList<MemberId> Founders { get; init; } = [];
+
+    /// <summary>Whether the directory may have committed writes that the joined cluster lacks.</summary>
+    public bool KeepsWrites { get; init; }
+
+    public StartStep Step => Case switch
+    {
+        StartCase.Intact => StartStep.Resume,
+        StartCase.Damaged => StartStep.Repair,
+        StartCase.Founder or StartCase.Forced => StartStep.Found,
+        StartCase.Cofounder or StartCase.Added or StartCase.Applicant => StartStep.Join,
+        StartCase.Forgetful or StartCase.Replaced or StartCase.Diverged or StartCase.FalseStart => StartStep.Replace,
+        StartCase.Listening or StartCase.NoMajority => StartStep.Wait,
+        _ => StartStep.Stop,
+    };
+
+    /// <summary>Whether the cluster has removed the member. It then ends with success, as etcd's does.</summary>
+    public bool IsRemoval => Case is StartCase.Removed or StartCase.LeftOut;
+
+    /// <summary>Whether the decision must hold at later starts too, when the witness may be silent.</summary>
+    public bool IsVerdict => Step == StartStep.Replace || IsRemoval || Case == StartCase.Superseded;
+}

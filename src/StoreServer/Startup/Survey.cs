@@ -1,0 +1,28 @@
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+
+namespace Keelson.StoreServer.Startup;
+
+/// <summary>The result of asking all known peer URLs once.</summary>
+internal sealed record Survey
+{
+    /// <summary>Nobody has been asked yet.</summary>
+    public static Survey None { get; } = new();
+
+    public IReadOnlyList<PeerReply> Replies { get; init; } = [];
+
+    /// <summary>The URLs at which this process has reached itself, whatever its flags advertise.</summary>
+    public IReadOnlyList<EndpointUrl> Echoes { get; init; } = [];
+
+    /// <summary>Why the other URLs gave no report.</summary>
+    public IReadOnlyList<string> Failures { get; init; } = [];
+
+    /// <summary>The error of a peer with another version of the protocol; null if there is none.</summary>
+    public string? OtherVersion { get; init; }
+
+    /// <summary>For how long the process had been listening when it began to ask.</summary>
+    public TimeSpan Waited { get; init; }
+
+    public PeerReply? FindAt(IEnumerable<string> urls) =>
+        Replies.FirstOrDefault(reply => PeerUrls.Overlap([$"{reply.Url}"], urls));
+}

@@ -1,0 +1,156 @@
+using Keelson.Base.Identity;
+using Keelson.Rpc;
+using Keelson.Store;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Repairs;
+using Keelson.StoreServer.Tests.Peers;
+using Keelson.StoreServer.Tests.Repairs;
+
+namespace Keelson.StoreServer.Tests.Startup;
+
+/// <summary>Whole servers in clusters that have a past. The simulation draws many more such histories.</summary>
+[Category("Long")]
+[Parallelizable(ParallelScope.Children)]
+internal sealed class HistoryTests
+{
+    [Test]
+    public async Task FormerMember_BesideARestoredCluster_StaysOutUntilItIsToldToRejoin([Values] bool isSecondRestore)
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync();
+        string backup = await SaveAsync(cluster);
+        if (isSecondRestore)
+        {
+            await RestoreAsync(cluster, backup, cluster.Members);
+        }
+
+        DiskMember former = cluster[2];
+        await PutAsync(former, "after the backup");
+        await RestoreAsync(cluster, backup, cluster.Members[..2]);
+        await PutAsync(cluster[0], "after the restore");
+
+        IOException? refusal = await Assert.ThrowsAsync<IOException>(former.StartAsync);
+        Assert.That(refusal!.Message, Does.Contain("is stale").And.Contain("`keelson store rejoin "));
+        await former.RestartAsync(() => File.WriteAllText(former.PathOf("rejoin"), ""));
+        await former.ExpectAsync("after the restore", "yes");
+        await former.ExpectAsync("after the backup", "");
+        AssertKeeps(former, "after the backup");
+    }
+
+    [Test]
+    public async Task Member_ThatStartedOnceWithoutItsVolume_ReturnsWithIt()
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync();
+        DiskMember member = cluster[2];
+        await member.RestartAsync(() => Directory.Move(member.Folder, $"{cluster.Root}/volume"));
+        await member.RestartAsync(() => Replace(member, $"{cluster.Root}/volume"));
+        await cluster.ExpectWholeAsync();
+        Assert.That(LostWrites.ListFolders(member.Folder), Is.Empty);
+        Assert.That(member.Files("repairs"), Is.Empty, "the disk is not to blame");
+    }
+
+    [Test]
+    public async Task EmptyMember_WhoseFlagsNameOnlyItself_IsCalledByItsCluster([Values] bool areOthersLate)
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync();
+        DiskMember first = cluster[0];
+        first.Options = first.Options with { InitialCluster = first.Options.InitialCluster.Split(',')[0] };
+        if (areOthersLate)
+        {
+            await StopAsync(cluster.Members);
+            await first.RestartAsync(() => first.Delete("*"));
+            await PutAsync(first, "in the empty store");
+            await Task.WhenAll(cluster[1].StartAsync(), cluster[2].StartAsync());
+            await first.Node.Failed.WaitAsync(TestWait.Limit);
+            Assert.That(first.Node.WantsRestart);
+            await first.RestartAsync(static () => { });
+            AssertKeeps(first, "in the empty store");
+        }
+        else
+        {
+            first.Options = first.Options with { InitialClusterState = "existing" };
+            await first.RestartAsync(() => first.Delete("*"));
+        }
+
+        await cluster.ExpectWholeAsync();
+    }
+
+    /// <summary>After a crash the write is only in the member's log, where nothing marks it as committed.</summary>
+    [Test]
+    public async Task Member_WithTheLastCopyOfAWrite_KeepsIt([Values] bool hasCrashed)
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync();
+        (DiskMember setBack, DiskMember last, DiskMember behind) = (cluster[0], cluster[1], cluster[2]);
+        await setBack.RestartAsync(() => Copy(setBack, $"{cluster.Root}/snapshot"));
+        await behind.StopAsync();
+        await PutAsync(last, "acknowledged");
+        LogIndex written = last.Node.Engine.State.AppliedIndex;
+        await TestWait.UntilAsync(
+            () => CommitNote.Read(new FolderNotes(last.Folder))?.Terms.Last.Index >= written, "the note");
+        Copy(last, $"{cluster.Root}/crashed");
+        await StopAsync(cluster.Members);
+        Replace(setBack, $"{cluster.Root}/snapshot");
+        if (hasCrashed)
+        {
+            Replace(last, $"{cluster.Root}/crashed");
+        }
+
+        await Task.WhenAll(setBack.StartAsync(), behind.StartAsync());
+        await PutAsync(setBack, "afterwards");
+        await last.StartAsync();
+        await last.ExpectAsync("afterwards", "yes");
+        AssertKeeps(last, "acknowledged");
+    }
+
+    private static async Task PutAsync(DiskMember member, string key)
+    {
+        // The read waits for a leader.
+        await member.ExpectAsync(key, "");
+        Assert.That(await member.PutAsync(key, "yes"), Is.EqualTo(RpcStatus.OK));
+    }
+
+    private static void AssertKeeps(DiskMember member, string key)
+    {
+        using var kept = KeyValueStore.Open(LostWrites.ListUnacknowledged(member.Folder).Single().Folder);
+        Assert.That($"{kept.Get(key)?.Value}", Is.EqualTo("yes"));
+    }
+
+    private static Task StopAsync(DiskMember[] members) =>
+        Task.WhenAll(members.Select(static each => each.StopAsync()));
+
+    private static async Task<string> SaveAsync(DiskCluster cluster)
+    {
+        await using FileStream file = File.Create($"{cluster.Root}/backup.db");
+        await cluster[0].Node.Engine.Snapshots.WriteAsync(file, CancellationToken.None);
+        return file.Name;
+    }
+
+    private static async Task RestoreAsync(DiskCluster cluster, string backup, DiskMember[] members)
+    {
+        await StopAsync(cluster.Members);
+        foreach (DiskMember member in members)
+        {
+            Directory.Delete(member.Folder, recursive: true);
+            await MemberRestore.RunAsync(backup, member.Folder, new RestoreOptions(), member.Options, default);
+        }
+
+        await Task.WhenAll(members.Select(static member => member.StartAsync()));
+    }
+
+    private static void Copy(DiskMember member, string folder)
+    {
+        Directory.CreateDirectory(folder);
+        foreach (string name in member.Files("*").Select(static path => Path.GetFileName(path)))
+        {
+            if (name != "lock" && !name.StartsWith("prewrite", StringComparison.Ordinal))
+            {
+                File.WriteAllBytes(Path.Combine(folder, name), DiskMember.ReadShared(member.PathOf(name)));
+            }
+        }
+    }
+
+    private static void Replace(DiskMember member, string folder)
+    {
+        Directory.Delete(member.Folder, recursive: true);
+        Directory.Move(folder, member.Folder);
+    }
+}

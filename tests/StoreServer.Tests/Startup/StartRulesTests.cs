@@ -1,0 +1,206 @@
+using Keelson.Base.Identity;
+using Keelson.Etcd;
+using Keelson.Raft.Log;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Replication;
+using Keelson.StoreServer.Startup;
+
+namespace Keelson.StoreServer.Tests.Startup;
+
+/// <summary>The member under test is m1, of a cluster whose flags name m1, m2 and m3.</summary>
+internal sealed class StartRulesTests
+{
+    private static readonly StoreServerOptions Flags = new()
+    {
+        Name = "m1",
+        InitialCluster = $"m1={Url(1)},m2={Url(2)},m3={Url(3)}",
+        InitialAdvertisePeerUrls = [Url(1)],
+        ListenPeerUrls = [Url(1)],
+    };
+
+    private static readonly Generation First = new(11, GenerationKind.Founded, Began: 100, Backup: 0);
+    private static readonly Generation Refounded = new(13, GenerationKind.Founded, Began: 200, Backup: 0);
+    private static readonly Generation Restore = new(15, GenerationKind.Restored, Began: 200, Backup: 7);
+    private static readonly Generation Force = new(17, GenerationKind.Forced, Began: 200, Backup: 0);
+
+    private static readonly MemberFacts Empty = new(Flags);
+    private static readonly MemberFacts Used = FactsOf(Of(1) with { HasLeader = false });
+    private static readonly MemberFacts Restored = FactsOf(Unused(1, Restore)) with { Content = new(true, false, 7) };
+
+    private static readonly MemberReport Leader = Of(2) with { Leads = true };
+    private static readonly MemberReport Without =
+        Leader with { Members = [Started(2), Started(3)], Removed = [Id(1)] };
+    private static readonly MemberReport Expecting =
+        Without with { Members = [new Member(Listed(1)) { ID = 99 }, .. Without.Members] };
+
+    private static IEnumerable<TestCaseData> WithoutIdentity()
+    {
+        MemberFacts joining = new(Flags with { InitialClusterState = "existing" });
+        MemberFacts alone = new(Flags with { InitialCluster = $"m1={Url(1)}" });
+        MemberFacts told = Empty with { Verdict = new Verdict(StartCase.Forgetful, "", Url(2)) };
+        MemberFacts replica = new(Flags with { Replicas = ["m1", "m2", "m3"] });
+        Survey gone = Hears(new MemberReport(), new MemberReport());
+        Survey called = new() { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)], Waited = Hears().Waited };
+        yield return Case("silence", StartCase.Founder, Empty, Hears());
+        yield return Case("not asked yet", StartCase.Listening, Empty, Survey.None);
+        yield return Case("alone, not asked yet", StartCase.Listening, alone, Survey.None);
+        yield return Case("default flags", StartCase.Founder, new(new StoreServerOptions()), Survey.None);
+        yield return Case("a founder", StartCase.Cofounder, Empty, Hears(Unused(2, First)));
+        yield return Case("existing, a founder", StartCase.NoResponse, joining, Hears(Unused(2, First)));
+        yield return Case("a founder and a member", StartCase.Forgetful, Empty, Hears(Unused(2, Refounded), Of(3)));
+        yield return Case("has run", StartCase.Forgetful, Empty, Hears(Leader));
+        yield return Case("existing, has run", StartCase.Forgetful, joining, Hears(Leader));
+        yield return Case(
+            "other token", StartCase.Forgetful, new(Flags with { InitialClusterToken = "x" }), Hears(Leader));
+        yield return Case("called", StartCase.Forgetful, alone, called);
+        yield return Case(
+            "called by another name", StartCase.Founder, new(Flags with { Name = "x", InitialCluster = "" }), called);
+        yield return Case(
+            "stale own URL", StartCase.Forgetful, new(Flags with { InitialAdvertisePeerUrls = [Url(9)] }),
+            Hears(Leader) with { Echoes = [Url(1)] });
+        yield return Case("told, then silence", StartCase.NoMajority, told, Hears(new MemberReport()));
+        yield return Case("told, then all empty", StartCase.Founder, told, gone);
+        yield return Case("added", StartCase.Added, Empty, Hears(Expecting));
+        yield return Case("not added", StartCase.NotAdded, joining, Hears(Without));
+        yield return Case("an old list", StartCase.NoMajority, joining, Hears(Without with { HasLeader = false }));
+        yield return Case("replica, one silent", StartCase.Listening, replica, Hears(new MemberReport()));
+        yield return Case("replica, all empty", StartCase.Founder, replica, gone);
+        yield return Case("replica, not listed", StartCase.Applicant, replica, Hears(Without));
+        yield return Case("off", StartCase.ReplacementOff, new(Flags with { ReplacesMembers = false }), Hears(Leader));
+        yield return Case("runs", StartCase.SecondProcess, Empty, new() { Replies = [new PeerReply(Url(1), Of(1))] });
+        yield return Case("was alone", StartCase.WrongData, Empty with { Content = StoreContent.Used }, Hears());
+    }
+
+    private static IEnumerable<TestCaseData> InItsGeneration()
+    {
+        MemberReport dismissing = Expecting with { Dismissed = [Id(1)] };
+        MemberReport other = Leader with { Committed = new(new EntryId(new LogIndex(5), new Term(3)), []) };
+        MemberFacts removed = Used with { Verdict = new Verdict(StartCase.Removed, "", null) };
+        yield return Case("intact", StartCase.Intact, Used, Survey.None);
+        yield return Case("damaged", StartCase.Damaged, Used with { HasDamage = true }, Survey.None);
+        yield return Case("lost log", StartCase.Forgetful, Used with { Loss = "" }, Hears(Leader));
+        yield return Case("lost log, silence", StartCase.NoMajority, Used with { Loss = "" }, Hears());
+        yield return Case("set back to its start", StartCase.Forgetful, FactsOf(Unused(1, First)), Hears(Leader));
+        yield return Case("replaced", StartCase.Replaced, Used, Hears(Expecting));
+        yield return Case("its successor removed", StartCase.Removed, Used, Hears(Without));
+        yield return Case("removed, another added", StartCase.Removed, Used, Hears(dismissing));
+        yield return Case("removed, then silence", StartCase.Removed, removed, Hears());
+        yield return Case("told to rejoin", StartCase.Applicant, removed with { WantsRejoin = true }, Hears(Without));
+        yield return Case("the leader differs", StartCase.Diverged, Used, Hears(other));
+        yield return Case("a follower differs", StartCase.Intact, Used, Hears(other with { Leads = false }));
+        yield return Case(
+            "forced", StartCase.Forced, Used with { Options = Flags with { ForceNewCluster = true } }, Hears());
+    }
+
+    private static IEnumerable<TestCaseData> BesideAnother()
+    {
+        MemberReport restored = Of(2) with { Generation = Restore };
+        MemberReport earlier = restored with { Generation = Restore with { Id = 3, Began = 50 } };
+        MemberReport mistaken =
+            Of(1) with { Generation = Refounded, Members = [Started(1), Listed(2), Started(3)], IsYoung = true };
+        MemberReport theirs = mistaken with { Members = [Listed(1), Started(2), Started(3)] };
+        MemberReport survivor = Of(2) with { HasLeader = false };
+        MemberReport stranger = restored with { Cluster = new ClusterId(5), Members = [Started(2)] };
+        yield return Case("restored", StartCase.Superseded, Used, Hears(restored));
+        yield return Case("restored, not working", StartCase.Intact, Used, Hears(restored with { HasLeader = false }));
+        yield return Case("restored elsewhere", StartCase.Intact, Used, new() { Replies = [new(Url(9), restored)] });
+        yield return Case("unrelated at a peer's address", StartCase.Intact, FactsOf(Of(1)), Hears(stranger));
+        yield return Case("restored by a wrong clock", StartCase.Outnumbered, Used, Hears(earlier, earlier));
+        yield return Case(
+            "the stale one", StartCase.Intact, FactsOf(Of(1) with { Generation = Restore }), Hears(Leader));
+        yield return Case("forced without it", StartCase.LeftOut, Used, Hears(Without with { Generation = Force }));
+        yield return Case("same backup, earlier", StartCase.Cofounder, Restored, Hears(Unused(2, earlier.Generation)));
+        yield return Case("same backup, later", StartCase.Intact, Restored, Hears(Unused(2, Restore with { Id = 99 })));
+        yield return Case(
+            "other backup", StartCase.Intact, Restored, Hears(Unused(2, earlier.Generation with { Backup = 9 })));
+        yield return Case("same backup, last time", StartCase.Intact, Restored, Hears(earlier));
+        yield return Case("restored alone", StartCase.Outnumbered, Restored, Hears(Leader, Of(3)));
+        yield return Case("founded, no entries", StartCase.FalseStart, FactsOf(Unused(1, Refounded)), Hears(survivor));
+        yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
+        yield return Case(
+            "founded long ago", StartCase.Intact, FactsOf(mistaken with { IsYoung = false }), Hears(survivor));
+        yield return Case(
+            "founded by all", StartCase.Intact, FactsOf(mistaken with { Members = Leader.Members }), Hears(survivor));
+        yield return Case("the others' false start", StartCase.Intact, Used, Hears(theirs, theirs));
+    }
+
+    [TestCaseSource(nameof(WithoutIdentity))]
+    [TestCaseSource(nameof(InItsGeneration))]
+    [TestCaseSource(nameof(BesideAnother))]
+    public StartCase Decide(MemberFacts facts, Survey survey) => StartRules.Decide(facts, survey).Case;
+
+    [TestCase(StartCase.Replaced, false, ExpectedResult = false)]
+    [TestCase(StartCase.Diverged, false, ExpectedResult = true)]
+    [TestCase(StartCase.FalseStart, true, ExpectedResult = true)]
+    public bool Join_KeepsOnlyWhatTheClusterMayLack(StartCase verdict, bool isOtherGeneration)
+    {
+        MemberReport cluster = Expecting with { Generation = isOtherGeneration ? Restore : First };
+        StartDecision decision = StartRules.Decide(Used with { Verdict = new(verdict, "", null) }, Hears(cluster));
+        Assert.That(decision.Case, Is.EqualTo(StartCase.Added));
+        return decision.KeepsWrites;
+    }
+
+    [Test]
+    public void Cases_AreTheRowsOfTheManual_AndAllAreTested()
+    {
+        string page = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/operations/members.md");
+        IEnumerable<string> rows =
+            from line in File.ReadLines(page)
+            let cells = line.Split('|', StringSplitOptions.TrimEntries)
+            where cells is [_, _, _, _, ['`', ..], _]
+            select $"{cells[3].Split("**")[1]} {cells[4].Trim('`')}";
+        StartCase[] all = Enum.GetValues<StartCase>();
+        Assert.That(rows, Is.EqualTo(all.Select(static each => $"{new StartDecision(each).Step} {each}")));
+        IEnumerable<TestCaseData> tests = [.. WithoutIdentity(), .. InItsGeneration(), .. BesideAnother()];
+        Assert.That(tests.Select(static test => test.ExpectedResult).Distinct(), Is.EquivalentTo(all));
+    }
+
+    private static TestCaseData Case(string name, StartCase expected, MemberFacts facts, Survey survey) =>
+        new TestCaseData(facts, survey).Returns(expected).SetArgDisplayNames(name);
+
+    /// <summary>The reports of m2 and m3, after a long wait and a trip through their encoding.</summary>
+    private static Survey Hears(params MemberReport[] reports) => new()
+    {
+        Replies =
+        [
+            .. reports.Select(static (report, position) =>
+                new PeerReply(Url(position + 2), MemberReportCodec.Decode(MemberReportCodec.Encode(report)))),
+        ],
+        Waited = TimeSpan.FromMinutes(1),
+    };
+
+    private static MemberFacts FactsOf(MemberReport own) => new(Flags)
+    {
+        Origin = MemberOrigin.Of(Flags) with { Generation = own.Generation },
+        Own = own,
+        Content = new StoreContent(HasFiles: true, own.HasEntries, Backup: 0),
+    };
+
+    private static MemberReport Of(int member) => Unused(member, First) with
+    {
+        Members = [Started(1), Started(2), Started(3)],
+        Committed = new CommittedTerms(new EntryId(new LogIndex(9), new Term(2)), []),
+        HasEntries = true,
+        HasPast = true,
+        HasLeader = true,
+    };
+
+    private static MemberReport Unused(int member, Generation generation) => MemberOrigin.Of(Flags).ToReport() with
+    {
+        Self = Id(member),
+        Generation = generation,
+        Members = [Listed(1), Listed(2), Listed(3)],
+    };
+
+    private static Member Listed(int member) => PeerUrls.ToMember(new Peer(Id(member), [Url(member)]));
+
+    private static Member Started(int member) => new(Listed(member)) { Name = $"m{member}" };
+
+    private static MemberId Id(int member) => NodeIdentity.MemberOf([$"{Url(member)}"], Flags.InitialClusterToken);
+
+    private static EndpointUrl Url(int member) => EndpointUrl.Parse($"http://127.0.1.{member}:2380", out _)!;
+
+    private static string SourceFile([System.Runtime.CompilerServices.CallerFilePath] string path = "") => path;
+}
