@@ -1,5 +1,4 @@
 using Keelson.Bench.Load.Servers;
-using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Reports;
 
@@ -15,16 +14,4 @@ internal sealed record Machine(string Processor, int Cores, long MemoryMegabytes
         string load = string.Join(' ', File.ReadAllText("/proc/loadavg").Split(' ').Take(3));
         return new Machine(processor, Environment.ProcessorCount, memory, Environment.OSVersion.VersionString, load);
     }
-
-    /// <summary>The checked-out commit, with "+" when there are changes; "unknown" outside a repository.</summary>
-    public static string Commit()
-    {
-        string commit = Git("rev-parse", "--short=12", "HEAD");
-        // The results that earlier runs appended do not change what is measured.
-        bool changed = Git("status", "--porcelain", "-uno", "--", ":/", ":/!bench/results").Length > 0;
-        return commit.Length == 0 ? "unknown" : changed ? commit + "+" : commit;
-    }
-
-    private static string Git(params string[] arguments) =>
-        Subprocess.Run("git", arguments) is { Succeeded: true } git ? git.Output.Trim() : "";
 }

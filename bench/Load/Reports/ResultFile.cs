@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Reports;
 
@@ -24,7 +25,7 @@ internal static class ResultFile
         JsonObject line = new()
         {
             ["time"] = DateTime.UtcNow.ToString("s", CultureInfo.InvariantCulture) + "Z",
-            ["commit"] = Machine.Commit(),
+            ["commit"] = Checkout.Commit(),
             ["machine"] = JsonSerializer.SerializeToNode(Machine.Current(), Options),
             ["result"] = JsonSerializer.SerializeToNode(facts, Options),
         };

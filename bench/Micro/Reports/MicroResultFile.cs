@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Micro.Reports;
 
@@ -21,7 +22,7 @@ internal static class MicroResultFile
     {
         Directory.CreateDirectory(Folder);
         string time = DateTime.UtcNow.ToString("s", CultureInfo.InvariantCulture) + "Z";
-        string commit = Machine.Commit();
+        string commit = Checkout.Commit();
         string load = Machine.Load();
         string processor = $"{Environment.ProcessorCount} x {Machine.Processor()}";
         foreach (MicroResult result in results)
