@@ -59,12 +59,7 @@ internal sealed class HeapPolicy(int processors)
 
         _last = now;
         _wasCompactionDue = IsQuiet && IsCompactionDue(now);
-        if (now.Live > MarkedBytesMax && computed > Interval * processors / 2)
-        {
-            return HeapStep.None;
-        }
-
-        HeapStep step = Choose(now, _wasCompactionDue);
+        HeapStep step = Choose(now, computed, _wasCompactionDue);
         if (step != HeapStep.None)
         {
             _collectedAt = now.Allocated;
@@ -73,7 +68,7 @@ internal sealed class HeapPolicy(int processors)
         return step;
     }
 
-    private HeapStep Choose(HeapSample now, bool isCompactionDue)
+    private HeapStep Choose(HeapSample now, TimeSpan computed, bool isCompactionDue)
     {
         if (isCompactionDue)
         {
@@ -83,7 +78,8 @@ internal sealed class HeapPolicy(int processors)
 
         if (now.Used - now.Live > Math.Max(BackgroundBytesMin, now.Live / GrowthDivisor))
         {
-            return HeapStep.Background;
+            bool wouldDelayRequests = now.Live > MarkedBytesMax && computed > Interval * processors / 2;
+            return wouldDelayRequests ? HeapStep.None : HeapStep.Background;
         }
 
         return IsQuiet && now.Allocated - _collectedAt > YoungBytesMin ? HeapStep.Young : HeapStep.None;
