@@ -7,11 +7,15 @@ namespace Keelson.Cluster;
 /// The store of a host's member. Services receive it when they are constructed, before the host starts the member: a
 /// worker takes it in its constructor, as data protection does.
 /// </summary>
-internal sealed class MemberStore(ClusterService service) : IKeelsonStore
+internal sealed class MemberStore(ClusterService service) : IKeelsonStore, IStoreHealth
 {
     public Revision Revision => Store.Revision;
 
     public Revision CompactRevision => Store.CompactRevision;
+
+    public StoreDamageException? Damage => ((IStoreHealth)Store).Damage;
+
+    public string? Loss => ((IStoreHealth)Store).Loss;
 
     private IKeelsonStore Store => service.Member.Store;
 

@@ -22,9 +22,14 @@ internal sealed class StoreHealthCheck(IKeelsonStore store) : IHealthCheck
         try
         {
             TransactionResult result = await store.TransactAsync(Probe, cancellationToken);
-            if (store is KeyValueStore { Damage: { } damage })
+            if (store is IStoreHealth { Damage: { } damage })
             {
                 return HealthCheckResult.Degraded(damage.Message, damage);
+            }
+
+            if (store is IStoreHealth { Loss: { } loss })
+            {
+                return HealthCheckResult.Degraded(loss);
             }
 
             return HealthCheckResult.Healthy(

@@ -3,7 +3,7 @@ using Keelson.Base.Seams;
 namespace Keelson.Store;
 
 // Damage, failures and refusals, as the program sees them.
-public sealed partial class KeyValueStore
+public sealed partial class KeyValueStore : IStoreHealth
 {
     private int _hasLoggedDamage;
 
@@ -12,6 +12,8 @@ public sealed partial class KeyValueStore
     /// next <see cref="Open(string, StoreOptions?)"/> rebuilds a damaged index. Other damage needs a backup.
     /// </summary>
     public StoreDamageException? Damage => _current().Damage.First;
+
+    string? IStoreHealth.Loss => _member?.Loss;
 
     private StoreOptions WithReports(StoreOptions options) => options with
     {

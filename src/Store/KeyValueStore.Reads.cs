@@ -6,6 +6,7 @@ using Keelson.Store.Host.Diagnostics;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
+using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 
 namespace Keelson.Store;
@@ -162,6 +163,21 @@ public sealed partial class KeyValueStore
             throw ReportRead(cause);
         }
     }
+
+    /// <summary>Of all that needs the log, a read-only store serves only transactions without a write.</summary>
+    private RequestOutcome ReadWithoutLog(RequestKind kind, ProtoBuffer request, ProtoBuffer? response) =>
+        Read(engine =>
+        {
+            if (kind != RequestKind.Txn || !RequestValidator.IsReadOnly(new TxnRequest(request.Written)))
+            {
+                throw Refusal(StoreError.ReadOnly);
+            }
+
+            var txn = new TxnRequest(request.Written) { Permit = AccessPermit.Owner };
+            Refuse(engine.Readers.Txn(txn, response!, out Revision current, out _));
+            request.Release();
+            return new RequestOutcome(StoreError.None, current, engine.State.AppliedTerm);
+        });
 
     private T Read<T>(Func<StoreEngine, T> read)
     {

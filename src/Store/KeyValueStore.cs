@@ -109,6 +109,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     public Revision CompactRevision => new(_current().State.CompactRevision);
 
     /// <summary>Opens the store in <paramref name="directory"/>, and creates it if it does not exist.</summary>
+    /// <remarks>
+    /// The directory of a member that has other members is not changed. It shows all that is in its log, and refuses
+    /// writes with <see cref="StoreError.ReadOnly"/>. No lease expires, and no retention or continuous backup runs.
+    /// </remarks>
     /// <exception cref="StoreDiskException">The directory cannot be read or is in use by another process.</exception>
     /// <exception cref="StoreDamageException">Durable data is damaged. Nothing was changed.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store. Nothing was changed.</exception>
@@ -119,8 +123,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         ArgumentException.ThrowIfNullOrWhiteSpace(directory);
         try
         {
-            return new KeyValueStore(
-                directory, options ?? new StoreOptions(), opened => StoreEngine.Open(directory, opened));
+            options ??= new StoreOptions();
+            return ReadOnlyStore.IsOfCluster(directory, options)
+                ? OpenReadOnly(directory, options)
+                : new KeyValueStore(directory, options, opened => StoreEngine.Open(directory, opened));
         }
         catch (DiskException cause)
         {
@@ -147,8 +153,17 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     internal static KeyValueStore Open(IDisk disk, StoreOptions options) =>
         new("", options.SurvivingFailure(), opened => StoreEngine.OpenEmbedded(disk, opened));
 
+    /// <summary>Opens any stopped store without changing its directory.</summary>
+    internal static KeyValueStore OpenReadOnly(string directory, StoreOptions options)
+    {
+        options = options with { ContinuousBackup = null, HistoryRetention = null };
+        return new(directory, options, opened => ReadOnlyStore.Open(directory, opened)) { IsReadOnly = true };
+    }
+
     /// <summary>Whether other members take writes too, so that reads may be behind.</summary>
     internal bool IsReplicated => _member is not null;
+
+    private bool IsReadOnly { get; init; }
 
     /// <summary>Where the store is, for its logs.</summary>
     private string Location => _directory.Length == 0 ? "memory" : _directory;
@@ -400,6 +415,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
             throw CanceledBeforeStart(caller);
         }
 
+        if (IsReadOnly)
+        {
+            return ReadWithoutLog(kind, request, response);
+        }
+
         StoreEngine engine = Engine;
         long began = _meter.BeginCommit();
         RequestOutcome outcome;
@@ -449,6 +469,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
 
         _meter.EndCommit(began);
         request.Release();
+        return RequireApplied(outcome, caller);
+    }
+
+    private RequestOutcome RequireApplied(RequestOutcome outcome, StoreCaller caller)
+    {
         if (outcome.Error == StoreError.Canceled)
         {
             // The response is not released, because the apply thread may still write into it.

@@ -86,4 +86,7 @@ public enum StoreError
 
     /// <summary>A server has responded with an error that is none of the others. A write may still happen.</summary>
     Unknown,
+
+    /// <summary>The directory belongs to a member of a cluster, and was opened without that cluster.</summary>
+    ReadOnly,
 }

@@ -60,6 +60,9 @@ public sealed class StoreException : Exception
         StoreError.ConditionFailed => "the settings have changed since the request was decided on: nothing happened",
         StoreError.PermissionDenied => "access denied: check the user, its password and its roles",
         StoreError.Unknown => "the server's response is none that a store gives",
+        StoreError.ReadOnly => "expected a store of its own, found the directory of a cluster's member, which can only "
+            + "be read: write through the cluster, or restore a snapshot of this store into a new directory. If "
+            + "it is that of a single server which has crashed, start and stop that server first",
         _ => $"the request was refused: {error}",
     };
 }

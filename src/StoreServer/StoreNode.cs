@@ -119,6 +119,9 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     ContinuousBackupStatus? IStoreMember.BackupStatus => ReadBackupStatus();
 
+    string? IStoreMember.Loss =>
+        _disk.Losses is [.., var loss] ? $"{loss.Summary}; {loss.Advise(hasObjects: false)}" : null;
+
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 
     private Func<string, IOwnedDisk> OpenDisk =>

@@ -65,7 +65,7 @@ internal sealed class StoreCommandTests
     {
         using KeelsonProcess process = KeelsonProcess.Start("store", "--help");
         Assert.That(await process.WaitForExitAsync(), Is.Zero);
-        foreach (string tool in (string[])["snapshot", "verify", "inspect", "hashkv"])
+        foreach (string tool in (string[])["snapshot", "verify", "inspect", "hashkv", "acknowledge-loss", "rejoin"])
         {
             Assert.That(process.Text, Does.Match($@"
   keelson store {tool} +[A-Z]"));

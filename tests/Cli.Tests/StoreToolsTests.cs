@@ -125,6 +125,54 @@ internal sealed class StoreToolsTests
         Assert.That(Directory.EnumerateFileSystemEntries(_directory).Count(), Is.EqualTo(2));
     }
 
+    /// <summary>Without its last marker, the store looks like one that has crashed and needs a recovery.</summary>
+    [Test]
+    public async Task Tools_OnACrashedStore_ChangeNothing()
+    {
+        string[] Describe() =>
+            [.. Directory.GetFiles(Data).Select(static path => $"{path} {File.GetLastWriteTimeUtc(path):O}")];
+        File.Delete(Path.Combine(Data, "log-end"));
+        File.Delete(Path.Combine(Data, "lock"));
+        string[] before = Describe();
+
+        await Task.WhenAll(
+            RunAsync(0, "store", "hashkv", Data), RunAsync(0, "store", "verify", Data),
+            RunAsync(0, "store", "inspect", Data),
+            RunAsync(0, "store", "snapshot", "save", $"{Backup}.2", "--data-dir", Data));
+
+        Assert.That(Describe(), Is.EquivalentTo(before));
+        Assert.That(await File.ReadAllBytesAsync($"{Backup}.2"), Is.EqualTo(await File.ReadAllBytesAsync(Backup)));
+    }
+
+    [TestCase("serving revision 3", "store", "snapshot", "restore")]
+    [TestCase("serving the cluster", "restore")]
+    public async Task Restore_OfAStoresDirectory_OnlyServesIt(string text, params string[] command)
+    {
+        string[] line = [.. command, Data, "--data-dir", Path.Combine(_directory, "restored")];
+        Assert.That(await RunAsync(2, line), Does.Contain("snapshot save"));
+
+        using KeelsonProcess view = KeelsonProcess.Start([.. line, "--serve"]);
+        Assert.That(() => view.Text, Does.Contain(text).After(60_000, 10));
+        view.Terminate();
+        Assert.That(await view.WaitForExitAsync(), Is.Zero, view.Text);
+    }
+
+    [Test]
+    public async Task Notes_BesideARunningStore_AcknowledgeALossButAskForNoRejoin()
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(Data, "lost-writes-1")).FullName;
+        await using (KeyValueStore.Open(Data))
+        {
+            Assert.That(await RunAsync(0, "store", "acknowledge-loss", Data), Does.Contain($"{folder} stays"));
+            Assert.That(await RunAsync(0, "store", "acknowledge-loss", Data), Does.Contain("no loss"));
+            Assert.That(await RunAsync(1, "store", "rejoin", Data), Does.Contain("open in another process"));
+            Assert.That(Path.Combine(Data, "rejoin"), Does.Not.Exist);
+        }
+
+        await RunAsync(0, "store", "rejoin", Data);
+        Assert.That(await File.ReadAllLinesAsync(Path.Combine(Data, "rejoin")), Has.Length.EqualTo(1));
+    }
+
     /// <summary>The server and every tool that reads a directory say the same, and end with the same code.</summary>
     [TestCase("store", "verify")]
     [TestCase("store", "inspect")]
@@ -158,6 +206,8 @@ internal sealed class StoreToolsTests
     [TestCase(1, "nothing here", "store", "inspect", "nothing here")]
     [TestCase(1, "nothing here", "store", "hashkv", "nothing here")]
     [TestCase(1, "nothing here", "store", "snapshot", "status", "nothing here")]
+    [TestCase(1, "nothing here", "store", "rejoin", "nothing here")]
+    [TestCase(2, "found both", "store", "snapshot", "save", "x", "--endpoint", "127.0.0.1:1", "--data-dir", "y")]
     [TestCase(1, "Unavailable", "store", "snapshot", "save", "nothing here", "--endpoint", "127.0.0.1:1")]
     [TestCase(2, "--mark-compacted", "store", "snapshot", "restore", "x", "--bump-revision", "5")]
     [TestCase(2, "--mark-compacted", "store", "snapshot", "restore", "x", "--mark-compacted")]

@@ -125,6 +125,14 @@ groups:
           summary: A member's state differs from the majority's, and it is not serving.
           description: '{{ $labels.instance }} fetches the state of the others. If it happens again, replace the machine.'
 
+      - alert: keelsonWritesWereLost
+        expr: keelson_lost_writes{job=~".*(etcd|keelson).*"} > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster may have lost acknowledged writes, which a member has kept.
+          description: '{{ $labels.instance }} has them in a folder lost-writes-* of its data directory. Look at them with `keelson store snapshot restore FOLDER --serve`; then run `keelson store acknowledge-loss DIRECTORY`.'
+
       - alert: keelsonDiskIsDamaged
         expr: keelson_disk_damaged{job=~".*(etcd|keelson).*"} == 1
         for: 5m

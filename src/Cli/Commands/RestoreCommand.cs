@@ -38,11 +38,20 @@ internal static class RestoreCommand
                 return ExitCode.Success;
             }
 
+            if (flags.GetValue(moment.Serves) && input.FindStore() is { } store)
+            {
+                string? machine = flags.GetResult(directory) is { Implicit: true }
+                    ? StoppedCluster.FindMachine(store)
+                    : null;
+                return await BackupView.ServeClusterAsync(StoppedCluster.Read(store, machine ?? target, stop), stop);
+            }
+
             if (flags.GetValue(moment.Serves))
             {
                 return await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
             }
 
+            input.RequireBackup();
             int code =
                 await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
             if (flags.GetResult(directory) is { Implicit: true }

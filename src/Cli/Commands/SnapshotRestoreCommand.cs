@@ -86,6 +86,11 @@ internal static class SnapshotRestoreCommand
             return ExitCode.Success;
         }
 
+        if (result.GetValue(Moment.Serves) && InputOf(result).FindStore() is { } store)
+        {
+            return await BackupView.ServeStoppedAsync(store, options, cancellationToken);
+        }
+
         if (result.GetValue(Moment.Serves))
         {
             return await BackupView.ServeStoreAsync(
@@ -94,6 +99,7 @@ internal static class SnapshotRestoreCommand
                 cancellationToken);
         }
 
+        InputOf(result).RequireBackup();
         string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");
         SnapshotRestore.RequireEmpty(directory);
         bool isLogApart = LogDirectory.WillBeSeparate(directory, wal);

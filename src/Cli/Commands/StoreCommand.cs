@@ -57,11 +57,21 @@ internal static class StoreCommand
         Command inspect = OnDirectory(
             new("inspect", "Show the files, sizes and revisions of a stopped store"),
             static (directory, _) => StoppedStore.InspectAsync(directory));
+        Command acknowledge = OnDirectory(
+            new("acknowledge-loss", "End the alert about lost writes, and keep their folder"),
+            static (directory, _) => MemberNotes.AcknowledgeLossAsync(directory),
+            "Data directory of the member, which may be running.");
+        Command rejoin = OnDirectory(
+            new("rejoin", "Have a stopped member keep its data aside and join anew"),
+            static (directory, _) => MemberNotes.RejoinAsync(directory));
         var snapshot = new Command("snapshot", "Manage snapshots in etcd's format")
         {
             SnapshotSaveCommand.Create(), SnapshotStatusCommand.Create(), SnapshotRestoreCommand.Create(),
         };
-        return new(Name, "Run the etcd-compatible store, or manage its data") { snapshot, hash, verify, inspect };
+        return new(Name, "Run the etcd-compatible store, or manage its data")
+        {
+            snapshot, hash, verify, inspect, acknowledge, rejoin,
+        };
     }
 
     public static async Task<int> RunAsync(string[] arguments)
@@ -85,9 +95,10 @@ internal static class StoreCommand
         }
     }
 
-    private static Command OnDirectory(Command command, Func<string, ParseResult, Task<int>> run)
+    private static Command OnDirectory(
+        Command command, Func<string, ParseResult, Task<int>> run, string help = "Data directory of a stopped store.")
     {
-        var directory = new Argument<string>("data-dir") { Description = "Data directory of a stopped store." };
+        var directory = new Argument<string>("data-dir") { Description = help };
         command.Add(directory);
         command.SetAction((flags, _) => ToolRunner.RunAsync(() => run(flags.GetRequiredValue(directory), flags)));
         return command;

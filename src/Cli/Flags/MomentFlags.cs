@@ -17,8 +17,8 @@ internal sealed class MomentFlags
 
     public Option<bool> Lists { get; } = Define.Switch("--list", "Only list the moments that the folder has.");
 
-    public Option<bool> Serves { get; } =
-        Define.Switch("--serve", "Only serve the backup, read-only and on this machine, until Ctrl+C.");
+    public Option<bool> Serves { get; } = Define.Switch(
+        "--serve", "Only serve the backup, or a stopped store's folder, read-only and on this machine, until Ctrl+C.");
 
     public void AddTo(Command command)
     {

@@ -100,7 +100,7 @@ internal static partial class OwnFiles
 
     [GeneratedRegex(
         @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found|timeline)(\.new)?"
-        + @"|lock|directories|repairs|lost-log)\z")]
+        + @"|lock|directories|repairs|lost-log|rejoin)\z")]
     private static partial Regex MemberFile();
 
     /// <summary>

@@ -31,6 +31,27 @@ internal static class DiskDiagnosis
         }
     }
 
+    /// <summary>The machine's own losses are named whatever its store does.</summary>
+    public static IEnumerable<Finding> OfLosses(MachineFacts facts)
+    {
+        const string Lost = "lost writes";
+        foreach (WriteLoss loss in facts.Disk.Losses)
+        {
+            yield return Finding.Error(Lost, loss.Summary, loss.Advise(hasObjects: true));
+        }
+
+        string[] others = facts is { Machine: { } machine, Store: { } store }
+            ? [.. store.NamesWith("writes:LOST").Except([machine.Name])]
+            : [];
+        if (others.Length > 0)
+        {
+            yield return Finding.Error(
+                Lost,
+                $"the cluster may have lost writes that are kept on {Finding.List(others)}",
+                "`keelson status` there names the folder, and what to do");
+        }
+    }
+
     private static Finding? OfData(DiskNotes disk, DateTimeOffset now, bool isAlone)
     {
         if (disk.Retirement is { } cause)

@@ -21,6 +21,7 @@ internal static class MachineDiagnosis
         .. OfMachine(facts),
         // What a master knows of a store that it is locked out of would only mislead.
         .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
+        .. DiskDiagnosis.OfLosses(facts),
         .. OfServers(facts),
         .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason

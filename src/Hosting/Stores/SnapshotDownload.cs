@@ -24,18 +24,23 @@ internal static class SnapshotDownload
     /// <summary>Returns the server's storage version; may be empty.</summary>
     /// <exception cref="IOException">The server refused, or the connection was lost.</exception>
     /// <exception cref="Store.StoreDamageException">The downloaded data does not match its checksum.</exception>
-    public static async Task<string> RunAsync(
-        ServerConnection server, string file, IProgress<ulong> remaining, CancellationToken cancellationToken)
+    public static Task<string> RunAsync(
+        ServerConnection server, string file, IProgress<ulong> remaining, CancellationToken cancellationToken) =>
+        SaveAsync(file, output => ReceiveAsync(server, output, remaining, cancellationToken), cancellationToken);
+
+    /// <summary>Saves the backup that a function writes, and returns that function's result.</summary>
+    public static async Task<T> SaveAsync<T>(
+        string file, Func<FileStream, Task<T>> write, CancellationToken cancellationToken)
     {
         string partial = file + PartialSuffix;
         // Fails while another download to the same file goes on, whose data must stay.
         FileStream created = File.Create(partial);
         try
         {
-            string version;
+            T result;
             await using (FileStream output = created)
             {
-                version = await ReceiveAsync(server, output, remaining, cancellationToken);
+                result = await write(output);
                 output.FlushDurably();
             }
 
@@ -45,7 +50,7 @@ internal static class SnapshotDownload
             }
 
             File.Move(partial, file, overwrite: true);
-            return version;
+            return result;
         }
         catch
         {

@@ -45,6 +45,8 @@ internal static class StatusHandler
             $"memberID:{alarm.MemberID} alarm:{(alarm.Alarm == AlarmType.Nospace ? "NOSPACE" : "CORRUPT")} "));
         response.Errors.AddRange(store.Cluster.Roster.LowDisks.Select(static id => $"memberID:{id.Value} disk:LOW "));
         response.Errors.AddRange(ListDiskErrors(store).Select(word => $"memberID:{response.Header.MemberId} {word} "));
+        response.Errors.AddRange(
+            store.Cluster.Roster.LossKeepers.Select(static id => $"memberID:{id.Value} writes:LOST "));
         return response;
     }
 

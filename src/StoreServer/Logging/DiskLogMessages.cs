@@ -20,6 +20,9 @@ internal static partial class DiskLogMessages
         "found damaged data that a single member cannot repair; keep its backups, and restore one")]
     public static partial void DamageRemains(this ILogger logger, string damage);
 
+    [LoggerMessage(190, LogLevel.Error, "the cluster may have lost writes that this member has kept")]
+    public static partial void KeepsLostWrites(this ILogger logger, string folder, string cause, string advice);
+
     [LoggerMessage(124, LogLevel.Information, "read all files, and found them whole")]
     public static partial void Scrubbed(this ILogger logger);
 

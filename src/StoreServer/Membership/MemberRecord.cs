@@ -21,6 +21,7 @@ internal static class MemberRecord
     private const string TermPrefix = "term/";
     private const string VersionPrefix = "version/";
     private const string LowDiskPrefix = "low-disk/";
+    private const string LossPrefix = "lost-writes/";
     private const string DowngradeName = "downgrade";
 
     /// <summary>
@@ -63,6 +64,10 @@ internal static class MemberRecord
     public static void WriteLowDisk(ProtoBuffer request, MemberId id, bool isLow) => SettingsApplier.Write(
         request, NameOf(LowDiskPrefix, id), isLow ? new Member { ID = id.Value }.ToByteArray() : null);
 
+    /// <summary>Adds to a Settings request whether a member keeps lost writes that are not acknowledged.</summary>
+    public static void WriteLoss(ProtoBuffer request, MemberId id, bool hasLoss) => SettingsApplier.Write(
+        request, NameOf(LossPrefix, id), hasLoss ? new Member { ID = id.Value }.ToByteArray() : null);
+
     /// <summary>Adds the cluster's downgrade target to a Settings request; null for none.</summary>
     public static void WriteDowngrade(ProtoBuffer request, string? target) => SettingsApplier.Write(
         request,
@@ -78,6 +83,7 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(PeerPrefix, id), null);
         SettingsApplier.Write(request, NameOf(ClientPrefix, id), null);
         SettingsApplier.Write(request, NameOf(VersionPrefix, id), null);
+        WriteLoss(request, id, hasLoss: false);
         WriteLowDisk(request, id, isLow: false);
         SettingsApplier.Write(request, NameOf(RemovedPrefix, id), last.ToByteArray());
     }
@@ -100,8 +106,7 @@ internal static class MemberRecord
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
         .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
-            .Concat([DismissedPrefix, TermPrefix])
-            .Append(LowDiskPrefix)
+            .Concat([DismissedPrefix, TermPrefix, LowDiskPrefix, LossPrefix])
             .SelectMany(prefix => settings.List(System.Text.Encoding.ASCII.GetBytes(prefix)))
             .Select(static setting => (setting.Key, setting.Value)),
     ];
@@ -125,6 +130,7 @@ internal static class MemberRecord
         }
 
         ulong[] low = [.. Select(settings, LowDiskPrefix).Select(static member => member.ID)];
+        ulong[] keepers = [.. Select(settings, LossPrefix).Select(static member => member.ID)];
         return new MemberRoster(
             seen, members, Select(settings, RemovedPrefix), ConfigurationSetting.Find(settings))
         {
@@ -134,6 +140,7 @@ internal static class MemberRecord
                 RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
             Arbiters = [.. from member in members where member.IsArbiter() select new MemberId(member.ID)],
             LowDisks = [.. from member in members where low.Contains(member.ID) select new MemberId(member.ID)],
+            LossKeepers = [.. from member in members where keepers.Contains(member.ID) select new MemberId(member.ID)],
             ClusterVersion = ClusterVersions.Decide(members.Select(member => FindVersion(settings, member))),
             DowngradeTarget = Find(settings, DowngradeName)
                 .Select(static setting => System.Text.Encoding.ASCII.GetString(setting.Value)).FirstOrDefault(),

@@ -44,6 +44,9 @@ internal sealed record MemberRoster(
     /// <summary>The members that have reported that their disk has only its reserve left.</summary>
     public IReadOnlyList<MemberId> LowDisks { get; init; } = [];
 
+    /// <summary>The masters and arbiters that keep lost writes which nobody has acknowledged.</summary>
+    public IReadOnlyList<MemberId> LossKeepers { get; init; } = [];
+
     /// <summary>The members that lead only when they must.</summary>
     public IReadOnlyList<MemberId> Arbiters { get; init; } = [];
 

@@ -18,6 +18,7 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
     private long _scrubbedSeconds = directory is null ? 0 : ScrubNote.Read(directory)?.ToUnixTimeSeconds() ?? 0;
     private long _recoveries;
     private volatile bool _isStalled;
+    private volatile IReadOnlyList<WriteLoss> _losses = [];
     private volatile CancellationTokenSource _outage = new();
 
     public DiskCalls Calls { get; } = new(new SystemClock());
@@ -35,6 +36,9 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
     /// <inheritdoc cref="Etcd.IStoreSpace.NextDiskOutage"/>
     public CancellationToken NextOutage => _outage.Token;
 
+    /// <summary>The unacknowledged ones as of <see cref="ReadLosses"/>, so that nobody waits for the disk.</summary>
+    public IReadOnlyList<WriteLoss> Losses => _losses;
+
     public void AnnounceOutage() => _ = Interlocked.Exchange(ref _outage, new CancellationTokenSource()).CancelAsync();
 
     public void Dispose() => _outage.Dispose();
@@ -44,9 +48,29 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
     public void Start(bool isNeeded)
     {
         _recoveries = _journal?.RecentRepairs > 0 ? 1 : 0;
+        ReadLosses();
         if (!isNeeded)
         {
             _journal?.RequireInService();
+        }
+    }
+
+    /// <summary>Logs each loss once in a member's run. One thread at a time.</summary>
+    public void ReadLosses()
+    {
+        try
+        {
+            IReadOnlyList<WriteLoss> found = directory is null ? [] : LostWrites.ListUnacknowledged(directory);
+            foreach (WriteLoss loss in found.Except(_losses))
+            {
+                logger.KeepsLostWrites(loss.Folder, loss.Cause, loss.Advise(hasObjects: false));
+            }
+
+            _losses = found;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // What was known stays until the directory can be listed again.
         }
     }
 
@@ -86,6 +110,11 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
 
     public void AddTo(Meter meter, MemberEngine member)
     {
+        // The start may have set writes aside, and the first scrape must not miss that.
+        ReadLosses();
+        meter.CreateObservableGauge(
+            "keelson_lost_writes", () => (long)Losses.Count, null,
+            "Folders in which this member keeps writes that the cluster may have lost, until they are acknowledged.");
         meter.CreateObservableGauge(
             "keelson_disk_damaged", () => member.Engine.Damage.First is null ? 0L : 1, null,
             "Whether this member has found damage that is not repaired yet.");

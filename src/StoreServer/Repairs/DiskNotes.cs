@@ -20,6 +20,9 @@ public sealed record DiskNotes
     /// <summary>Null before the first scrub has ended.</summary>
     public DateTimeOffset? Scrubbed { get; init; }
 
+    /// <summary>Those that are not acknowledged.</summary>
+    internal IReadOnlyList<WriteLoss> Losses { get; init; } = [];
+
     public static DiskNotes Read(string directory, DateTimeOffset now)
     {
         IReadOnlyList<RepairRecord> records = RepairJournal.Read(directory);
@@ -30,6 +33,20 @@ public sealed record DiskNotes
             RecentRepairs = [.. RepairJournal.FindRecent(records, now).Select(static record => record.Cause)],
             Retirement = records is [.., { Event: RepairEvent.Retired } last] ? last.Cause : null,
             Scrubbed = ScrubNote.Read(directory),
+            Losses = ReadLosses(directory),
         };
+    }
+
+    private static IReadOnlyList<WriteLoss> ReadLosses(string directory)
+    {
+        try
+        {
+            return LostWrites.ListUnacknowledged(directory);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // A user who may not enter the directory finds none of the other notes either.
+            return [];
+        }
     }
 }

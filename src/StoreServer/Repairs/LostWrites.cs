@@ -2,6 +2,7 @@ using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Engine;
 using Keelson.Store.Log;
 
 namespace Keelson.StoreServer.Repairs;
@@ -12,7 +13,7 @@ namespace Keelson.StoreServer.Repairs;
 /// </summary>
 internal static class LostWrites
 {
-    public const string NoteName = "lost-writes";
+    public const string NoteName = ReadOnlyStore.LossNoteName;
 
     private const string Prefix = NoteName + "-";
     private const string AcknowledgedName = "acknowledged";

@@ -43,7 +43,7 @@ internal static class ErrorStatus
         StoreError.Canceled => EtcdErrors.RequestCanceled,
         // Users and roles are the only settings that client requests are conditional on.
         StoreError.ConditionFailed => EtcdErrors.AuthRevisionOld,
-        StoreError.PermissionDenied => EtcdErrors.PermissionDenied,
+        StoreError.PermissionDenied or StoreError.ReadOnly => EtcdErrors.PermissionDenied,
         StoreError.Unknown => new RpcStatus(StatusCode.Unknown, "unknown error"),
         _ => throw new UnreachableException($"store error {error} has no status"),
     };

@@ -4,12 +4,14 @@ using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Logging;
+using Keelson.StoreServer.Membership;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
 /// Sends a member's clients to the others while its disk stalls, and ends the alarm of a member that is whole again.
+/// It also keeps the report of lost writes up to date.
 /// </summary>
 internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvider time, ILogger logger)
 {
@@ -23,6 +25,7 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
     private bool _wasLate;
     private long _disarmedRecoveries;
     private Task _disarming = Task.CompletedTask;
+    private Task _reporting = Task.CompletedTask;
     private Task _suspending = Task.CompletedTask;
 
     public async Task RunAsync(CancellationToken stopping)
@@ -40,6 +43,11 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
             if (_disarming.IsCompleted && store.Disk.Recoveries > _disarmedRecoveries && store.Outage is null)
             {
                 _disarming = Task.Run(DisarmAsync, CancellationToken.None);
+            }
+
+            if (_reporting.IsCompleted)
+            {
+                _reporting = Task.Run(ReportLossesAsync, CancellationToken.None);
             }
         }
     }
@@ -98,6 +106,26 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
             if (isDone)
             {
                 _disarmedRecoveries = recoveries;
+            }
+        }
+        catch (Exception exception) when (exception is StoreException || store.Engine.Damage.Report(exception))
+        {
+            // The engine is being replaced, or the filter has reported damage. The next check tries again.
+        }
+    }
+
+    /// <summary>Masters and arbiters tell each other, so that the status of each names a loss on any.</summary>
+    private async Task ReportLossesAsync()
+    {
+        store.Disk.ReadLosses();
+        bool hasLoss = store.Options.IsUnattended && store.Disk.Losses.Count > 0;
+        try
+        {
+            if (hasLoss != store.Cluster.Roster.LossKeepers.Contains(store.Identity.Member))
+            {
+                var request = new ProtoBuffer();
+                MemberRecord.WriteLoss(request, store.Identity.Member, hasLoss);
+                await store.ProposeOwnAsync(RequestKind.Settings, request);
             }
         }
         catch (Exception exception) when (exception is StoreException || store.Engine.Damage.Report(exception))

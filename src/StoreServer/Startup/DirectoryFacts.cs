@@ -11,7 +11,7 @@ namespace Keelson.StoreServer.Startup;
 internal static class DirectoryFacts
 {
     /// <summary>The note of <c>keelson store rejoin</c>.</summary>
-    public const string RejoinName = "rejoin";
+    public const string RejoinName = Repairs.RejoinRequest.FileName;
 
     /// <exception cref="IOException">The identity of a member without others is damaged.</exception>
     public static MemberFacts Read(StoreServerOptions options, IMemberDirectory directory, IMemberNotes notes)

@@ -1,8 +1,10 @@
 using Keelson.Hosting.Backups;
+using Keelson.Hosting.Text;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Continuous;
 using Keelson.Tools.Progress;
+using Keelson.Tools.Stores;
 
 namespace Keelson.Tools.Backups;
 
@@ -17,6 +19,21 @@ internal sealed class RestoreInput(
     public bool AsksForRevision => moment.AtRevision is not null;
 
     private bool AsksForMoment => moment is not { AtTime: null, AtRevision: null };
+
+    /// <summary>The directory of a stopped store, or a folder of lost writes; null if the source is a backup.</summary>
+    /// <exception cref="FormatException">A flag does not fit.</exception>
+    public string? FindStore()
+    {
+        if (!Directory.Exists(source) || !StoppedStore.IsIn(StoppedStore.Locate(source))
+            || BackupLocation.OfFolder(source).ListSpans().Length > 0)
+        {
+            return null;
+        }
+
+        return AsksForMoment
+            ? throw new FormatException($"--at needs the folder of a continuous backup, and {source} has a store")
+            : StoppedStore.Locate(source);
+    }
 
     /// <summary>Null for a single file.</summary>
     /// <exception cref="FormatException">A flag is missing, or does not fit.</exception>
@@ -33,6 +50,18 @@ internal sealed class RestoreInput(
         }
 
         return AsksForMoment ? throw RefuseFile() : null;
+    }
+
+    /// <summary>Members that each restored their own directory would begin with different states.</summary>
+    /// <exception cref="FormatException">The source is the directory of a store.</exception>
+    public void RequireBackup()
+    {
+        if (FindStore() is { } store)
+        {
+            throw new FormatException(
+                $"expected a backup, found a store in {store}: look at it with --serve, or make a snapshot of it with "
+                + $"`{ShellLine.Of("keelson", "store", "snapshot", "save", "store.db", "--data-dir", store)}`");
+        }
     }
 
     public MomentRestore RestoreOf(BackupLocation folder, CancellationToken stop) =>

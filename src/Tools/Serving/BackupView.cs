@@ -11,6 +11,7 @@ using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
+using Keelson.Tools.Stores;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Tools.Serving;
@@ -65,6 +66,16 @@ internal static class BackupView
             await WaitAsync(
                 $"revision {restored.Revision}", $"etcdctl --endpoints {node.Addresses[0]} get --prefix ''",
                 node.Failed, stop);
+        });
+
+    /// <summary>Serves a copy of a stopped store, so that its member can start again meanwhile.</summary>
+    public static Task<int> ServeStoppedAsync(string store, RestoreOptions options, CancellationToken stop) =>
+        RunAsync(async work =>
+        {
+            string file = Path.Combine(work, BackupArchive.StoreName);
+            await StoppedStore.SaveAsync(store, file, stop);
+            await ServeStoreAsync(
+                (folder, own) => KeyValueStore.RestoreAsync(file, folder, own, stop).AsTask(), options, stop);
         });
 
     private static async Task<int> RunAsync(Func<string, Task> serve)

@@ -1,22 +1,46 @@
 using Keelson.Base.Identity;
+using Keelson.Hosting.Stores;
 using Keelson.Store;
+using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
+using Keelson.Store.Host.Engine;
+using Keelson.Store.Log;
+using Keelson.Store.Mvcc;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Stores;
 
-/// <summary>Examines the data directory of a store that does not run, and prints the result.</summary>
+/// <summary>Examines the data directory of a store that does not run, and never changes it.</summary>
 internal static class StoppedStore
 {
-    private static readonly string[] StoreFiles = ["log-*", "root-*"];
+    private static StoreOptions Options => new StoreOptions().WithinProcess().SurvivingFailure();
 
-    /// <summary>Opens the store as the server does, so changes that are only in the log are included.</summary>
+    /// <summary>The full path of a store, which in a machine's data directory is one level deeper.</summary>
+    public static string Locate(string directory)
+    {
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
+        string inner = Path.Combine(full, "store");
+        return !IsIn(full) && Directory.Exists(inner) ? inner : full;
+    }
+
+    public static bool IsIn(string directory) => Directory.Exists(directory)
+        && Directory.EnumerateFiles(directory).Select(static path => Path.GetFileName(path)).Any(static name =>
+            RootSlots.IsFileName(name) || LogSegmentName.TryParse(name, out _) || name == LogLink.InData);
+
+    /// <summary>Writes a snapshot in etcd's format, and returns its revision.</summary>
+    public static async Task<Revision> SaveAsync(string directory, string file, CancellationToken stop)
+    {
+        await using KeyValueStore store = OpenStore(directory);
+        await WarnOfTailAsync(directory, store.Revision);
+        return await SnapshotDownload.SaveAsync(file, output => store.SnapshotAsync(output, stop).AsTask(), stop);
+    }
+
     public static async Task<int> HashAsync(string directory, Revision revision)
     {
-        RequireStore(directory);
-        await using var store = KeyValueStore.Open(directory, new StoreOptions().WithinProcess().SurvivingFailure());
+        await using KeyValueStore store = OpenStore(directory);
         HistoryHash hash = await store.HashAsync(revision);
+        await WarnOfTailAsync(directory, hash.HashRevision);
         await Console.Out.WriteLineAsync(
             $"{hash.Hash}, revision {hash.HashRevision}, compact revision {hash.CompactRevision}");
         return ExitCode.Success;
@@ -46,16 +70,9 @@ internal static class StoppedStore
         return ExitCode.Success;
     }
 
-    /// <inheritdoc cref="RequireStore"/>
-    private static IOwnedDisk OpenDirectory(string directory)
-    {
-        RequireStore(directory);
-        return LogDirectory.Open(directory);
-    }
-
     /// <summary>A wrong directory must not pass as an empty, and therefore healthy, store.</summary>
     /// <exception cref="IOException">The directory does not exist, or no store is in it.</exception>
-    private static void RequireStore(string directory)
+    public static void RequireStore(string directory)
     {
         if (File.Exists(directory))
         {
@@ -69,10 +86,35 @@ internal static class StoppedStore
             throw new IOException($"{directory} does not exist");
         }
 
-        if (!StoreFiles.Append(LogLink.InData).Any(pattern => Directory.EnumerateFiles(directory, pattern).Any()))
+        if (!IsIn(directory))
         {
-            throw new IOException(
-                $"there is no store in {directory}: expected files {string.Join(" or ", StoreFiles)}");
+            throw new IOException($"there is no store in {directory}: expected files log-* or root-*");
+        }
+    }
+
+    /// <inheritdoc cref="RequireStore"/>
+    private static IOwnedDisk OpenDirectory(string directory)
+    {
+        RequireStore(directory);
+        return ReadOnlyStore.OpenDisk(directory);
+    }
+
+    /// <summary>Changes that are only in the log are included.</summary>
+    private static KeyValueStore OpenStore(string directory)
+    {
+        RequireStore(directory);
+        return KeyValueStore.OpenReadOnly(directory, Options);
+    }
+
+    /// <summary>Only a checkpoint proves that a member's entries were committed.</summary>
+    private static async Task WarnOfTailAsync(string directory, Revision shown)
+    {
+        using IOwnedDisk disk = OpenDirectory(directory);
+        Revision proven = (RootSlots.Read(disk) is [var root, ..] ? root.State : StoreState.Empty).Revision;
+        if (shown > proven && ReadOnlyStore.IsOfCluster(directory, Options))
+        {
+            await Console.Error.WriteLineAsync(
+                $"the revisions after {proven} come from the log: the cluster may not have committed the last of them");
         }
     }
 }

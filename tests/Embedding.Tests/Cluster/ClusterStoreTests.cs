@@ -5,6 +5,7 @@ using Keelson.Extensions;
 using Keelson.Store;
 using Keelson.Wire;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -77,6 +78,23 @@ public sealed class ClusterStoreTests : IDisposable
         Assert.That(store.Range(KeyRange.Prefix("data-protection/")).Count, Is.EqualTo(1));
         Assert.That(store.Revision, Is.EqualTo(host.Services.GetRequiredService<ClusterStore>().Store.Revision));
         await host.StopAsync();
+    }
+
+    [Test]
+    [RetryOnTakenPort]
+    public async Task Host_WhoseMemberKeepsLostWrites_IsDegraded()
+    {
+        ClusterStoreOptions options = Alone();
+        Directory.CreateDirectory(Path.Combine(options.Directory, "lost-writes-1"));
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddKeelsonCluster(options).AddHealthChecks().AddKeelsonStoreCheck();
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        await host.StopAsync();
+
+        Assert.That(report.Status, Is.EqualTo(HealthStatus.Degraded));
+        Assert.That(report.Entries["keelson"].Description, Does.Match("lost-writes-1.*--serve.*acknowledge-loss"));
     }
 
     /// <summary>The first run fails, so this passes only if tests do choose other ports.</summary>

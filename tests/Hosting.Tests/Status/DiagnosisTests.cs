@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
+using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Tests.Status;
 
@@ -187,6 +188,8 @@ internal sealed class DiagnosisTests
             "WARN*1 repair in the last day; the latest: rot*"),
         Case("retired", Well with { Disk = new() { Retirement = "rot" } },
             "FAULT*stays out*replace this disk*"),
+        Case("loss elsewhere", Well with { Store = Store("+++") with { Alarms = ["memberID:3 writes:LOST "] } },
+            "FAULT*lost writes that are kept on m3*"),
         Case("old scrub", Well with { Disk = new() { Scrubbed = Well.Now.AddDays(-4) } }, "WARN*whole 4 days ago*"),
         Case("damaged member", Well with { Store = Store("+++") with { Alarms = ["memberID:2 alarm:CORRUPT "] } },
             "FAULT*the data of m2 is damaged*`keelson leave m2 --data-dir '/var/lib/my cluster'`*"),
@@ -225,6 +228,20 @@ internal sealed class DiagnosisTests
         Case("emulation", Well with { Nodes = [new("n1", "v1.36.0+keelson.2.0.0")] }),
         Case("kubelet", Well with { Nodes = [new("n1", "v1.34.9")] }),
     ];
+
+    [Test]
+    public void Loss_OnThisMachine_IsNamedOnceWithItsCommands()
+    {
+        string store = Directory.CreateTempSubdirectory("keelson store-").FullName;
+        Directory.CreateDirectory($"{store}/lost-writes-1");
+        File.WriteAllText($"{store}/lost-writes-1/lost-writes", "then\nset back\n");
+        DiskNotes notes = DiskNotes.Read(store, Now);
+        Directory.Delete(store, recursive: true);
+
+        AssertLines(
+            Well with { Disk = notes, Store = Store("+++") with { Alarms = ["memberID:1 writes:LOST "] } },
+            [$"FAULT*set back*`keelson restore '{store}/lost-writes-1' --serve`*acknowledge-loss '{store}'`"]);
+    }
 
     private static TestCaseData Case(string name, MachineFacts facts, params string[] expected) =>
         new TestCaseData(facts, expected).SetArgDisplayNames(name);

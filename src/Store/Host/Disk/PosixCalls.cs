@@ -18,6 +18,7 @@ internal static partial class PosixCalls
     public const int NoSpace = 28;
 
     private const int Interrupted = 4;
+    private const int LockSharedNonBlocking = 1 | 4;
     private const int LockExclusiveNonBlocking = 2 | 4;
     private const int LockRelease = 8;
     private const string Library = "libc";
@@ -50,6 +51,9 @@ internal static partial class PosixCalls
     /// (SafeFileHandle.Unix.cs).
     /// </summary>
     public static void Lock(SafeFileHandle file) => Check(ChangeLock(file, LockExclusiveNonBlocking));
+
+    /// <summary>Like <see cref="Lock"/>, but admits other readers.</summary>
+    public static void LockShared(SafeFileHandle file) => Check(ChangeLock(file, LockSharedNonBlocking));
 
     /// <summary>Closing is not enough: a forked child has a copy of the descriptor until it calls exec.</summary>
     public static void Unlock(SafeFileHandle file) => _ = ChangeLock(file, LockRelease);

@@ -12,6 +12,9 @@ internal interface IStoreMember
     /// <summary>Null without a continuous backup.</summary>
     ContinuousBackupStatus? BackupStatus => null;
 
+    /// <summary>Names writes that the cluster has lost, and what to do; null once a person has seen to it.</summary>
+    string? Loss => null;
+
     /// <summary>The timeout of a write, which cannot complete without a majority.</summary>
     long TimeoutMilliseconds { get; }
 

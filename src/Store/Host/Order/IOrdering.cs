@@ -13,6 +13,9 @@ internal interface IOrdering
     /// </summary>
     bool MayReplay(StoreParts parts, in LogEntryView entry);
 
+    /// <summary>What a start applies for an entry that it replays.</summary>
+    ReadOnlySpan<byte> BatchOf(LogEntryView entry) => entry.Payload;
+
     /// <summary>Creates the order once the store is open.</summary>
     IBatchOrder Create(OrderContext context);
 }

@@ -3,8 +3,8 @@ using Keelson.Store.Log;
 namespace Keelson.Store.Host.Order;
 
 /// <summary>
-/// Ordering of a store without a cluster. It refuses to append to the log of a cluster member; tools may read the part
-/// before the first configuration entry.
+/// Ordering of a store without a cluster. It refuses to append to the log of a cluster member, which
+/// <see cref="ReadOnlyOrdering"/> reads.
 /// </summary>
 internal sealed class SingleNodeOrdering : IOrdering
 {

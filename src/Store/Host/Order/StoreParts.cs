@@ -263,7 +263,7 @@ internal sealed class StoreParts : IDisposable
             all = ordering.MayReplay(this, entry);
             if (all)
             {
-                Apply(entry);
+                Apply(entry, ordering.BatchOf(entry));
                 MakeRoom(trySpill);
                 while (State.Before is not null)
                 {
@@ -279,7 +279,7 @@ internal sealed class StoreParts : IDisposable
         }
     }
 
-    private void Apply(LogEntryView entry)
+    private void Apply(LogEntryView entry, ReadOnlySpan<byte> batch)
     {
         // The log has no gaps and starts at the older root's index. A gap means that a durable root or segment is
         // missing.
@@ -288,7 +288,7 @@ internal sealed class StoreParts : IDisposable
             throw Gap($"entry {State.AppliedIndex.Value + 1}, the first that no whole root has applied", entry.Index);
         }
 
-        State = Machine.Apply(entry.Index, entry.Term, entry.Payload, outcomes: null);
+        State = Machine.Apply(entry.Index, entry.Term, batch, outcomes: null);
         Epochs.Collect();
     }
 

@@ -1,0 +1,37 @@
+using System.Text;
+using Keelson.Base.Tasks;
+using Keelson.Rpc.Certificates;
+using Keelson.Store.Host.Disk;
+
+namespace Keelson.StoreServer.Repairs;
+
+/// <summary>The file by which a person tells a stopped member to keep its data aside, and to join anew.</summary>
+internal static class RejoinRequest
+{
+    public const string FileName = "rejoin";
+
+    /// <exception cref="Base.Seams.DiskException">InUse: a member runs in the directory.</exception>
+    public static void Write(string directory)
+    {
+        // This creates no lock file. One of root's would keep out a member that runs as another user.
+        using IOwnedDisk held = OverlayDisk.Open(directory);
+        string path = Path.Combine(directory, FileName);
+        string unfinished = path + PrivateFiles.UnfinishedSuffix;
+        File.Delete(unfinished);
+        using (var file = new FileStream(unfinished, FileMode.CreateNew, FileAccess.Write))
+        {
+            if (!OperatingSystem.IsWindows())
+            {
+                File.SetUnixFileMode(
+                    file.SafeFileHandle,
+                    UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+            }
+
+            file.Write(Encoding.UTF8.GetBytes($"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n"));
+            file.FlushDurably();
+        }
+
+        File.Move(unfinished, path, overwrite: true);
+        RealDisk.Sync(directory);
+    }
+}
