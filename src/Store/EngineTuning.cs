@@ -126,9 +126,6 @@ internal sealed record EngineTuning
     /// <summary>Whether slow writes get small checkpoints, and leave little of the history in memory.</summary>
     public bool ShrinksWhenSlow { get; init; }
 
-    /// <summary>Whether puts may use the disk's reserve, because the engine's owner limits them.</summary>
-    public bool LendsReserve { get; init; }
-
     /// <summary>For a store whose clock runs by itself.</summary>
     public EngineTuning ForRealTime() => this with { LeaseStallMilliseconds = 500 };
 
@@ -137,14 +134,13 @@ internal sealed record EngineTuning
     {
         FirstLogSegmentBytes = LogOptions.SegmentBytesMin,
         GrownLogSegmentBytes = 4 << 20,
-        LendsReserve = true,
     };
 
-    /// <summary>
-    /// For a cluster member that goes on with a low disk, fails fast once its log is full, and shares its machine.
-    /// </summary>
-    public EngineTuning ForUnattended() =>
-        this with { LendsReserve = true, FullDiskWait = TimeSpan.FromSeconds(1), ShrinksWhenSlow = true };
+    /// <summary>For a member that shares its machine.</summary>
+    public EngineTuning ForUnattended() => this with { ShrinksWhenSlow = true };
+
+    /// <summary>For a member with a disk. It fails fast once its log is full, so that clients try another.</summary>
+    public EngineTuning ForMember() => ForRealTime() with { FullDiskWait = FullDiskWait ?? TimeSpan.FromSeconds(1) };
 
     /// <summary>
     /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its

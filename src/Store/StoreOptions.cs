@@ -99,6 +99,11 @@ public sealed record StoreOptions
     /// <summary>Called on the maintenance thread when a scrub has found everything whole.</summary>
     internal Action<DateTimeOffset> Scrubbed { get; init; } = static _ => { };
 
+    /// <summary>
+    /// Decides on a request that stores something, given whether it fits beside the disk's reserve. Any thread.
+    /// </summary>
+    internal Func<bool, bool> AdmitsGrowth { get; init; } = static fits => fits;
+
     /// <summary>The maximum size of a request from a program with an embedded store.</summary>
     internal long OwnRequestBytesMax => _requestBytesMax ?? WaitingBytesMax;
 

@@ -202,8 +202,11 @@ public sealed partial class StoreNode
         ScrubInterval = _options.IsInMemory || _options.ScrubInterval <= TimeSpan.Zero ? null : _options.ScrubInterval,
         Scrubbed = EndScrub,
         Rebuilt = _disk.NoteRepair,
+        // The process around an unattended store limits its own writes.
+        AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
+            || _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits),
         Tuning = _options.IsInMemory ? _options.Tuning.ForMemory()
-            : (_options.IsUnattended ? _options.Tuning.ForUnattended() : _options.Tuning).ForRealTime(),
+            : (_options.IsUnattended ? _options.Tuning.ForUnattended() : _options.Tuning).ForMember(),
     }).Within(MemoryBytes);
 
     private Store.StoreOptions WithBackup(Store.StoreOptions engine)

@@ -260,6 +260,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
             loops.RunAsync(new DiskMonitor(store, gate, TimeProvider.System, _logger).RunAsync),
             _keys?.RunAsync(loops) ?? Task.CompletedTask,
             _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
+        await WatchSpaceAsync(store, loops);
         if (_options.IsUnattended)
         {
             await AttendAsync(store, loops);
@@ -271,6 +272,20 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
         _health.Set("", HealthCheckResponse.Types.ServingStatus.Serving);
         _logger.Ready(identity.Member.ToString(), Addresses);
+    }
+
+    /// <summary>The first report is awaited, so that the one from the last run refuses no caller.</summary>
+    private async Task WatchSpaceAsync(ServedStore store, ServerLoops loops)
+    {
+        if (_options.IsInMemory || _options.IsReadOnly)
+        {
+            return;
+        }
+
+        var monitor = new LowDiskMonitor(store, TimeProvider.System, _logger);
+        await monitor.ReportAsync();
+        _background = Task.WhenAll(
+            _background, loops.RunAsync(monitor.RunReportsAsync), loops.RunAsync(monitor.RunHandoversAsync));
     }
 
     /// <summary>The first step is awaited, so that no caller meets an alarm or an address from the last run.</summary>

@@ -159,6 +159,15 @@ groups:
           summary: No check of a member's files has found them whole for days.
           description: '{{ $labels.instance }}: is --scrub-interval long or 0?'
 
+      - alert: keelsonDiskIsFull
+        expr: keelson_disk_full{job=~".*(etcd|keelson).*"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: A member's disk is full, or has only its reserve left.
+          description: '{{ $labels.instance }}: free space there. Puts fail once no majority has room.'
+
       - alert: keelsonDiskStalls
         expr: keelson_disk_stalled{job=~".*(etcd|keelson).*"} == 1
         for: 1m

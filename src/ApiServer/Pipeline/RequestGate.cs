@@ -36,8 +36,8 @@ internal sealed class RequestGate(IStoreSpace? space)
     private StatusError? Error => space switch
     {
         _ when !_isInitialized => Starting,
-        { HasDiskOutage: true } => BadDisk,
         { IsStalled: true } => Stalled,
+        { HasDiskOutage: true } => BadDisk,
         _ => null,
     };
 

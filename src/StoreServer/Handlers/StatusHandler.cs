@@ -43,7 +43,10 @@ internal static class StatusHandler
         // etcd prints its alarm messages with Go's protobuf text format, which ends in a space.
         response.Errors.AddRange(store.ReadAlarms().Select(alarm =>
             $"memberID:{alarm.MemberID} alarm:{(alarm.Alarm == AlarmType.Nospace ? "NOSPACE" : "CORRUPT")} "));
-        response.Errors.AddRange(store.Cluster.Roster.LowDisks.Select(static id => $"memberID:{id.Value} disk:LOW "));
+        // Tools for etcd take any error for a failed member, so only a master's store names the disks of others.
+        response.Errors.AddRange(store.Cluster.Roster.LowDisks
+            .Where(id => store.Options.IsUnattended && id != store.Identity.Member)
+            .Select(static id => $"memberID:{id.Value} disk:LOW "));
         response.Errors.AddRange(ListDiskErrors(store).Select(word => $"memberID:{response.Header.MemberId} {word} "));
         response.Errors.AddRange(
             store.Cluster.Roster.LossKeepers.Select(static id => $"memberID:{id.Value} writes:LOST "));
@@ -55,6 +58,11 @@ internal static class StatusHandler
         if (store.Engine.Damage.First is not null)
         {
             yield return "disk:DAMAGED";
+        }
+
+        if (store.Disk.IsLow || store.Disk.IsFull)
+        {
+            yield return "disk:LOW";
         }
 
         if (store.Disk.IsStalled)

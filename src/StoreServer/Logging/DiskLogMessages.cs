@@ -49,6 +49,12 @@ internal static partial class DiskLogMessages
     [LoggerMessage(132, LogLevel.Warning, "the disk responds again")]
     public static partial void DiskResponds(this ILogger logger);
 
+    [LoggerMessage(190, LogLevel.Error, "the disk is full, so the others go on without this member: free space on it")]
+    public static partial void DiskIsFull(this ILogger logger, string directory);
+
+    [LoggerMessage(191, LogLevel.Warning, "the disk has room again, and this member has caught up")]
+    public static partial void DiskHasRoom(this ILogger logger);
+
     [LoggerMessage(133, LogLevel.Warning, "this leader's disk is much slower than the others'; handing over")]
     public static partial void YieldsAsSlow(this ILogger logger);
 

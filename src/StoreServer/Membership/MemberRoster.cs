@@ -59,6 +59,13 @@ internal sealed record MemberRoster(
         2 * Voters.Count(voter => voter.ID != member.Value && !LowDisks.Contains(new MemberId(voter.ID)))
         > Voters.Count();
 
+    /// <summary>
+    /// Whether a member takes a request that stores something. Its disk's reserve is for the deletions that the cluster
+    /// needs once no majority has room, so the request may use it only if the others have room without that member.
+    /// </summary>
+    /// <param name="fits">Whether the request fits that member's disk beside the reserve.</param>
+    public bool AdmitsGrowth(MemberId member, bool fits) => fits ? HasMajorityRoom : HasMajorityRoomWithout(member);
+
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
 
     /// <summary>

@@ -30,6 +30,20 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
         set => _isStalled = value;
     }
 
+    /// <summary>Whether the disk has only its reserve left.</summary>
+    public bool IsLow
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>Whether the others went on when the log had no room, and the member has not caught up since.</summary>
+    public bool IsFull
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Rises whenever the member is whole again, and begins at 1 if it became so before its start.</summary>
     public long Recoveries => Volatile.Read(ref _recoveries);
 
@@ -124,6 +138,9 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
         meter.CreateObservableGauge(
             "keelson_disk_last_scrub_timestamp_seconds", () => Volatile.Read(ref _scrubbedSeconds), null,
             "When all files were last read and found whole; 0 if never.");
+        meter.CreateObservableGauge(
+            "keelson_disk_full", () => IsLow || IsFull ? 1L : 0, null,
+            "Whether the disk has no more than its reserve left, or too little for this member to catch up.");
         meter.CreateObservableGauge(
             "keelson_disk_slow", () => member.Replica.Latency.IsSlow ? 1L : 0, null,
             "Whether the latest writes to the log were slow.");

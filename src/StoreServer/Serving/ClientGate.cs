@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Serving;
 /// <summary>
 /// Rejects calls that this member cannot serve. Clients may require a leader with <c>hasleader: true</c>; their open
 /// streams end after three election timeouts without one, because reopening them is expensive (etcd 3.5,
-/// v3rpc/interceptor.go). While this member's state is corrupt or its disk stalls, data requests are rejected.
+/// v3rpc/interceptor.go). While this member's state is corrupt or it has an outage, data requests are rejected.
 /// </summary>
 internal sealed class ClientGate(
     ServedStore store, ClientVersionMetrics requests, TimeSpan electionTimeout, TimeProvider time) : ICallGate
@@ -31,9 +31,9 @@ internal sealed class ClientGate(
             return new RpcStatus(StatusCode.PermissionDenied, "this store is a view of a backup, and can only be read");
         }
 
-        // Renewals have ways around a stalled disk: see LeaseRenewals.
+        // Renewals have ways around a stalled or full disk: see LeaseRenewals.
         if (store.Outage is { } outage && IsDataCall(route)
-            && (outage != Outages.Stalled || route.Method != "LeaseKeepAlive"))
+            && !(route.Method == "LeaseKeepAlive" && (outage == Outages.Stalled || outage == Outages.Full)))
         {
             return outage;
         }

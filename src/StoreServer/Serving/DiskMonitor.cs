@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Sends a member's clients to the others while its disk stalls, and ends the alarm of a member that is whole again.
-/// It also keeps the report of lost writes up to date.
+/// Sends a member's clients to the others while its disk stalls or is full, and ends the alarm of a member that is
+/// whole again. It also keeps the report of lost writes up to date.
 /// </summary>
 internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvider time, ILogger logger)
 {
@@ -23,9 +23,11 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private bool _wasLate;
+    private volatile bool _hasCaughtUp;
     private long _disarmedRecoveries;
     private Task _disarming = Task.CompletedTask;
     private Task _reporting = Task.CompletedTask;
+    private Task _catchingUp = Task.CompletedTask;
     private Task _suspending = Task.CompletedTask;
 
     public async Task RunAsync(CancellationToken stopping)
@@ -33,7 +35,8 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
         using var timer = new PeriodicTimer(Interval, time);
         while (await timer.WaitForNextTickAsync(stopping))
         {
-            Check();
+            CheckStall();
+            CheckSpace();
             if (store.HasDiskOutage)
             {
                 store.Disk.AnnounceOutage();
@@ -52,7 +55,7 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
         }
     }
 
-    private void Check()
+    private void CheckStall()
     {
         // The calls of a process that was suspended look old too, but only once.
         TimeSpan waited = store.Disk.Calls.LongestWait;
@@ -67,9 +70,46 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
         }
         else if (!_wasLate && store.Disk.IsStalled && _suspending.IsCompleted)
         {
-            store.Engine.Watches.Resume();
+            ResumeWatches(unless: store.Disk.IsFull);
             store.Disk.IsStalled = false;
             logger.DiskResponds();
+        }
+    }
+
+    /// <summary>If the others lack room too, clients are no better off there, and can still read here.</summary>
+    private void CheckSpace()
+    {
+        if (!store.Disk.IsFull)
+        {
+            if (store.Engine.IsOutOfSpace && store.Cluster.Roster.HasMajorityRoomWithout(store.Identity.Member))
+            {
+                store.Disk.IsFull = true;
+                TurnClientsAway();
+                logger.DiskIsFull(store.Directories);
+            }
+        }
+        else if (_hasCaughtUp && _suspending.IsCompleted)
+        {
+            _hasCaughtUp = false;
+            ResumeWatches(unless: store.Disk.IsStalled);
+            store.Disk.IsFull = false;
+            logger.DiskHasRoom();
+        }
+        else if (_catchingUp.IsCompleted && !_hasCaughtUp && !store.Engine.IsOutOfSpace)
+        {
+            _catchingUp = CatchUpAsync();
+        }
+    }
+
+    /// <summary>Room for the log is not enough: the member may need a snapshot by now, and room for that.</summary>
+    private async Task CatchUpAsync() =>
+        _hasCaughtUp = await store.ReadAsync() == StoreError.None && !store.Engine.IsOutOfSpace;
+
+    private void ResumeWatches(bool unless)
+    {
+        if (!unless)
+        {
+            store.Engine.Watches.Resume();
         }
     }
 

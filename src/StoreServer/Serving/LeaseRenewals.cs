@@ -35,6 +35,13 @@ internal sealed class LeaseRenewals(ServedStore store)
         }
 
         RpcStatus status = await renewing;
+        if (status == EtcdErrors.NoSpace && await AskLeaderAsync(request) is { } relayed)
+        {
+            relayed.Header = store.MessageHeader();
+            relayed.WriteTo(response);
+            status = RpcStatus.OK;
+        }
+
         responses.Begin().Write(response.Written);
         store.Buffers.Return(response);
         return status;
@@ -49,14 +56,19 @@ internal sealed class LeaseRenewals(ServedStore store)
 
     private async Task<LeaseKeepAliveResponse?> FindResponseAsync(LeaseId lease, byte[] request)
     {
-        MemberId leader = store.Replica.Status.Leader;
-        if (leader == store.Identity.Member)
+        if (store.Replica.Status.Leader == store.Identity.Member)
         {
             return await FindRemainderAsync(lease);
         }
 
         bool isSlow = store.Disk.Calls.LongestWait >= 2 * Patience || store.Engine.Apply.HoldsBatches;
-        if (leader.Value == 0 || !isSlow)
+        return isSlow || store.Disk.IsLow || store.Disk.IsFull ? await AskLeaderAsync(request) : null;
+    }
+
+    private async Task<LeaseKeepAliveResponse?> AskLeaderAsync(byte[] request)
+    {
+        MemberId leader = store.Replica.Status.Leader;
+        if (leader.Value == 0 || leader == store.Identity.Member)
         {
             return null;
         }

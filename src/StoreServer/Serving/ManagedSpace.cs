@@ -27,7 +27,7 @@ internal sealed class ManagedSpace(ServedStore store, TimeProvider time, ILogger
     private long _smallestBytes = store.Engine.BytesInUse;
     private SpaceLevel _logged;
 
-    public bool IsStalled => store.Engine.IsOutOfSpace && store.Cluster.Roster.Members.Count > 1;
+    public bool IsStalled => store.Disk.IsFull || (store.Engine.IsOutOfSpace && store.Cluster.Roster.Members.Count > 1);
 
     public bool HasDiskOutage => store.HasDiskOutage;
 

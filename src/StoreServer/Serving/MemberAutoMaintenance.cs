@@ -1,11 +1,9 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Raft;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
-using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Microsoft.Extensions.Logging;
 using AlarmRequest = Keelson.Store.Requests.AlarmRequest;
@@ -15,13 +13,7 @@ namespace Keelson.StoreServer.Serving;
 /// <summary>Does for a member what etcd leaves to its operator. A step that fails is repeated next time.</summary>
 internal sealed class MemberAutoMaintenance(ServedStore store, TimeProvider time, ILogger logger)
 {
-    /// <summary>A low disk counts as low until this much is available, so that the report does not flap.</summary>
-    private const long RecoveredBytes = 16 << 20;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
-    private int _turn;
-    private bool _isDiskLow;
 
     public ManagedSpace Space { get; } = new(store, time, logger);
 
@@ -42,8 +34,6 @@ internal sealed class MemberAutoMaintenance(ServedStore store, TimeProvider time
     {
         try
         {
-            await YieldLeadershipAsync();
-            await ReportDiskAsync();
             await DisarmAlarmsAsync();
             await AdvertiseUrlsAsync();
             await Space.StepAsync();
@@ -51,50 +41,6 @@ internal sealed class MemberAutoMaintenance(ServedStore store, TimeProvider time
         catch (StoreException)
         {
             // The engine is stopping, or a snapshot replaces it.
-        }
-    }
-
-    /// <summary>A leader whose log is full would hold up all writes while it still sends heartbeats.</summary>
-    private async Task YieldLeadershipAsync()
-    {
-        if (store.Replica.Status.Role != RaftRole.Leader || store.Engine.DiskAvailableBytes >= 0)
-        {
-            return;
-        }
-
-        // A transfer to a member that is down or behind would block proposals for an election timeout. An arbiter
-        // would hand the lead back.
-        LogIndex committed = store.Replica.Committed;
-        await Task.Delay(RetryDelays.UntilReady, time);
-        Replication.LeaderView? leader = await store.Replica.Changes.GetLeaderViewAsync();
-        MemberId[] successors =
-        [
-            .. Roster.Voters.Select(static voter => new MemberId(voter.ID))
-                .Where(id => id != Self && !Roster.Arbiters.Contains(id) && leader?.MatchOf(id) >= committed)
-                .Where(id => store.Engine.IsOutOfSpace || !Roster.LowDisks.Contains(id)),
-        ];
-        if (successors.Length > 0)
-        {
-            _turn = (_turn + 1) % successors.Length;
-            bool moved = await store.Replica.TransferLeadershipAsync(successors[_turn], time);
-            logger.HandedOver(Self.ToString(), store.Replica.Status.Leader.ToString(), moved);
-        }
-    }
-
-    private async Task ReportDiskAsync()
-    {
-        long available = store.Engine.DiskAvailableBytes;
-        if (!_isDiskLow && available < 0)
-        {
-            logger.DiskIsLow(store.Options.EffectiveDataDirectory, available);
-        }
-
-        _isDiskLow = available < (_isDiskLow ? RecoveredBytes : 0);
-        if (_isDiskLow != Roster.LowDisks.Contains(Self))
-        {
-            var request = new ProtoBuffer();
-            MemberRecord.WriteLowDisk(request, Self, _isDiskLow);
-            await store.ProposeOwnAsync(RequestKind.Settings, request);
         }
     }
 

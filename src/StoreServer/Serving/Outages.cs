@@ -13,4 +13,6 @@ internal static class Outages
 
     public static RpcStatus Stalled { get; } =
         new(StatusCode.Unavailable, "etcdserver: this member's disk does not respond");
+
+    public static RpcStatus Full { get; } = new(StatusCode.Unavailable, "etcdserver: this member's disk is full");
 }

@@ -11,9 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// Rejects writes that exceed the quota or the free disk space, and raises the NOSPACE alarm once. The quota applies to
-/// live data and revision history. etcd applies it to the file size, so there freed space does not help before a
-/// defragmentation.
+/// Rejects writes that exceed the quota, and raises the NOSPACE alarm once. The quota applies to live data and revision
+/// history. etcd applies it to the file size, so there freed space does not help before a defragmentation.
 /// </summary>
 internal sealed class QuotaGuard
 {
@@ -52,16 +51,14 @@ internal sealed class QuotaGuard
         }
 
         long quota = Bytes;
-        bool fitsQuota = quota == 0 || engine.BytesInUse + RequestCost.Of(kind, request) <= quota;
-        return fitsQuota && engine.HasDiskSpace(kind, request);
+        return quota == 0 || engine.BytesInUse + RequestCost.Of(kind, request) <= quota;
     }
 
-    /// <summary>Whether quota and disk have room for a number of bytes that are stored outside the key space.</summary>
+    /// <summary>Whether the quota has room for a number of bytes that are stored outside the key space.</summary>
     public bool Admits(StoreEngine engine, long bytes)
     {
         long quota = Bytes;
-        bool fitsQuota = quota == 0 || engine.BytesInUse + bytes <= quota;
-        return bytes == 0 || (fitsQuota && bytes < engine.DiskAvailableBytes);
+        return quota == 0 || engine.BytesInUse + bytes <= quota;
     }
 
     /// <summary>Raises the alarm after a refused request, unless it is active. Uses that request's timeout.</summary>

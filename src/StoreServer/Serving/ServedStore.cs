@@ -51,6 +51,11 @@ internal sealed class ServedStore
 
     public required DiskHealth Disk { get; init; }
 
+    /// <summary>Where a person looks for the lack of space, since the fuller of two disks counts.</summary>
+    public string Directories => Options.LogDirectory.Length == 0
+        ? Options.EffectiveDataDirectory
+        : $"{Options.EffectiveDataDirectory} or {Options.LogDirectory}";
+
     /// <summary>
     /// Why clients should use another member; null if they need not. Those of a single member wait for its disk.
     /// </summary>
@@ -63,7 +68,12 @@ internal sealed class ServedStore
                 return _member.IsRepairing ? Outages.Repairing : EtcdErrors.ServerStopped;
             }
 
-            return Disk.IsStalled && Cluster.Roster.Members.Count > 1 ? Outages.Stalled : null;
+            if (Disk.IsStalled && Cluster.Roster.Members.Count > 1)
+            {
+                return Outages.Stalled;
+            }
+
+            return Disk.IsFull ? Outages.Full : null;
         }
     }
 
@@ -166,7 +176,9 @@ internal sealed class ServedStore
             return [new AlarmMember { MemberID = Identity.Member.Value, Alarm = AlarmType.Corrupt }];
         }
 
-        return Options.IsUnattended && Usage.Level != SpaceLevel.Available
+        // This alarm is not stored, so that it ends with its cause.
+        bool isFull = Options.IsUnattended ? Usage.Level != SpaceLevel.Available : !Cluster.Roster.HasMajorityRoom;
+        return isFull
             ? [.. ReadStoredAlarms(), new AlarmMember { MemberID = Identity.Member.Value, Alarm = AlarmType.Nospace }]
             : ReadStoredAlarms();
     }
@@ -256,9 +268,17 @@ internal sealed class ServedStore
         // These two kinds stand in for any request that stores something, and any that does not.
         RequestKind kind = bytes > 0 ? RequestKind.LeaseGrant : RequestKind.LeaseRevoke;
         StoreError error = AlarmGuard.Check(Engine.State.Alarms, kind, default);
-        return error != StoreError.None || Quota.Admits(Engine, bytes)
-            ? error
-            : (await RefuseAsync(new ProposalTimeout(Options.RequestTimeoutMilliseconds, default))).Error;
+        if (error != StoreError.None || bytes == 0)
+        {
+            return error;
+        }
+
+        if (!Quota.Admits(Engine, bytes))
+        {
+            return (await RefuseAsync(new ProposalTimeout(Options.RequestTimeoutMilliseconds, default))).Error;
+        }
+
+        return Engine.HasDiskSpace(bytes) && Cluster.Roster.HasMajorityRoom ? StoreError.None : StoreError.NoSpace;
     }
 
     /// <summary>

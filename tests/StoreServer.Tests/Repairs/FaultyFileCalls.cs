@@ -28,6 +28,9 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
     /// <summary>Stops maintenance when it asks for the free space, which does not count as a stalled call.</summary>
     public bool HoldsMaintenance { get; set; }
 
+    /// <summary>The free space that the disk reports; null for the real one.</summary>
+    public int? FreeMebibytes { get; set; }
+
     public bool HasHeldMaintenance { get; private set; }
 
     public IOwnedDisk Open(string directory) => new HoldingDisk(
@@ -88,7 +91,7 @@ internal sealed class FaultyFileCalls : IFileCalls, IPortableCalls
             {
                 faults.HasHeldMaintenance |= faults.HoldsMaintenance;
                 SpinWait.SpinUntil(() => !faults.HoldsMaintenance);
-                return disk.FreeBytes;
+                return ((long?)faults.FreeMebibytes << 20) ?? disk.FreeBytes;
             }
         }
 

@@ -101,7 +101,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         {
             Throttle = Throttle,
             Expiry = sweep,
-            FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, () => !_reserve.Fits(0)),
+            FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, _reserve.IsUsedUp),
             IdleSleep = options.Tuning.SleepsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
         };
         _commitThread = _threads.CreateLoop("keelson commit", _commit.Step, Fail);
@@ -238,7 +238,8 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         }
 
         bool wakes = false;
-        StoreError error = HasDiskSpace(kind, request.Span) ? _queue.TryAdd(proposal, out wakes) : StoreError.NoSpace;
+        bool hasSpace = HasDiskSpace(request.Length) || RequestCost.Of(kind, request.Span) == 0;
+        StoreError error = hasSpace ? _queue.TryAdd(proposal, out wakes) : StoreError.NoSpace;
         if (error != StoreError.None)
         {
             proposal.Outcome = new RequestOutcome(error, State.Revision, State.AppliedTerm);
@@ -260,10 +261,12 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         return task;
     }
 
-    /// <summary>False when the request would use the disk's reserve, which the apply loop cannot know.</summary>
-    public bool HasDiskSpace(RequestKind kind, ReadOnlySpan<byte> request) =>
-        _reserve.HasSpace(request.Length + _queue.WaitingBytes) || RequestCost.Of(kind, request) == 0
-        || (_options.Tuning.LendsReserve && !IsOutOfSpace);
+    /// <summary>False when these bytes must be refused for lack of disk space, which apply cannot know.</summary>
+    public bool HasDiskSpace(long bytes)
+    {
+        bool fits = _reserve.HasSpace(bytes + _queue.WaitingBytes);
+        return (fits || !IsOutOfSpace) && _options.AdmitsGrowth(fits);
+    }
 
     /// <summary>
     /// Completes when all versions that a compaction at this revision removes are gone from the tree. Waits for backups

@@ -72,6 +72,12 @@ internal sealed class DiskReserve
     /// <summary>True when this many bytes fit right now, next to a checkpoint. Maintenance thread.</summary>
     public bool Fits(long bytes) => _parts.Disk.FreeBytes - CheckpointBytes >= bytes;
 
+    /// <summary>
+    /// True when no checkpoint fits. The commit loop asks, and it sends the heartbeats, so a disk that had room at the
+    /// last measurement is not called: it may be stalled.
+    /// </summary>
+    public bool IsUsedUp() => FreeBytes < CheckpointBytes && !Fits(0);
+
     /// <summary>Measures the disk. Maintenance thread, not during a checkpoint.</summary>
     /// <param name="checkpointBytes">What the last checkpoint wrote.</param>
     public void Measure(long checkpointBytes)
