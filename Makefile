@@ -75,8 +75,14 @@ simulate: ## Simulate clusters in virtual time, continuing from the last run
 	@eng/simulate.sh "$(or $(SECONDS),60)" "$(KIND)" "$(SEED)" "$(WORKERS)"
 
 chaos: ## Break store members, their links and their disks, and check the clients' results
-## SECONDS=60 SEED=n SERVER=path
+## SECONDS=60 SEED=n SERVER=path; PROFILE=histories (what operators do) with COUNT=10 or STEPS="found:3 empty:1"
+ifeq ($(PROFILE),histories)
+	@eng/histories.sh "$(SERVER)" --count "$(or $(COUNT),$(if $(STEPS),1,10))" \
+		$(if $(SEED),--seed "$(SEED)") $(if $(STEPS),--steps "$(STEPS)")
+else
+	$(if $(PROFILE),$(error expected PROFILE=histories or none, found $(PROFILE)))
 	@eng/chaos.sh "$(or $(SECONDS),60)" "$(SEED)" "$(SERVER)"
+endif
 
 chaos-masters: ## Do the same to masters and nodes (needs root)
 ## SECONDS=300 SEED=n NODES=3

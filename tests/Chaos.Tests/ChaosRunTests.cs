@@ -116,6 +116,15 @@ public sealed class ChaosRunTests
 
     [Test]
     [Category("Native")]
+    public async Task History_WithAnOldMemberBesideARestore_Passes()
+    {
+        ToolRun run = await ToolRun.OfAsync(["histories", "--server", Server, "--steps", "found:3 restore:1:majority"]);
+
+        Assert.That(run.Code, Is.Zero);
+    }
+
+    [Test]
+    [Category("Native")]
     public async Task ClockJump_OfOneProcess_ShowsInItsResponses_AndEnds()
     {
         Assume.That(ShiftedClock.IsSupported, "this machine cannot cause all of these faults");

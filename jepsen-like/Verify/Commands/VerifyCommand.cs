@@ -14,7 +14,7 @@ internal static class VerifyCommand
     {
         Command root = new(Name, "Measures a server with the API of etcd or Kubernetes, and checks its guarantees")
         {
-            new BenchCommand(), new ChaosCommand(), new HelpOption(), new VersionOption(),
+            new BenchCommand(), new ChaosCommand(), new HistoriesCommand(), new HelpOption(), new VersionOption(),
         };
         ParseResult line = root.Parse(words is [] ? ["--help"] : words);
         try
