@@ -19,6 +19,7 @@ internal static class MachineDiagnosis
     public static IReadOnlyList<Finding> Of(MachineFacts facts) =>
     [
         .. OfMachine(facts),
+        .. StoreDiagnosis.OfVerdict(facts),
         // What a master knows of a store that it is locked out of would only mislead.
         .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
         .. DiskDiagnosis.OfLosses(facts),

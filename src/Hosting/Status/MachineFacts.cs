@@ -41,6 +41,9 @@ internal sealed record MachineFacts
 
     public DiskNotes Disk { get; init; } = new();
 
+    /// <summary>Why this machine's store member does not run as who it was; null if it may.</summary>
+    internal (string Reason, bool StaysOut)? Verdict { get; init; }
+
     /// <summary>The election leases that should have a holder.</summary>
     public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];
 

@@ -10,6 +10,7 @@ using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.StoreServer.Repairs;
+using Keelson.StoreServer.Startup;
 
 namespace Keelson.Hosting.Status;
 
@@ -44,6 +45,9 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Certificates = CertificateSurvey.Read(directory, machine, cluster),
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
+            Verdict = Verdict.Find(Path.Combine(directory, "store")) is { } verdict
+                ? (verdict.Reason, new StartDecision(verdict.Case).Step == StartStep.Stop)
+                : null,
             Disk = DiskNotes.Read(Path.Combine(directory, "store"), time.GetUtcNow()),
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),

@@ -16,6 +16,18 @@ internal static class StoreDiagnosis
         .Concat(OfArbiters(store, facts))
         .Concat(OfCorruption(store, facts)).Concat(OfSpace(store)).Concat(DiskDiagnosis.Of(store, facts));
 
+    public static IEnumerable<Finding> OfVerdict(MachineFacts facts)
+    {
+        if (facts.Verdict is not { } verdict)
+        {
+            return [];
+        }
+
+        return verdict.StaysOut
+            ? [Finding.Error(Topic, "this machine's member stays out", verdict.Reason)]
+            : [Finding.Error(Topic, verdict.Reason, "the others replace this member once they have a majority")];
+    }
+
     private static Finding Unknown(MachineFacts facts) => Finding.Error(
         Topic,
         "does not respond here",

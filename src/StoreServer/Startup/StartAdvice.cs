@@ -36,14 +36,15 @@ internal static class StartAdvice
             : $"this member had the generation {facts.Own.Generation}, and joined {cluster.Generation}";
     }
 
-    public static string Removed(MemberFacts facts) =>
-        $"{RemovedReason}: add it again, and start it with an empty directory. Or {Rejoin(facts)}";
+    public static string Removed(MemberFacts facts) => facts.Options.IsUnattended
+        ? $"{RemovedReason}. If it is wanted again, {JoinAnew(facts)}"
+        : $"{RemovedReason}: add it again, and start it with an empty directory. Or {Rejoin(facts)}";
 
     public static string Superseded(MemberFacts facts, PeerReply later, StartCase end) =>
         (end == StartCase.LeftOut ? $"{RemovedReason}: " : "")
         + $"this member's generation {facts.Own.Generation} is stale, because {later.Url} runs the generation "
-        + $"{later.Report.Generation}. To join that one, {Rejoin(facts)}. To go on with this one instead, stop the "
-        + $"other's members for good, and delete {Path.Combine(facts.Path, Verdict.FileName)}";
+        + $"{later.Report.Generation}. To join that one, {Rejoin(facts, later)}. To go on with this one instead, "
+        + $"stop the other's members for good, and delete {Path.Combine(facts.Path, Verdict.FileName)}";
 
     public static string Outnumbered(MemberFacts facts, PeerReply other)
     {
@@ -52,7 +53,7 @@ internal static class StartAdvice
         return facts.Content.Backup != 0
             ? $"{found}: this member was restored while its cluster runs. Stop all members, and restore each. To "
                 + $"drop the backup and join the others instead, {Rejoin(facts)}"
-            : $"{found}. If this member's is stale, stop it, then {Rejoin(facts)}";
+            : $"{found}. If this member's is stale, stop it, then {Rejoin(facts, other)}";
     }
 
     public static string NotAdded(MemberFacts facts, MemberReport cluster)
@@ -73,7 +74,7 @@ internal static class StartAdvice
         }
 
         return options.IsUnattended
-            ? $"{found}: {Rejoin(facts)}"
+            ? $"{found}: {JoinAnew(facts)}"
             : $"{found}. To add this member to it, {options.Names.Addition} comes first. Or {Rejoin(facts)}";
     }
 
@@ -161,14 +162,20 @@ internal static class StartAdvice
             : status.Message ?? "";
     }
 
+    private static string TokenCommand(MemberFacts facts) =>
+        $"`keelson token create {(facts.Options.IsArbiter ? "--arbiter" : "--master")}`";
+
+    private static string JoinAnew(MemberFacts facts) =>
+        $"move this machine's data directory away, and join it again with {TokenCommand(facts)}";
+
+    /// <summary>A restored master may have other keys too, which only a join fetches.</summary>
+    private static string Rejoin(MemberFacts facts, PeerReply other) =>
+        facts.Options.IsUnattended && other.Report.Cluster != facts.Own.Cluster
+            ? $"run {TokenCommand(facts)} on a master of that one, and its line here with --rejoin"
+            : Rejoin(facts);
+
     private static string Rejoin(MemberFacts facts)
     {
-        if (facts.Options.IsUnattended)
-        {
-            return $"run `keelson token create {(facts.Options.IsArbiter ? "--arbiter" : "--master")}` on a working "
-                + "master, and its line here with --rejoin";
-        }
-
         bool isPlain = facts.Path.All(static each => char.IsLetterOrDigit(each) || "/\\:._-".Contains(each));
         return $"run `keelson store rejoin {(isPlain ? facts.Path : $"\"{facts.Path}\"")}`, and start it again";
     }

@@ -26,6 +26,9 @@ internal sealed record Verdict(StartCase Case, string Reason, EndpointUrl? Witne
         return new Verdict(found, reason, PeerUrls.Parse([witness])?[0]);
     }
 
+    /// <summary>The verdict on a member that may be running; null if there is none.</summary>
+    public static Verdict? Find(string directory) => Read(new FolderNotes(directory), origin: null);
+
     public void Write(IMemberNotes notes, MemberOrigin? origin) =>
         notes.Write(FileName, $"{Case}", Reason.ReplaceLineEndings(" "), $"{Witness}", SubjectOf(origin));
 

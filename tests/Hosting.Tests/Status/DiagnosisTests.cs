@@ -190,6 +190,7 @@ internal sealed class DiagnosisTests
             "FAULT*stays out*replace this disk*"),
         Case("loss elsewhere", Well with { Store = Store("+++") with { Alarms = ["memberID:3 writes:LOST "] } },
             "FAULT*lost writes that are kept on m3*"),
+        Case("left out", Well with { Verdict = ("rejoin", true) }, "FAULT*stays out*rejoin"),
         Case("old scrub", Well with { Disk = new() { Scrubbed = Well.Now.AddDays(-4) } }, "WARN*whole 4 days ago*"),
         Case("damaged member", Well with { Store = Store("+++") with { Alarms = ["memberID:2 alarm:CORRUPT "] } },
             "FAULT*the data of m2 is damaged*`keelson leave m2 --data-dir '/var/lib/my cluster'`*"),
