@@ -309,6 +309,12 @@ internal sealed class ClusterMember : IAsyncDisposable
                 FollowSettings(engine);
             }
 
+            if (state.AppliedTerm > _committed.Last.Term)
+            {
+                // A new leader can now record its term.
+                _reconciler?.Wake();
+            }
+
             _committed.Follow(state, Roster);
         }
     }

@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
 using Keelson.Raft.Log;
@@ -15,6 +16,8 @@ internal sealed class CommitTracker(MemberStart start, MemberPlatform platform)
     private EntryId _last = start.Committed.Last;
     private IReadOnlyList<TermStart> _starts = start.Committed.Starts;
     private EntryId _noted = start.Committed.Last;
+    private EntryId _lastWrite = start.Committed.LastWrite;
+    private Revision? _revision;
     private volatile bool _hasOthers;
     private bool _isFailing;
 
@@ -33,7 +36,7 @@ internal sealed class CommitTracker(MemberStart start, MemberPlatform platform)
     {
         lock (_lock)
         {
-            return new CommittedTerms(_last, _starts);
+            return new CommittedTerms(_last, _starts) { LastWrite = _lastWrite };
         }
     }
 
@@ -45,7 +48,13 @@ internal sealed class CommitTracker(MemberStart start, MemberPlatform platform)
             if (state.AppliedIndex >= _last.Index)
             {
                 (_last, _starts) = (new EntryId(state.AppliedIndex, state.AppliedTerm), roster.Terms);
+                if (state.Revision > _revision)
+                {
+                    _lastWrite = _last;
+                }
             }
+
+            _revision = state.Revision;
         }
 
         // Nobody can contradict a single member, so it is spared the writes.

@@ -19,6 +19,12 @@ internal sealed record CommittedTerms(EntryId Last, IReadOnlyList<TermStart> Sta
 
     public static CommittedTerms None { get; } = new(default, []);
 
+    /// <summary>
+    /// The last entry that has changed a key, if known. <see cref="Last"/> alone may hide its loss: a leader that stops
+    /// applies the first entry of the next term, but not that term's record.
+    /// </summary>
+    public EntryId LastWrite { get; init; }
+
     public static CommittedTerms Read(ReadOnlySpan<byte> bytes)
     {
         var all = new TermStart[bytes.Length / TermStart.Bytes];
@@ -27,19 +33,26 @@ internal sealed record CommittedTerms(EntryId Last, IReadOnlyList<TermStart> Sta
             all[number] = TermStart.Read(bytes[(number * TermStart.Bytes)..]);
         }
 
-        return all.Length == 0 ? None : new CommittedTerms(all[0].First, all[1..]);
+        return all.Length < 2 ? None : new CommittedTerms(all[0].First, all[2..]) { LastWrite = all[1].First };
     }
 
     /// <summary>Whether no log can have both entries, because terms never decrease along a log.</summary>
     public static bool Exclude(EntryId one, EntryId other) => one.Index.Value > 0 && other.Index.Value > 0
         && ((one.Index <= other.Index && one.Term > other.Term) || (other.Index <= one.Index && other.Term > one.Term));
 
-    public byte[] Encode() => [.. Starts.Prepend(new TermStart(Last, 0)).SelectMany(static start => start.Encode())];
+    public byte[] Encode()
+    {
+        TermStart[] all = [new(Last, 0), new(LastWrite, 0), .. Starts];
+        return [.. all.SelectMany(static each => each.Encode())];
+    }
 
-    public bool Contradicts(CommittedTerms other) =>
-        Exclude(Last, other.Last) || Starts.Any(other.Contradicts) || other.Starts.Any(Contradicts);
+    public bool Contradicts(CommittedTerms other) => Lacks(other.Last) || Lacks(other.LastWrite)
+        || other.Lacks(Last) || other.Lacks(LastWrite) || other.Starts.Any(Lacks);
 
-    private bool Contradicts(TermStart start) => Exclude(Last, start.First)
-        || (Last.Term == start.First.Term && Last.Index < start.First.Index)
-        || Starts.Any(own => own.First.Term == start.First.Term ? own != start : Exclude(own.First, start.First));
+    /// <summary>Whether a log with this outline cannot have the entry.</summary>
+    private bool Lacks(EntryId entry) => Exclude(Last, entry) || Exclude(LastWrite, entry) || Starts.Any(
+        start => Exclude(start.First, entry) || (entry.Term == start.First.Term && entry.Index < start.First.Index));
+
+    private bool Lacks(TermStart start) =>
+        Starts.Any(own => own.First.Term == start.First.Term ? own != start : Exclude(own.First, start.First));
 }

@@ -22,6 +22,15 @@ internal sealed class CommittedTermsTests
         return one.Contradicts(other);
     }
 
+    [TestCase(89, ExpectedResult = true)]
+    [TestCase(90, ExpectedResult = false)]
+    public bool Outline_OfALeaderThatHandedOver_StillShowsItsLastWrite(long next)
+    {
+        CommittedTerms before = Of(89, 4, 50, 1);
+        CommittedTerms after = before with { Last = new(new LogIndex(90), new Term(5)), LastWrite = before.Last };
+        return CommittedTerms.Read(after.Encode()).Contradicts(Of(200, 5, next, 2));
+    }
+
     private static CommittedTerms Of(long last, long term, long first, ulong tag) => new(
         new EntryId(new LogIndex(last), new Term(term)),
         [new TermStart(new EntryId(new LogIndex(first), new Term(term)), tag)]);
