@@ -236,11 +236,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>Stops the background work; the store is still open.</summary>
     public async Task StopAsync()
     {
-        if (!_stopping.IsCancellationRequested)
-        {
-            await _stopping.CancelAsync();
-        }
-
+        CancelWork();
         await _reconciling;
         // Without a leader no pending request will be decided in time; the callers have already timed out.
         if (_member is { IsServing: true } && (IsOut || _member.Replica.Status.Leader.Value == 0))
@@ -253,8 +249,16 @@ internal sealed class ClusterMember : IAsyncDisposable
     {
         await StopAsync();
         await _network.DisposeAsync();
-        _changes?.Dispose();
         _stopping.Dispose();
+    }
+
+    /// <summary>Cancels on this thread, because <c>CancelAsync</c> would leave the simulator's scheduler.</summary>
+    private void CancelWork()
+    {
+        if (!_stopping.IsCancellationRequested)
+        {
+            _stopping.Cancel();
+        }
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
@@ -12,9 +13,8 @@ namespace Keelson.StoreServer.Membership;
 
 /// <summary>Makes changes of the members, one after the other, while this member leads.</summary>
 internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreServerOptions options)
-    : IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1);
+    private bool _isChanging;
 
     /// <summary>See <see cref="MembershipView.ConnectedFor"/>.</summary>
     public required Func<MemberId, TimeSpan?> ConnectedFor { get; init; }
@@ -28,7 +28,13 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
     /// <exception cref="OperationCanceledException">The change may still happen.</exception>
     public async Task<RpcResult<MemberRoster>> MakeAsync(IMemberChange change, CancellationToken cancellationToken)
     {
-        await _turn.WaitAsync(cancellationToken);
+        // Changes seldom meet, and the wait of a semaphore would leave the simulator's scheduler.
+        cancellationToken.ThrowIfCancellationRequested();
+        while (Interlocked.Exchange(ref _isChanging, true))
+        {
+            await Task.Delay(RetryDelays.UntilThreadActs, Time, cancellationToken);
+        }
+
         try
         {
             while (true)
@@ -43,23 +49,21 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         }
         finally
         {
-            _turn.Release();
+            Volatile.Write(ref _isChanging, false);
         }
     }
-
-    public void Dispose() => _turn.Dispose();
 
     /// <summary>Null if the change must be validated again.</summary>
     private async Task<RpcResult<MemberRoster>?> TryOnceAsync(IMemberChange change, CancellationToken cancellationToken)
     {
-        if (await member.Replica.Changes.GetLeaderViewAsync().WaitAsync(cancellationToken) is not { } leader)
+        if (await member.Replica.Changes.GetLeaderViewAsync().UnlessCanceledAsync(cancellationToken) is not { } leader)
         {
             return EtcdErrors.NotLeader;
         }
 
         // A former leader must not reject a change because of an outdated member list, so it confirms its leadership
         // first.
-        StoreError error = await member.Replica.ReadAsync().AsTask().WaitAsync(cancellationToken);
+        StoreError error = await member.Replica.ReadAsync().AsTask().UnlessCanceledAsync(cancellationToken);
         if (error != StoreError.None)
         {
             return ErrorStatus.Of(error);
@@ -78,7 +82,8 @@ internal sealed class MemberChanges(MemberEngine member, MemberId self, StoreSer
         }
 
         var request = new ConfigurationRequest(roster.Seen, change.Steps, Encode(change, roster));
-        ConfigurationResult outcome = await member.Replica.Changes.ProposeAsync(request).WaitAsync(cancellationToken);
+        ConfigurationResult outcome =
+            await member.Replica.Changes.ProposeAsync(request).UnlessCanceledAsync(cancellationToken);
         return outcome.Outcome switch
         {
             ConfigurationOutcome.Committed => await ReadRosterAsync(outcome.Index, cancellationToken),

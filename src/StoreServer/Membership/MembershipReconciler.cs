@@ -112,8 +112,9 @@ internal sealed class MembershipReconciler(
             request, new TermStart(new EntryId(status.TermStart, status.Term), platform.Random.Next()));
         // A term without its record proves less, but nothing wrong, so a failure is not worth a second attempt.
         var timeout = new ProposalTimeout(ProposalTimeout.Forever, stopping);
-        _ = member.Engine.ProposeAsync(RequestKind.Settings, request.WrittenMemory, null, timeout: timeout).AsTask()
-            .IgnoreFailure();
+        _ = member.Engine
+            .ProposeAsync(RequestKind.Settings, request.WrittenMemory, null, ContinuesOn.ApplyThread, timeout)
+            .AsTask().IgnoreFailure();
         return true;
     }
 
@@ -123,7 +124,7 @@ internal sealed class MembershipReconciler(
     /// </summary>
     private async Task PromoteAsync(MemberId id, CancellationToken stopping)
     {
-        if (await member.Replica.Changes.GetLeaderViewAsync().WaitAsync(stopping) is not { } leader)
+        if (await member.Replica.Changes.GetLeaderViewAsync().UnlessCanceledAsync(stopping) is not { } leader)
         {
             return;
         }
