@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Raft.Membership;
 using Keelson.Rpc;
@@ -21,6 +22,12 @@ internal sealed record LostMembers : IMemberChange
         foreach (Member member in roster.Lost)
         {
             MemberRecord.WriteDismissed(settings, member);
+        }
+
+        // A learner that was forced is the only voter now.
+        foreach (Member member in roster.Members.Except(roster.Lost).Where(static member => member.IsLearner))
+        {
+            MemberRecord.WritePeer(settings, new MemberId(member.ID), member.PeerURLs, isLearner: false);
         }
     }
 }
