@@ -104,6 +104,10 @@ internal sealed class ClusterMember : IAsyncDisposable
         Contradicted = NoteContradiction,
     };
 
+    /// <summary>A member may hear a leader that has moved, and still send to its former address.</summary>
+    public bool ReachesLeader => _member?.Running?.Status.Leader is { } leader
+        && (leader == Identity.Member || _network.ConnectedTo(leader) is not null);
+
     private bool IsOut => _network.IsIsolated || _network.IsRefusedAsRemoved || Roster.IsGone(Identity.Member);
 
     /// <summary>See <see cref="MemberEngineOptions.Send"/>.</summary>

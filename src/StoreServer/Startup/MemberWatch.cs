@@ -80,11 +80,7 @@ internal sealed class MemberWatch(
             }
 
             Warn(decision);
-            if (!facts.Own.HasLeader)
-            {
-                SuggestUrls(survey, self);
-            }
-
+            SuggestUrls(survey, self);
             due = term == cluster.Term ? due - 1 : SurveysPerLeader - 1;
             term = cluster.Term;
             if (survey.Replies.Count + survey.Failures.Count > 0)
@@ -93,7 +89,7 @@ internal sealed class MemberWatch(
                 await Task.Delay(RetryDelays.UntilOthersAct, platform.Time, stopping);
             }
 
-            bool isSettled = due <= 0 && facts.Own.HasLeader;
+            bool isSettled = due <= 0 && facts.Own.HasLeader && cluster.ReachesLeader;
             await cluster.Network.Doubts.WaitAsync(isSettled ? Timeout.InfiniteTimeSpan : Interval, stopping);
         }
     }
