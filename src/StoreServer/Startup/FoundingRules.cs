@@ -54,14 +54,16 @@ internal static class FoundingRules
 
         MemberId self = isResuming ? facts.Own.Self : NodeIdentity.Of(facts.Options).Member;
         PeerReply? home = facts.Content.Backup == 0 ? JoinRules.FindHome(facts, survey) : null;
+        bool isFree = !isResuming || IsRestoredAgain(facts.Own, survey);
         var generations =
             from reply in survey.Replies
             where !reply.Report.IsUndecided && (home is null || home.Report.SharesGeneration(reply.Report))
             group reply by reply.Report.Generation into replies
             let founder = replies.FirstOrDefault(reply => ShareFounders(facts, reply.Report, isResuming).Contains(self))
             where founder is not null && !replies.Any(reply => HasNoPlaceFor(reply.Report, self, facts.Directory))
+            where !IsRestoredAgain(founder.Report, survey)
             let hasEntries = replies.Any(static reply => reply.Report.HasEntries)
-            where hasEntries || !isResuming || !replies.Key.IsLaterThan(facts.Own.Generation)
+            where hasEntries || isFree || !replies.Key.IsLaterThan(facts.Own.Generation)
             orderby replies.Any(static reply => reply.Report.HasLeader) descending,
                 hasEntries descending, replies.Key.Began, replies.Key.Id
             select founder;
@@ -156,6 +158,19 @@ internal static class FoundingRules
         return survey.Waited < JoinTimeout
             ? new StartDecision(StartCase.Listening)
             : new StartDecision(StartCase.NoResponse, StartAdvice.CannotJoin(facts, survey));
+    }
+
+    /// <summary>
+    /// Whether a generation has no leader, and one of its members has been restored since. Only that tells a member
+    /// which missed the first restore of a backup that it belongs to the second.
+    /// </summary>
+    private static bool IsRestoredAgain(MemberReport member, Survey survey)
+    {
+        MemberReport[] all = [.. survey.Replies.Select(static reply => reply.Report)];
+        MemberReport[] fellows = [.. all.Where(member.SharesGeneration)];
+        return !fellows.Any(static fellow => fellow.HasLeader) && all.Any(other =>
+            other.Generation.Kind == GenerationKind.Restored && other.Cluster == member.Cluster
+            && other.Generation.IsLaterThan(member.Generation) && fellows.Any(each => each.HasRun(other.Self.Value)));
     }
 
     private static bool HasNoPlaceFor(MemberReport report, MemberId self, ulong? directory) =>

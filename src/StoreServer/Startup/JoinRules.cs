@@ -70,6 +70,7 @@ internal static class JoinRules
             let hasLeader = replies.Any(static reply => reply.Report.HasLeader)
             // A cluster that only calls may mean another machine, which had this address before.
             where replies.Any(static reply => reply.IsNamed) || place?.Name is "" || place?.Name == facts.Options.Name
+            where hasLeader || !survey.Replies.Any(other => HasTakenOver(other, newest.Report))
             orderby hasLeader && (place is not null || facts.WantsRejoin) descending,
                 place is not null descending,
                 hasLeader descending,
@@ -86,6 +87,11 @@ internal static class JoinRules
 
     public static bool IsNewMachine(MemberFacts facts) =>
         facts is { Options.Introducers.Count: > 0, Origin: null, Loss: null };
+
+    /// <summary>Nobody should be told to force a cluster that has been restored or forced already.</summary>
+    private static bool HasTakenOver(PeerReply other, MemberReport cluster) =>
+        other.Report is { HasLeader: true, Generation.Kind: GenerationKind.Restored or GenerationKind.Forced }
+        && other.Report.Generation.IsLaterThan(cluster.Generation) && cluster.FindAt([$"{other.Url}"]) is not null;
 
     private static StartDecision DecideUnlisted(MemberFacts facts, Survey survey, PeerReply home, bool mayHaveLeader)
     {

@@ -64,6 +64,9 @@ internal sealed class StartRulesTests
         yield return Case("told, then all empty", StartCase.Founder, told, gone);
         yield return Case("added", StartCase.Added, Empty, Hears(Expecting));
         yield return Case("not added", StartCase.NotAdded, joining, Hears(Without));
+        yield return Case(
+            "listed only by a stale member", StartCase.NotAdded, joining,
+            Hears(Without with { Generation = Force }, Of(3) with { HasLeader = false }));
         yield return Case("an old list", StartCase.NoMajority, joining, Hears(Without with { HasLeader = false }));
         yield return Case("replica, one silent", StartCase.Listening, replica, Hears(new MemberReport()));
         yield return Case("replica, all empty", StartCase.Founder, replica, gone);
@@ -116,6 +119,12 @@ internal sealed class StartRulesTests
         yield return Case(
             "other backup", StartCase.Intact, Restored, Hears(Unused(2, earlier.Generation with { Backup = 9 })));
         yield return Case("same backup, last time", StartCase.Intact, Restored, Hears(earlier));
+        MemberReport missed = earlier with { Members = theirs.Members, HasLeader = false };
+        Survey again = Hears(missed, Unused(3, Restore with { Id = 99 }));
+        MemberFacts misled = FactsOf(Unused(1, earlier.Generation)) with { Content = Restored.Content };
+        yield return Case("same backup, late", StartCase.Cofounder, Restored, Hears(missed));
+        yield return Case("same backup, missed last time", StartCase.Intact, Restored, again);
+        yield return Case("same backup, joined last time's", StartCase.Cofounder, misled, again);
         yield return Case("restored alone", StartCase.Outnumbered, Restored, Hears(Leader, Of(3)));
         yield return Case("founded, no entries", StartCase.FalseStart, FactsOf(Unused(1, Refounded)), Hears(survivor));
         yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
