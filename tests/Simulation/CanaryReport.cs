@@ -1,5 +1,6 @@
 using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
+using Keelson.Simulation.Histories;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Watches;
 
@@ -26,6 +27,11 @@ internal static class CanaryReport
         foreach (ClusterCanary canary in Enum.GetValues<ClusterCanary>().Except([ClusterCanary.None]))
         {
             areFound &= Report($"{canary} (cluster)", seed => BadDiskScenarios.Plant(seed, canary));
+        }
+
+        foreach (HistoryCanary canary in Enum.GetValues<HistoryCanary>().Except([HistoryCanary.None]))
+        {
+            areFound &= Report($"{canary} (histories)", seed => HistoryRun.Plant(seed, canary).Run().Violation);
         }
 
         foreach (ControllerFault fault in Enum.GetValues<ControllerFault>().Except([ControllerFault.None]))

@@ -45,10 +45,9 @@ internal sealed class ClusterRecovery(ClusterStage stage)
 
     private long Deadline => stage.World.Now + LivenessMicroseconds;
 
-    /// <summary>Each member whose disk has suffered must be repaired or replaced.</summary>
+    /// <summary>Each member whose disk has suffered must be repaired, unless it has lost its log.</summary>
     private string? RestoreMembers()
     {
-        List<ClusterNode> hit = stage.Nodes.FindAll(static node => node.HasRot || node.IsLost);
         ChooseCore();
         if (!stage.RunUntil(Deadline, () => FindSettled() is not null))
         {
@@ -70,14 +69,6 @@ internal sealed class ClusterRecovery(ClusterStage stage)
         }
 
         Core.RemoveAll(static node => node.IsDownForGood);
-        foreach (ClusterNode lost in hit.FindAll(node => node.IsDownForGood && members.Contains(node.Id)))
-        {
-            if (!new ClusterReplacement(stage, Core, lost.Id).Run(Deadline))
-            {
-                return $"{lost.Name} is not replaced though a majority is sound\n{Describe()}";
-            }
-        }
-
         return null;
     }
 

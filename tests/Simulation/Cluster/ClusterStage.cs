@@ -121,13 +121,12 @@ internal sealed class ClusterStage
         Nodes.Zip(Faults).Any(each => each.First.Id == member && each.First.HasJoined && !each.Second.IsDestroyed);
 
     /// <summary>Adds a machine, which starts once it has joined.</summary>
-    public ClusterNode AddNode(MemberId id, NodeSettings machine)
+    private void AddNode(MemberId id, NodeSettings machine)
     {
         var node = new ClusterNode(World, machine, Settings, Network, id) { Ended = Lose, Canary = _canary };
         node.Recorder.Written = (entry, previous) => _logs.Observe(entry.Index, entry.Term, entry.Hash, previous);
         Nodes.Add(node);
         Faults.Add(new FaultPlan(World, node, machine) { MayDestroy = () => MayDestroy(node), HasPeers = true });
-        return node;
     }
 
     /// <summary>Runs until a time or condition is reached, and checks the invariants after each event.</summary>

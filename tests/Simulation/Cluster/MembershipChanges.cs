@@ -32,7 +32,7 @@ internal sealed class MembershipChanges
     /// <summary>Number of changes.</summary>
     public int Made { get; private set; }
 
-    public static FirstMembers ListFounders(ClusterSettings cluster) =>
+    private static FirstMembers ListFounders(ClusterSettings cluster) =>
         new([.. cluster.Members.Select(id => new InitialMember(id, $"{id}", UrlsOf(id)))]);
 
     /// <summary>Whether this member was asked for a change, and may still make it.</summary>

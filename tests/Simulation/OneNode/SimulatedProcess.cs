@@ -29,6 +29,8 @@ internal sealed class SimulatedProcess : TimeProvider
     /// <summary>Called after each piece of async code.</summary>
     public Action Stepped { get; init; } = static () => { };
 
+    public SimulatedMachine Machine => _machine;
+
     public bool IsKilled { get; private set; }
 
     public override long TimestampFrequency => TimeSpan.MicrosecondsPerSecond;
@@ -53,7 +55,7 @@ internal sealed class SimulatedProcess : TimeProvider
     }
 
     /// <summary>Runs code of the process soon.</summary>
-    public void Post(Action work) => Plan(0, work);
+    public void Post(Action work, long afterMicroseconds = 0) => Plan(afterMicroseconds, work);
 
     /// <summary>Ties the threads of an engine to this process.</summary>
     public SimulatedThreads Own(SimulatedThreads threads)

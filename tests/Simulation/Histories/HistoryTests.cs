@@ -1,0 +1,51 @@
+namespace Keelson.Simulation.Histories;
+
+/// <summary>Goal: a member knows who it is, whatever operators have done to its cluster.</summary>
+public sealed class HistoryTests
+{
+    private const int CanarySeedsMax = 50;
+
+    private static IEnumerable<HistoryCanary> PlantedBugs =>
+        Enum.GetValues<HistoryCanary>().Except([HistoryCanary.None]);
+
+    [Seeds(1, 100, basicCount: 6)]
+    public void Run_ASeed_KeepsAllPromises(int seed) => RequireKept(new HistoryRun((ulong)seed));
+
+    [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.Force, HistoryStep.Grow })]
+    [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.ChangeUrl, HistoryStep.RestartAll })]
+    [Category("Simulation")]
+    public void Run_StepsThatOnceFailed_KeepsAllPromises(int founders, HistoryStep[] steps)
+    {
+        for (ulong seed = 1; seed <= 20; seed++)
+        {
+            RequireKept(new HistoryRun(seed) { Founders = founders, Steps = steps });
+        }
+    }
+
+    [Test]
+    public void Run_TheSameSeedTwice_DoesTheSame() =>
+        Assert.That(new HistoryRun(1).Run().TraceHash, Is.EqualTo(new HistoryRun(seed: 1).Run().TraceHash));
+
+    [Test]
+    [Category("Simulation")]
+    public void Run_APlantedBug_IsFound([ValueSource(nameof(PlantedBugs))] HistoryCanary canary)
+    {
+        for (ulong seed = 1; seed <= CanarySeedsMax; seed++)
+        {
+            if (HistoryRun.Plant(seed, canary).Run().Violation is { } violation)
+            {
+                TestContext.Out.WriteLine($"found with seed {seed}: {violation}");
+                RequireKept(HistoryRun.Plant(seed, canary, isPlanted: false));
+                return;
+            }
+        }
+
+        Assert.Fail($"not found in {CanarySeedsMax} seeds");
+    }
+
+    private static void RequireKept(HistoryRun run)
+    {
+        SeedReport report = run.Run();
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
+    }
+}

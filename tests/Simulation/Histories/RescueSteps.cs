@@ -1,0 +1,126 @@
+using Keelson.Base.Seams;
+using Keelson.Simulation.Disk;
+using Keelson.Simulation.OneNode;
+using Keelson.Simulation.World;
+using Keelson.Store;
+using Keelson.Store.Backup;
+using Keelson.Store.Host.Snapshots;
+using Keelson.StoreServer.Membership;
+
+namespace Keelson.Simulation.Histories;
+
+/// <summary>Steps that begin a generation. Each returns false if it does not fit the cluster.</summary>
+internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, RoutineSteps routine)
+{
+    private const string BackupName = "backup.db";
+
+    private (SimulatedDisk Disk, HashSet<string> Keys)? _backup;
+    private bool _hasForgotten;
+
+    /// <summary>
+    /// Most steps leave the last backup as it is, so it is old when it is restored, or is restored twice.
+    /// </summary>
+    public void TakeBackup()
+    {
+        if ((_backup is not null && !stage.OneIn(4)) || cluster.Leader is not { } member)
+        {
+            return;
+        }
+
+        using BackupStream backup = member.Engine.Engine.Snapshots.Begin([]);
+        var disk = new SimulatedDisk(stage.Random);
+        using IDiskFile file = disk.Open(BackupName, DiskOpenMode.New);
+        var piece = new byte[64 << 10];
+        while (backup.Read(piece) is > 0 and var length)
+        {
+            file.Write(file.Length, piece.AsSpan(0, length));
+        }
+
+        _backup = (disk, HistoryWrites.ReadKeys(member));
+        _hasForgotten = false;
+    }
+
+    /// <summary>
+    /// Restores machines one by one, as in etcd's guide. Some are not listed, and some are forgotten.
+    /// </summary>
+    public bool Restore()
+    {
+        if (_backup is not var (backup, keys))
+        {
+            return false;
+        }
+
+        cluster.Stop(cluster.Running);
+        if (stage.OneIn(4))
+        {
+            stage.Shuffle(cluster.Members)[(1 + stage.Random.Below(cluster.Members.Count))..].ForEach(cluster.Dismiss);
+        }
+
+        List<HistoryMachine> listed = stage.Shuffle(cluster.Members);
+        int forgotten = stage.Random.Below((listed.Count + 1) / 2);
+        string token = stage.OneIn(4) ? $"token-{stage.World.Now}" : listed[0].Flags.InitialClusterToken;
+        cluster.Learners.Clear();
+        cluster.Stale.Clear();
+        cluster.Stale.UnionWith(listed[..forgotten]);
+
+        // A machine that missed an earlier restore of this backup cannot tell the two apart while others are silent.
+        cluster.Start(listed[..forgotten].Where(_ => !_hasForgotten && stage.OneIn(2)));
+        _hasForgotten |= forgotten > 0;
+        foreach (HistoryMachine machine in listed[forgotten..])
+        {
+            stage.Wait(HistoryStage.Second / 2);
+            Restore(machine, backup, token);
+            cluster.Start(machine);
+        }
+
+        cluster.AwaitGeneration(keys);
+        return true;
+    }
+
+    public bool Force()
+    {
+        HistoryMachine survivor = stage.Pick(cluster.Running)!;
+        if (survivor.Serving is not { } member)
+        {
+            return false;
+        }
+
+        HashSet<string> keys = HistoryWrites.ReadKeys(member);
+        cluster.Settle();
+        Force(survivor, keys);
+        return true;
+    }
+
+    /// <summary>The others are down, or the operator only thinks so.</summary>
+    /// <param name="keys">What the survivor is known to have.</param>
+    public void Force(HistoryMachine survivor, HashSet<string> keys)
+    {
+        stage.Tell($"force {survivor}");
+        cluster.Stop(stage.OneIn(2) ? cluster.Running : [survivor]);
+        cluster.Members.ForEach(static machine => machine.Log.Clear());
+        cluster.Members.FindAll(machine => machine != survivor).ForEach(cluster.Dismiss);
+        cluster.Learners.Clear();
+        survivor.Flags = survivor.Flags with { ForceNewCluster = true };
+        cluster.Start(survivor);
+        cluster.AwaitGeneration(keys);
+        survivor.Flags = survivor.Flags with { ForceNewCluster = false };
+        routine.SettleFormer();
+    }
+
+    private void Restore(HistoryMachine machine, SimulatedDisk backup, string token)
+    {
+        stage.Tell($"restore {machine} with {token}");
+        machine.Volume = machine.CreateVolume();
+        var flags = machine.Flags with { InitialCluster = cluster.InitialCluster, InitialClusterToken = token };
+        var time = new SimulatedProcess(new(stage.World, "restore", ScheduleSettings.Quiet), machine.Clock);
+        SeededRandom random = stage.Canary == HistoryCanary.RestoreRepeatsAGeneration ? new(1) : machine.Random;
+        RestoreOptions options =
+            MemberRestore.Complete(new() { Tuning = machine.Settings.Tuning }, flags, time, random);
+        using IDiskFile file = backup.Open(BackupName, DiskOpenMode.Existing);
+        SnapshotRestore.BuildIn(machine.Volume.Disk, new SnapshotReader(file, BackupName), options, default);
+        if (stage.OneIn(2))
+        {
+            machine.Flags = flags;
+        }
+    }
+}
