@@ -38,8 +38,9 @@ internal static class MemberNotes
 
         RejoinRequest.Write(store);
         await Console.Out.WriteLineAsync(
-            $"At its next start, the member keeps its data aside in {Path.Combine(store, LostWrites.NoteName)}-*, and "
-            + $"joins anew.\nTo take that back before then, delete {Path.Combine(store, RejoinRequest.FileName)}");
+            "At its next start, the member sets its data aside and joins anew. Writes that the cluster may lack are "
+            + $"kept in {Path.Combine(store, LostWrites.NoteName)}-*.\n"
+            + $"To take that back before then, delete {Path.Combine(store, RejoinRequest.FileName)}");
         return ExitCode.Success;
     }
 
