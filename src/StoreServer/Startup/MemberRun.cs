@@ -104,11 +104,23 @@ internal sealed class MemberRun(StoreServerOptions options, MemberPlatform platf
 
     private async Task WatchAsync(MemberEngine member, CancellationToken stopping)
     {
-        if (await new MemberWatch(options, platform, cluster, path).RunAsync(stopping) is not { } decision)
+        try
         {
-            return;
+            if (await new MemberWatch(options, platform, cluster, path).RunAsync(stopping) is { } decision)
+            {
+                End(member, decision);
+            }
         }
+        catch (Exception bug)
+        {
+            // Without its watch, the member would never learn that it must stop.
+            TryEndJoin(bug);
+            member.Running?.Fail(bug);
+        }
+    }
 
+    private void End(MemberEngine member, StartDecision decision)
+    {
         var end = new VerdictException(decision);
         if (TryEndJoin(end))
         {
