@@ -115,7 +115,7 @@ internal sealed class MachineRemoval(HostContext context)
         MachineFile machine = master.Machine;
         StoreFacts store =
             await new StoreSurvey(master.Directory, machine, machine.Cluster, SurveyTimeout, context.Time).RunAsync();
-        MemberFacts[] others = [.. store.Members.Where(each => each.Id != member.ID && !each.IsLearner)];
+        StoreMemberFacts[] others = [.. store.Members.Where(each => each.Id != member.ID && !each.IsLearner)];
         string[] down = [.. from each in others where each.Error is not null select each.Name];
         if (down.Length > 0 && others.Length - down.Length <= others.Length / 2)
         {

@@ -118,7 +118,7 @@ internal sealed record ServerFacts(string Address)
 }
 
 /// <param name="Members">Empty if no member list could be read. For an external store, its endpoints.</param>
-internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
+internal sealed record StoreFacts(IReadOnlyList<StoreMemberFacts> Members)
 {
     /// <summary>
     /// The store is external: its endpoints need not be members, so nothing can be said about a quorum.
@@ -149,7 +149,7 @@ internal sealed record StoreFacts(IReadOnlyList<MemberFacts> Members)
 /// <param name="Name">The member's name, or its address if no name is known.</param>
 /// <param name="Error">Why there was no response; null if there was one.</param>
 /// <param name="IsLearner">The member does not vote yet.</param>
-internal sealed record MemberFacts(string Name, string? Error = null, bool IsLearner = false)
+internal sealed record StoreMemberFacts(string Name, string? Error = null, bool IsLearner = false)
 {
     public const string OfAnotherCluster = "a member of another cluster has its address";
 

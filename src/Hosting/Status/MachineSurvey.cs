@@ -45,7 +45,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Certificates = CertificateSurvey.Read(directory, machine, cluster),
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
-            Verdict = Verdict.Find(Path.Combine(directory, "store")) is { } verdict
+            Verdict = StartVerdict.Find(Path.Combine(directory, "store")) is { } verdict
                 ? (verdict.Reason, new StartDecision(verdict.Case).Step == StartStep.Stop)
                 : null,
             Disk = DiskNotes.Read(Path.Combine(directory, "store"), time.GetUtcNow()),

@@ -43,7 +43,7 @@ internal static class StoreDiagnosis
         yield return up == 0 ? Finding.Error(Topic, text, Advice)
             : store.Leader is "" ? Finding.Error(Topic, $"{text}, and no leader: nothing can be written", Advice)
             : Finding.Ok(Topic, $"{text}, {store.Leader} leads");
-        foreach (MemberFacts down in store.Members.Where(static member => member.Error is not null))
+        foreach (StoreMemberFacts down in store.Members.Where(static member => member.Error is not null))
         {
             yield return Finding.Error(
                 Topic, $"{down.Name} does not respond: {down.Error}", "start it, or correct --store-endpoints");
@@ -52,7 +52,7 @@ internal static class StoreDiagnosis
 
     private static IEnumerable<Finding> OfMembers(StoreFacts store, MachineFacts facts)
     {
-        MemberFacts[] voters = [.. store.Members.Where(static member => !member.IsLearner)];
+        StoreMemberFacts[] voters = [.. store.Members.Where(static member => !member.IsLearner)];
         int up = voters.Count(static member => member.Error is null);
         int spare = up - ((voters.Length / 2) + 1);
         // A member that has a leader has a quorum, whichever members are reachable from here.
@@ -62,7 +62,7 @@ internal static class StoreDiagnosis
             $"no majority: {up} of {Finding.Count(voters.Length, "member")} running, {up - spare} needed; "
                 + "nothing can be written",
             AdviseOnMinority(voters, facts));
-        foreach (MemberFacts member in store.Members)
+        foreach (StoreMemberFacts member in store.Members)
         {
             if (member.Error is not null)
             {
@@ -83,9 +83,9 @@ internal static class StoreDiagnosis
         }
     }
 
-    private static string AdviseOnMinority(MemberFacts[] voters, MachineFacts facts)
+    private static string AdviseOnMinority(StoreMemberFacts[] voters, MachineFacts facts)
     {
-        if (Array.Exists(voters, static voter => voter.Error == MemberFacts.OfAnotherCluster))
+        if (Array.Exists(voters, static voter => voter.Error == StoreMemberFacts.OfAnotherCluster))
         {
             return "if the cluster was restored on another master, join it again: see \"Restore all masters\" in the "
                 + "manual";
@@ -124,7 +124,8 @@ internal static class StoreDiagnosis
     {
         const string Arbiter = "arbiter";
         int masters = store.Members.Count(static member => !member.IsArbiter);
-        foreach (MemberFacts each in store.Members.Where(static member => member is { IsArbiter: true, Error: null }))
+        foreach (StoreMemberFacts each in store.Members.Where(
+            static member => member is { IsArbiter: true, Error: null }))
         {
             if (facts.Servers.FirstOrDefault(RefusesArbiters) is { } old)
             {

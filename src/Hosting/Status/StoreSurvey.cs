@@ -50,7 +50,8 @@ internal sealed class StoreSurvey(
         }
     }
 
-    private static StoreFacts FactsOf(IReadOnlyList<MemberFacts> members, StatusResponse? status, string? leader) =>
+    private static StoreFacts FactsOf(
+        IReadOnlyList<StoreMemberFacts> members, StatusResponse? status, string? leader) =>
         new(members)
         {
             Leader = status is null ? null : status.Leader == 0 ? "" : leader ?? $"member {status.Leader:x}",
@@ -83,7 +84,7 @@ internal sealed class StoreSurvey(
         return FactsOf(
             [
                 .. contacts.Zip(responses, static (contact, response) =>
-                    new MemberFacts(contact.Address, response.IsOK ? null : $"{response.Status.Message}")),
+                    new StoreMemberFacts(contact.Address, response.IsOK ? null : $"{response.Status.Message}")),
             ],
             status,
             up.FirstOrDefault(entry => entry.Status.Header.MemberId == status!.Leader).Contact?.Address) with
@@ -107,7 +108,7 @@ internal sealed class StoreSurvey(
         Hosts = machine is null
             ? []
             : [.. list.Members.Where(each => each.ID != status?.Header.MemberId && !each.IsArbiter()).Select(HostOf)];
-        MemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new MemberFacts(
+        StoreMemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new StoreMemberFacts(
             NameOf(member),
             member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
             member.IsLearner)
@@ -167,7 +168,7 @@ internal sealed class StoreSurvey(
     {
         (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
         return response is null ? error
-            : clusterId != 0 && response.Header.ClusterId != clusterId ? MemberFacts.OfAnotherCluster
+            : clusterId != 0 && response.Header.ClusterId != clusterId ? StoreMemberFacts.OfAnotherCluster
             : null;
     }
 

@@ -344,7 +344,11 @@ internal sealed class ClusterMember : IAsyncDisposable
     {
         _logger.RaftStatus(
             Identity.Member.ToString(), status.Role.ToString(), status.Term.Value, status.Leader.ToString());
-        Term = status.Leader.Value == 0 ? Term : status.Term;
+        if (status.Leader.Value != 0)
+        {
+            Term = status.Term;
+        }
+
         _reconciler?.Wake();
         _network.Doubts.Set();
     }

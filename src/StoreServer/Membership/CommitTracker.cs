@@ -12,7 +12,7 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class CommitTracker(MemberStart start, MemberPlatform platform)
 {
     private readonly Lock _lock = new();
-    private readonly WakeSignal _changed = new(platform.Time);
+    private readonly LoopSignal _changed = new(platform.Time);
     private EntryId _last = start.Committed.Last;
     private IReadOnlyList<TermStart> _starts = start.Committed.Starts;
     private EntryId _noted = start.Committed.Last;

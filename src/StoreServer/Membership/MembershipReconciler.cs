@@ -19,7 +19,7 @@ namespace Keelson.StoreServer.Membership;
 internal sealed class MembershipReconciler(
     MemberEngine member, MemberChanges changes, IReadOnlyList<InitialMember> first, MemberPlatform platform)
 {
-    private readonly WakeSignal _signal = new(platform.Time);
+    private readonly LoopSignal _signal = new(platform.Time);
     private readonly Dictionary<MemberId, LogIndex> _ends = [];
     private Term _recorded;
 
@@ -110,8 +110,8 @@ internal sealed class MembershipReconciler(
         var request = new ProtoBuffer();
         MemberRecord.WriteTerm(
             request, new TermStart(new EntryId(status.TermStart, status.Term), platform.Random.Next()));
-        // A term without its record proves less, but nothing wrong, so a failure is not worth a second attempt.
         var timeout = new ProposalTimeout(ProposalTimeout.Forever, stopping);
+        // A term without its record proves less, but nothing wrong, so a failure is not worth a second attempt.
         _ = member.Engine
             .ProposeAsync(RequestKind.Settings, request.WrittenMemory, null, ContinuesOn.ApplyThread, timeout)
             .AsTask().IgnoreFailure();

@@ -62,7 +62,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             Random = platform.Random,
             Time = platform.Time,
         };
-        Doubts = new WakeSignal(platform.Time);
+        Doubts = new LoopSignal(platform.Time);
         _metrics = new PeerMetrics(meter, identity.Member);
         _metrics.AddKnown(identity.Member, static () => true);
         _transport = _links.Connect(new PeerContext(_peers, _metrics, _logger), this);
@@ -71,7 +71,7 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     }
 
     /// <summary>Set whenever this member has a reason to check who it is.</summary>
-    public WakeSignal Doubts { get; }
+    public LoopSignal Doubts { get; }
 
     public RecentCallers Callers { get; } = new();
 

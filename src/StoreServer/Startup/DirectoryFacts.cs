@@ -10,9 +10,6 @@ namespace Keelson.StoreServer.Startup;
 /// <summary>Reads the <see cref="MemberFacts"/> of a member whose engine is closed. Changes nothing.</summary>
 internal static class DirectoryFacts
 {
-    /// <summary>The note of <c>keelson store rejoin</c>.</summary>
-    public const string RejoinName = Repairs.RejoinRequest.FileName;
-
     /// <exception cref="IOException">The identity of a member without others is damaged.</exception>
     public static MemberFacts Read(StoreServerOptions options, IMemberDirectory directory, IMemberNotes notes)
     {
@@ -47,8 +44,8 @@ internal static class DirectoryFacts
             NotedGeneration = noted?.Generation,
             Peers = peers,
             HasDamage = hasDamage,
-            Verdict = Verdict.Read(notes, origin),
-            WantsRejoin = notes.Read(RejoinName) is not null,
+            Verdict = StartVerdict.Read(notes, origin),
+            WantsRejoin = notes.Read(RejoinRequest.FileName) is not null,
         };
         return facts with { Loss = LostLog.Read(notes) ?? FindLoss(facts) ?? directory.FindLostHalf() };
     }

@@ -103,7 +103,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
             if (facts.Verdict is null)
             {
                 // A start that finds only a part of the files must not take them for the old member.
-                new Verdict(StartCase.Replaced, cause, decision.Witness!.Url).Write(Notes, facts.Origin);
+                new StartVerdict(StartCase.Replaced, cause, decision.Witness!.Url).Write(Notes, facts.Origin);
             }
 
             directory.Vacate(decision.KeepsWrites ? StartAdvice.LostWrites(facts, decision.Witness!.Report) : null);
@@ -130,8 +130,8 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
         Notes.Delete(CommitNote.FileName);
         directory.Use(disk => IdentityFile.Write(disk, origin));
         Notes.Delete(LostLog.FileName);
-        Notes.Delete(Verdict.FileName);
-        Notes.Delete(DirectoryFacts.RejoinName);
+        Notes.Delete(StartVerdict.FileName);
+        Notes.Delete(RejoinRequest.FileName);
     }
 
     private IEnumerable<Peer> Named(MemberOrigin origin) => InitialMembers.Of(facts.Options)

@@ -33,7 +33,7 @@ internal sealed record MemberFacts(StoreServerOptions Options)
 
     public bool HasDamage { get; init; }
 
-    public Verdict? Verdict { get; init; }
+    public StartVerdict? Verdict { get; init; }
 
     /// <summary>Whether a person wants the member to join anew.</summary>
     public bool WantsRejoin { get; init; }

@@ -125,7 +125,7 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         // A loss is found again at the next start, unless somebody has mounted the missing disk by then.
         if (decision.IsVerdict && _facts is { Verdict: null, Loss: null })
         {
-            _facts = _facts with { Verdict = Verdict.Of(decision) };
+            _facts = _facts with { Verdict = StartVerdict.Of(decision) };
             _facts.Verdict.Write(platform.Notes, _facts.Origin);
         }
     }

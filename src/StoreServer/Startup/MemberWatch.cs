@@ -25,7 +25,7 @@ internal sealed class MemberWatch(
 
     /// <summary>
     /// Returns the decision that ends the member, or null when it is stopped. By then the member commits nothing more,
-    /// and its directory has the <see cref="Verdict"/>.
+    /// and its directory has the <see cref="StartVerdict"/>.
     /// </summary>
     public async Task<StartDecision?> RunAsync(CancellationToken stopping)
     {
@@ -43,12 +43,12 @@ internal sealed class MemberWatch(
         {
             if (decision.IsVerdict)
             {
-                Verdict.Of(decision).Write(platform.Notes, cluster.Start.Origin);
+                StartVerdict.Of(decision).Write(platform.Notes, cluster.Start.Origin);
             }
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or DiskException)
         {
-            platform.Logger.NoteNotWritten(Verdict.FileName, exception.Message);
+            platform.Logger.NoteNotWritten(StartVerdict.FileName, exception.Message);
         }
 
         // A removed member has no vote to withdraw, and may still have to respond to the request that removed it.

@@ -3,6 +3,7 @@ using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Repairs;
 
 namespace Keelson.StoreServer.Startup;
 
@@ -44,7 +45,7 @@ internal static class StartAdvice
         (end == StartCase.LeftOut ? $"{RemovedReason}: " : "")
         + $"this member's generation {facts.Own.Generation} is stale, because {later.Url} runs the generation "
         + $"{later.Report.Generation}. To join that one, {Rejoin(facts, later)}. To go on with this one instead, "
-        + $"stop the other's members for good, and delete {Path.Combine(facts.Path, Verdict.FileName)}";
+        + $"stop the other's members for good, and delete {Path.Combine(facts.Path, StartVerdict.FileName)}";
 
     public static string Outnumbered(MemberFacts facts, PeerReply other)
     {
@@ -184,12 +185,12 @@ internal static class StartAdvice
     {
         if (facts.WantsRejoin)
         {
-            return $". To take back the wish to rejoin, delete {Path.Combine(facts.Path, DirectoryFacts.RejoinName)}";
+            return $". To take back the wish to rejoin, delete {Path.Combine(facts.Path, RejoinRequest.FileName)}";
         }
 
         return facts.Verdict?.Case == StartCase.FalseStart || facts is { Origin: null, Loss: null, Verdict: not null }
             ? ". If that cluster is no longer wanted, stop its members for good, delete "
-                + $"{Path.Combine(facts.Path, Verdict.FileName)}, and start this member again"
+                + $"{Path.Combine(facts.Path, StartVerdict.FileName)}, and start this member again"
             : "";
     }
 }

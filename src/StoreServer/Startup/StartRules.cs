@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Startup;
 /// </summary>
 /// <remarks>
 /// No rule concludes anything final from silence. A generation that was founded in silence ends when a member of the
-/// real cluster responds, and whatever a response has shown is kept as a <see cref="Verdict"/>.
+/// real cluster responds, and whatever a response has shown is kept as a <see cref="StartVerdict"/>.
 /// </remarks>
 internal static class StartRules
 {

@@ -43,7 +43,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         Member[] others = [.. members.Where(member => member.ID != identity.Member.Value)];
         for (string? logged = null; ; await Task.Delay(RetryDelays.UntilOthersAct, stopping))
         {
-            MemberReport[] responses = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
+            EtcdReport[] responses = await Task.WhenAll(others.Select(other => AskAsync(caller, other, stopping)));
             if (Decide(responses) is { } isSource)
             {
                 return isSource;
@@ -67,7 +67,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
             : PeerResponse.Of(EtcdErrors.NoLeader));
 
     /// <summary>Null while undecided.</summary>
-    private bool? Decide(MemberReport[] responses)
+    private bool? Decide(EtcdReport[] responses)
     {
         if (responses.FirstOrDefault(static response => response.Cluster is not null)?.Cluster is { } begun)
         {
@@ -84,24 +84,24 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
         return isVoter && responses.All(response => response.Member.IsLearner || IsBehind(response)) ? true : null;
     }
 
-    private bool IsBehind(MemberReport other) => other.End is { } end
+    private bool IsBehind(EtcdReport other) => other.End is { } end
         && (own.IsAfter(end) || (own == end && identity.Member.Value < other.Member.ID));
 
-    private static string Describe(MemberReport response) =>
+    private static string Describe(EtcdReport response) =>
         $"{response.Member.Name} ({string.Join(' ', response.Member.PeerURLs)})".TrimStart();
 
-    private static async Task<MemberReport> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
+    private static async Task<EtcdReport> AskAsync(PeerCaller caller, Member member, CancellationToken stopping)
     {
         if (await AskAsync(caller, member, PeerRequestKind.EtcdPosition, stopping) is { } position)
         {
             ulong term = ResponseHeader.Parser.ParseFrom(position.Message.Span).RaftTerm;
-            return new MemberReport(member, new EtcdPosition(term, (ulong)position.Index.Value), null);
+            return new EtcdReport(member, new EtcdPosition(term, (ulong)position.Index.Value), null);
         }
 
         MemberListResponse? list = await AskAsync(caller, member, PeerRequestKind.MemberList, stopping) is { } running
             ? MemberListResponse.Parser.ParseFrom(running.Message.Span)
             : null;
-        return new MemberReport(member, null, list?.Members.Count > 0 ? list : null);
+        return new EtcdReport(member, null, list?.Members.Count > 0 ? list : null);
     }
 
     private static async Task<PeerResponse?> AskAsync(
@@ -129,7 +129,7 @@ internal sealed class TakeoverRound(NodeIdentity identity, EtcdPosition own, IRe
 
     /// <param name="End">Where the member's log ends, if it waits too.</param>
     /// <param name="Cluster">The cluster's members, if the member has begun.</param>
-    private sealed record MemberReport(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
+    private sealed record EtcdReport(Member Member, EtcdPosition? End, MemberListResponse? Cluster)
     {
         public bool IsMissing => End is null && !Member.IsLearner;
     }

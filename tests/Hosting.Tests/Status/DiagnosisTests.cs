@@ -272,7 +272,7 @@ internal sealed class DiagnosisTests
     private static NodeFacts Broken(string name, string error) => new(name, Version) { Error = error };
 
     private static StoreFacts Store(string members) => new(
-        [.. members.Select(static (kind, at) => new MemberFacts(
+        [.. members.Select(static (kind, at) => new StoreMemberFacts(
             $"m{at + 1}", kind is '-' or 'a' ? Refused : null, IsLearner: kind == 'l')
         {
             Id = (ulong)at + 1,

@@ -6,6 +6,7 @@ using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
+using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Startup;
 
 namespace Keelson.Simulation.Histories;
@@ -143,7 +144,7 @@ internal sealed class OperatedCluster(HistoryStage stage)
     {
         stage.Tell($"rejoin {machine}");
         Stop(machine);
-        NoteFile.Write(machine.Volume.Disk, DirectoryFacts.RejoinName, "");
+        NoteFile.Write(machine.Volume.Disk, RejoinRequest.FileName, "");
         Stale.Remove(machine);
         Start(machine);
     }

@@ -17,7 +17,7 @@ internal sealed class RunningMember(HistoryStage stage, HistoryMachine machine, 
     : IAsyncDisposable
 {
     private readonly Meter _meter = new(nameof(RunningMember));
-    private readonly WakeSignal _ended = new(process);
+    private readonly LoopSignal _ended = new(process);
     private Deadline? _stopping;
     private MemberRun? _run;
     private ClusterMember? _cluster;

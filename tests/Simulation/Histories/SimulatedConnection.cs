@@ -104,7 +104,7 @@ internal sealed class SimulatedConnection(SimulatedLinks links, PeerOptions own,
     /// <summary>Returns when the other side has closed the connection, or has been silent for too long.</summary>
     private async Task HoldAsync(SimulatedListener listener, CancellationToken stopping)
     {
-        var closed = new WakeSignal(own.Time);
+        var closed = new LoopSignal(own.Time);
         bool isClosed = !listener.IsOpen;
         (_isDown, _hasEnded) = (false, false);
         _session = (listener, [], own.Time.GetTimestamp());

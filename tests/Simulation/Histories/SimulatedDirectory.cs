@@ -4,6 +4,7 @@ using Keelson.Simulation.OneNode;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Startup;
 
 namespace Keelson.Simulation.Histories;
@@ -52,10 +53,10 @@ internal sealed class SimulatedDirectory(Volume volume, SimulatedProcess process
 
     public string[]? Read(string name) => (canary, name) switch
     {
-        (HistoryCanary.ForgetsTheVerdict, Verdict.FileName) => null,
+        (HistoryCanary.ForgetsTheVerdict, StartVerdict.FileName) => null,
         (HistoryCanary.ForgetsWhatWasCommitted, CommitNote.FileName) => null,
-        (HistoryCanary.IgnoresRejoin, DirectoryFacts.RejoinName) => null,
-        (HistoryCanary.ReadmitsTheRemoved, DirectoryFacts.RejoinName) => NoteFile.Read(Disk, Verdict.FileName),
+        (HistoryCanary.IgnoresRejoin, RejoinRequest.FileName) => null,
+        (HistoryCanary.ReadmitsTheRemoved, RejoinRequest.FileName) => NoteFile.Read(Disk, StartVerdict.FileName),
         _ => NoteFile.Read(Disk, name),
     };
 

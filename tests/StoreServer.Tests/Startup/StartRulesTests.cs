@@ -39,7 +39,7 @@ internal sealed class StartRulesTests
     {
         MemberFacts joining = new(Flags with { InitialClusterState = "existing" });
         MemberFacts alone = new(Flags with { InitialCluster = $"m1={Url(1)}" });
-        MemberFacts told = Empty with { Verdict = new Verdict(StartCase.Forgetful, "", Url(2)) };
+        MemberFacts told = Empty with { Verdict = new StartVerdict(StartCase.Forgetful, "", Url(2)) };
         MemberFacts replica = new(Flags with { Replicas = ["m1", "m2", "m3"] });
         Survey gone = Hears(new MemberReport(), new MemberReport());
         Survey called = new() { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)], Waited = Hears().Waited };
@@ -80,7 +80,7 @@ internal sealed class StartRulesTests
     {
         MemberReport dismissing = Expecting with { Dismissed = [Id(1)] };
         MemberReport other = Leader with { Committed = new(new EntryId(new LogIndex(5), new Term(3)), []) };
-        MemberFacts removed = Used with { Verdict = new Verdict(StartCase.Removed, "", null) };
+        MemberFacts removed = Used with { Verdict = new StartVerdict(StartCase.Removed, "", null) };
         yield return Case("intact", StartCase.Intact, Used, Survey.None);
         yield return Case("damaged", StartCase.Damaged, Used with { HasDamage = true }, Survey.None);
         yield return Case("lost log", StartCase.Forgetful, Used with { Loss = "" }, Hears(Leader));

@@ -1,7 +1,7 @@
 namespace Keelson.StoreServer.Membership;
 
 /// <summary>Wakes one loop. A signal before the wait is remembered, and several count as one.</summary>
-internal sealed class WakeSignal(TimeProvider time)
+internal sealed class LoopSignal(TimeProvider time)
 {
     private volatile TaskCompletionSource _set = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
