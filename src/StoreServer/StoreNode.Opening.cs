@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
-using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Store.Host;
 using Keelson.Store.Host.Continuous;

@@ -23,7 +23,6 @@ using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Repairs;
-using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 using Keelson.StoreServer.Startup;
 using Keelson.StoreServer.Takeover;

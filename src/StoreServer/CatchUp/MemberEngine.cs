@@ -1,4 +1,3 @@
-using Keelson.Base;
 using Keelson.Base.Seams;
 using Keelson.Raft.Log;
 using Keelson.Raft.Messages;

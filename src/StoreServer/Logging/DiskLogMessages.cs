@@ -1,4 +1,3 @@
-using Keelson.StoreServer.Repairs;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;

@@ -2,10 +2,6 @@ using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Rpc.Certificates;
-using Keelson.Store.Host;
-using Keelson.Store.Host.Disk;
-using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 

@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Raft.Messages;
-using Keelson.Store.Host;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;

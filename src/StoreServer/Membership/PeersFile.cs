@@ -1,8 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
-using Keelson.Rpc.Certificates;
-using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Peers;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,3 @@
-using Keelson.Store.Requests;
-
 namespace Keelson.StoreServer.Options;
 
 /// <summary>--initial-cluster: <c>name=url,name=url</c>; a name may come more than once, with another URL.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Keelson.Base.Identity;
-using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Peers;
 

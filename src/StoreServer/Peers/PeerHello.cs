@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Text;
 using Keelson.Base.Identity;
-using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Peers;

@@ -1,11 +1,7 @@
-using System.Diagnostics.Metrics;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Raft.Messages;
-using Keelson.Store.Host;
 using Keelson.StoreServer.CatchUp;
-using Keelson.StoreServer.Options;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Peers;
 
