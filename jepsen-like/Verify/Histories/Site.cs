@@ -11,7 +11,7 @@ internal sealed class Site : IAsyncDisposable
 {
     private const int ClaimsMax = 20;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly List<(Machine Machine, Task Work)> _all = [];
     private readonly CancellationTokenSource _closing = new();

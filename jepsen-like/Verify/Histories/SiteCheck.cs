@@ -1,3 +1,4 @@
+using Keelson.Bench.Load.Servers;
 using Keelson.Etcd;
 using Keelson.Simulation.Model;
 
@@ -154,7 +155,12 @@ internal sealed class SiteCheck(Site site)
         List<Machine> naming = [];
         foreach (Machine machine in site.Members)
         {
-            if (await machine.Calls.ReadMetricAsync(LossMetric) > 0)
+            string metrics = "";
+            await site.UntilAsync(
+                Verdict.NotBack,
+                async () => (metrics = await Task.Run(machine.Calls.Scrape)).Length > 0 ? null
+                    : Blame(machine, "shows no metrics"));
+            if (CounterSample.ParseMetric(metrics, LossMetric) > 0)
             {
                 naming.Add(machine);
             }

@@ -22,7 +22,9 @@ internal sealed partial class StoreProgram(ServerKind kind)
         return [.. (await calls.RequireAsync(all, ReadTimeout)).KeyValues.Select(static found => found.Key)];
     }
 
-    public ProcessStartInfo Server(IEnumerable<string> flags) => new(kind.Program, [.. kind.Arguments, .. flags]);
+    /// <summary>In a session of its own, since the kernel hangs up an orphaned group with a paused process.</summary>
+    public ProcessStartInfo Server(IEnumerable<string> flags) =>
+        new("setsid", [kind.Program, .. kind.Arguments, .. flags]);
 
     /// <exception cref="VerdictException">The command has failed.</exception>
     public async Task RunAsync(params string[] words)
