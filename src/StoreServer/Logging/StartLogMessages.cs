@@ -14,7 +14,7 @@ internal static partial class StartLogMessages
     [LoggerMessage(162, LogLevel.Error, "this member stays out of its cluster")]
     public static partial void StaysOut(this ILogger logger, string startCase, string reason);
 
-    [LoggerMessage(163, LogLevel.Error, "this member has no leader, and another generation has one")]
+    [LoggerMessage(163, LogLevel.Error, "this member has no leader, and members with another log have one")]
     public static partial void MayBeStale(this ILogger logger, string reason);
 
     [LoggerMessage(164, LogLevel.Error, "kept this member's former data, which may have writes that the cluster lacks")]

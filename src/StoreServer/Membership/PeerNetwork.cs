@@ -95,6 +95,9 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     /// <summary>Takes this member out of consensus for good.</summary>
     public void Isolate() => _isIsolated = true;
 
+    /// <summary>Closes a member's connections, so that its next hello is judged anew.</summary>
+    public void Disconnect(MemberId member) => _listener?.Disconnect(member);
+
     /// <summary>Listens for peers, whether they are known or not.</summary>
     /// <exception cref="IOException">The peer port cannot be listened on.</exception>
     public void Listen()

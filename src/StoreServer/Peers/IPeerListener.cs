@@ -5,6 +5,6 @@ namespace Keelson.StoreServer.Peers;
 /// <summary>Accepts connections at a member's peer URLs until it is disposed.</summary>
 internal interface IPeerListener : IAsyncDisposable
 {
-    /// <summary>Closes the connections of a member that was removed.</summary>
+    /// <summary>Closes the connections of a member that is no longer welcome.</summary>
     void Disconnect(MemberId member);
 }

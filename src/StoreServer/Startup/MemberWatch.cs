@@ -81,6 +81,7 @@ internal sealed class MemberWatch(
 
             Warn(decision);
             SuggestUrls(survey, self);
+            DisconnectDiverged(survey, facts.Own);
             due = term == cluster.Term ? due - 1 : SurveysPerLeader - 1;
             term = cluster.Term;
             if (survey.Replies.Count + survey.Failures.Count > 0)
@@ -130,6 +131,20 @@ internal sealed class MemberWatch(
         foreach (PeerReply reply in survey.Replies.Where(reply => reply.Report.SharesGeneration(self)))
         {
             cluster.Network.Suggest(new Peer(reply.Report.Self, [reply.Url]));
+        }
+    }
+
+    /// <summary>
+    /// Two logs may part after their handshake. Their members would then depose each other's leaders for ever.
+    /// </summary>
+    private void DisconnectDiverged(Survey survey, MemberReport own)
+    {
+        foreach (MemberReport fellow in survey.Replies.Select(static reply => reply.Report).Where(own.SharesGeneration))
+        {
+            if (fellow.Committed.Contradicts(own.Committed))
+            {
+                cluster.Network.Disconnect(fellow.Self);
+            }
         }
     }
 

@@ -15,6 +15,7 @@ internal static class ResumeRules
             ?? FindRemoval(facts, survey, fellows)
             ?? FindBetterStart(facts, survey, fellows)
             ?? GenerationRules.Decide(facts, survey, fellows, strangers)
+            ?? DivergenceRules.Advise(facts, survey, fellows)
             ?? Resume(facts, survey);
     }
 
@@ -41,12 +42,7 @@ internal static class ResumeRules
                 : new StartDecision(StartCase.Forgetful, StartAdvice.HasRun(own.Self)) { Witness = witness };
         }
 
-        // Either side has writes that the other lacks. The one with a majority goes on.
-        PeerReply? leader =
-            Array.Find(fellows, reply => reply.Report.Leads && reply.Report.Committed.Contradicts(own.Committed));
-        return leader is null
-            ? null
-            : new StartDecision(StartCase.Diverged, StartAdvice.Diverged(own, leader)) { Witness = leader };
+        return DivergenceRules.Decide(facts, fellows);
     }
 
     private static StartDecision? FindRemoval(MemberFacts facts, Survey survey, PeerReply[] fellows)

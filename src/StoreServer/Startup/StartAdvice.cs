@@ -21,6 +21,10 @@ internal static class StartAdvice
         $"this member has committed entries up to {own.Committed.Last.Index}, and the leader at {leader.Url} has "
         + "others in their place: the disks of other members were set back";
 
+    public static string DivergedFromFew(MemberFacts facts, PeerReply leader) =>
+        $"{Diverged(facts.Own, leader)}. Its voters are no majority of this member's cluster, so start the other "
+        + $"members. To join that leader instead, stop this one, then {Rejoin(facts)}";
+
     public static string FalseStart(MemberFacts facts, PeerReply real) =>
         $"this member began the generation {facts.Own.Generation} while its cluster did not respond, and "
         + $"{real.Url} now responds for the generation {real.Report.Generation}";

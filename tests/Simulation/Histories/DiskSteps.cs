@@ -8,17 +8,16 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
 {
     private const int Second = HistoryStage.Second;
 
-    private readonly Dictionary<HistoryMachine, (Volume Volume, ulong Generation)> _snapshots = [];
+    private readonly Dictionary<HistoryMachine, Volume> _snapshots = [];
 
     /// <summary>Takes snapshots of some volumes, for later steps.</summary>
     public void TakeSnapshots()
     {
-        // A snapshot of the only voter is a whole cluster, which takes writes without asking anybody.
-        foreach (HistoryMachine machine in cluster.Running.Where(_ => cluster.Voters.Count > 1))
+        foreach (HistoryMachine machine in cluster.Running)
         {
             if (!_snapshots.ContainsKey(machine) || stage.OneIn(3))
             {
-                _snapshots[machine] = (machine.Volume.Copy(machine.Random), stage.Writes.Generation);
+                _snapshots[machine] = machine.Volume.Copy(machine.Random);
             }
         }
     }
@@ -73,7 +72,7 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
 
     public bool SetBack()
     {
-        if (cluster.PickDispensable() is not { } machine || !_snapshots.TryGetValue(machine, out var snapshot))
+        if (cluster.PickDispensable() is not { } machine || !_snapshots.TryGetValue(machine, out Volume? snapshot))
         {
             return false;
         }
@@ -81,9 +80,12 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
         // Nobody can know of a write that only this disk and a crashed leader had, so the others get them all first.
         cluster.Stop(machine);
         cluster.Settle();
-        machine.Volume = snapshot.Volume.Copy(machine.Random);
+        machine.Volume = snapshot.Copy(machine.Random);
         cluster.Stale.Add(machine);
+        stage.Writes.SetBackMachine = machine;
         StartAmongOthers(machine);
+        cluster.Settle();
+        stage.Writes.SetBackMachine = null;
         return true;
     }
 
@@ -110,8 +112,12 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
 
         stage.Writes.SetBack(keys);
         cluster.Start(most);
-        cluster.Settle();
-        stage.Wait(stage.Random.Below(8 * Second));
+        if (stage.OneIn(2))
+        {
+            cluster.Settle();
+            stage.Wait(stage.Random.Below(8 * Second));
+        }
+
         cluster.Start(rest);
         return true;
     }

@@ -151,7 +151,9 @@ internal sealed class HistoryMachine
         if (end is not (null or OperationCanceledException) && !IsDying)
         {
             Log.Print($"exits: {end.Message}");
-            _stage.Require(end is VerdictException or LostLogException, $"{this} fails: {end}");
+            bool isExpected = end is VerdictException or LostLogException
+                || (flags.Introducers.Count > 0 && end.GetType() == typeof(IOException));
+            _stage.Require(isExpected, $"{this} fails: {end}");
         }
 
         Exit(process);

@@ -110,6 +110,7 @@ internal sealed class HistoryRun
     private bool Take(HistoryStep step) => step switch
     {
         HistoryStep.Grow => _routine.Add(),
+        HistoryStep.Introduce => _routine.Introduce(),
         HistoryStep.AddLearner => _routine.Add(isLearner: true),
         HistoryStep.AddArbiter => _routine.Add(isArbiter: true),
         HistoryStep.Promote => _routine.Promote(),

@@ -4,6 +4,9 @@ namespace Keelson.Simulation.Histories;
 public enum HistoryStep
 {
     Grow,
+
+    /// <summary>A new machine knows one member, and has itself added, as masters do.</summary>
+    Introduce,
     AddLearner,
     AddArbiter,
     Promote,

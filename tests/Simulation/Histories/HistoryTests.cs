@@ -13,6 +13,7 @@ public sealed class HistoryTests
 
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.Force, HistoryStep.Grow })]
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.ChangeUrl, HistoryStep.RestartAll })]
+    [TestCase(1, new[] { HistoryStep.Grow, HistoryStep.Grow, HistoryStep.SetDiskBack })]
     [Category("Simulation")]
     public void Run_StepsThatOnceFailed_KeepsAllPromises(int founders, HistoryStep[] steps)
     {

@@ -29,6 +29,12 @@ internal sealed class HistoryWrites
     /// <summary>The generation that the operator regards as the cluster.</summary>
     public ulong Generation { get; private set; }
 
+    /// <summary>
+    /// A machine whose disk was just set back. If it was the only voter then, it takes writes without asking anybody,
+    /// and need only name their loss.
+    /// </summary>
+    public HistoryMachine? SetBackMachine { get; set; }
+
     public int Sent { get; private set; }
 
     public int Acknowledged { get; private set; }
@@ -105,8 +111,10 @@ internal sealed class HistoryWrites
             return;
         }
 
+        bool isExcused = machine == SetBackMachine && member.Engine.Replica.Status.Configuration.Voters.Count() == 1
+            && member.Engine.Replica.Status.Leader == member.Cluster.Identity.Member;
         _stage.Require(
-            revision > floor && keys.TryAdd(revision, key),
+            isExcused || (revision > floor && keys.TryAdd(revision, key)),
             $"two groups take writes in {member.Generation:x}: {key} has revision {revision} after {floor}");
         Acknowledged++;
         machine.Volume.Acknowledged.Add(key);

@@ -52,6 +52,24 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
         return true;
     }
 
+    public bool Introduce()
+    {
+        if (!MayGrow)
+        {
+            return false;
+        }
+
+        HistoryMachine machine = stage.AddMachine();
+        machine.Flags = machine.Flags with { Introducers = [stage.Pick(cluster.Running)!.Url] };
+        cluster.Members.Add(machine);
+        cluster.Start(machine);
+        cluster.Settle();
+
+        // With this flag, a machine that has lost its disk would undo its removal.
+        machine.Flags = machine.Flags with { Introducers = [], InitialClusterState = "existing" };
+        return true;
+    }
+
     public bool Promote()
     {
         if (stage.Pick(cluster.Running.Intersect(cluster.Learners)) is not { } learner)

@@ -81,6 +81,7 @@ internal sealed class StartRulesTests
         MemberReport dismissing = Expecting with { Dismissed = [Id(1)] };
         MemberReport other = Leader with { Committed = new(new EntryId(new LogIndex(5), new Term(3)), []) };
         MemberFacts removed = Used with { Verdict = new StartVerdict(StartCase.Removed, "", null) };
+        MemberReport alone = other with { Members = [Started(2)] };
         yield return Case("intact", StartCase.Intact, Used, Survey.None);
         yield return Case("damaged", StartCase.Damaged, Used with { HasDamage = true }, Survey.None);
         yield return Case("lost log", StartCase.Forgetful, Used with { Loss = "" }, Hears(Leader));
@@ -92,6 +93,11 @@ internal sealed class StartRulesTests
         yield return Case("removed, then silence", StartCase.Removed, removed, Hears());
         yield return Case("told to rejoin", StartCase.Applicant, removed with { WantsRejoin = true }, Hears(Without));
         yield return Case("the leader differs", StartCase.Diverged, Used, Hears(other));
+        MemberReport grown = Of(1) with { Members = [.. Leader.Members, Started(4), Started(5)] };
+        yield return Case("a leader from when it was alone", StartCase.Intact, Used, Hears(alone));
+        yield return Case("a leader from before growth", StartCase.Intact, FactsOf(grown), Hears(other));
+        yield return Case(
+            "set back to when alone", StartCase.Diverged, FactsOf(Of(1) with { Members = [Started(1)] }), Hears(other));
         yield return Case("a follower differs", StartCase.Intact, Used, Hears(other with { Leads = false }));
         yield return Case(
             "forced", StartCase.Forced, Used with { Options = Flags with { ForceNewCluster = true } }, Hears());
