@@ -43,6 +43,9 @@ public sealed record RestoreOptions
 
     internal EngineTuning Tuning { get; init; } = EngineTuning.Default;
 
+    /// <summary>Null for the system's source.</summary>
+    internal IRandom? Random { get; init; }
+
     /// <summary>A server's Settings request, which becomes part of the state.</summary>
     internal ReadOnlyMemory<byte> Settings { get; init; }
 

@@ -48,7 +48,7 @@ public static class MemberRestore
         new FirstMembers(first).WriteTo(settings, MemberRoster.Empty);
         // A member that joins with an empty directory learns the voters from the state alone.
         new ConfigurationSetting(default, Raft.Membership.Configuration.Of(origin.FirstMembers)).WriteTo(settings);
-        return options with { Settings = settings.WrittenMemory, Finish = WriteFiles };
+        return options with { Settings = settings.WrittenMemory, Random = random, Finish = WriteFiles };
 
         void WriteFiles(IDisk disk)
         {

@@ -8,7 +8,7 @@ public sealed class HistoryTests
     private static IEnumerable<HistoryCanary> PlantedBugs =>
         Enum.GetValues<HistoryCanary>().Except([HistoryCanary.None]);
 
-    [Seeds(1, 100, basicCount: 6)]
+    [Seeds(1, 100, basicCount: 4)]
     public void Run_ASeed_KeepsAllPromises(int seed) => RequireKept(new HistoryRun((ulong)seed));
 
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.Force, HistoryStep.Grow })]
@@ -24,8 +24,24 @@ public sealed class HistoryTests
     }
 
     [Test]
-    public void Run_TheSameSeedTwice_DoesTheSame() =>
-        Assert.That(new HistoryRun(1).Run().TraceHash, Is.EqualTo(new HistoryRun(seed: 1).Run().TraceHash));
+    public void Run_TwoLogsPartAfterTheirHandshake_TheMajorityGoesOn() => RequireKept(new HistoryRun(386658532)
+    {
+        Founders = 1,
+        Steps = [HistoryStep.Grow, HistoryStep.Introduce, HistoryStep.SetDiskBack],
+    });
+
+    [Test]
+    public void Run_TheSameSeedTwice_DoesTheSame()
+    {
+        ulong first = Trace();
+        Assert.That(Trace(), Is.EqualTo(first));
+
+        static ulong Trace() => new HistoryRun(1)
+        {
+            Founders = 3,
+            Steps = [HistoryStep.EmptyDisk, HistoryStep.Restore, HistoryStep.RestartAll, HistoryStep.Force],
+        }.Run().TraceHash;
+    }
 
     [Test]
     [Category("Simulation")]

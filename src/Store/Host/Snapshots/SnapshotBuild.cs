@@ -64,7 +64,7 @@ internal sealed class SnapshotBuild : IDisposable
         _load.Finish(state);
         StateInstallation.BeginLog(
             _parts.Disk, state, new HardStateRecord(state.AppliedTerm, default), new StoreOptions().LogSegmentBytes,
-            new SystemRandom().Next());
+            (_options.Random ?? new SystemRandom()).Next());
         _options.Finish(_parts.Disk);
         return new RestoreResult(
             state.Revision,
