@@ -26,6 +26,9 @@ public enum HistoryCanary
     /// <summary>Reports pass off every replacement as a person's removal.</summary>
     DismissesTheReplaced,
 
+    /// <summary>Reports pass off a member that leads alone, from an old disk, as the leader of all.</summary>
+    TrustsALoneLeader,
+
     /// <summary>A member that a person removed asks for a new place unbidden.</summary>
     ReadmitsTheRemoved,
 

@@ -42,11 +42,12 @@ internal sealed class HistoryRun
     public static HistoryRun Plant(ulong seed, HistoryCanary canary, bool isPlanted = true) =>
         new(seed, isPlanted ? canary : HistoryCanary.None)
         {
-            Founders = canary == HistoryCanary.HidesCallers ? 1 : 3,
+            Founders = canary is HistoryCanary.HidesCallers or HistoryCanary.TrustsALoneLeader ? 1 : 3,
             Steps = canary switch
             {
                 HistoryCanary.HidesCallers => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.EmptyDisk],
                 HistoryCanary.ForceKeepsTheGeneration or HistoryCanary.IgnoresRejoin => [HistoryStep.Force],
+                HistoryCanary.TrustsALoneLeader => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.SetDiskBack],
                 HistoryCanary.NeverAsksAgain => [HistoryStep.EmptyMostDisks],
                 HistoryCanary.DismissesTheReplaced or HistoryCanary.ForgetsTheVerdict =>
                     [HistoryStep.StartWithoutVolume],

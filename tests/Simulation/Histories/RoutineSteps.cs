@@ -173,7 +173,7 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
     {
         List<HistoryMachine> former = cluster.Former.FindAll(static machine => machine.IsEnabled);
         List<HistoryMachine> informed = former.FindAll(KnowsAMember);
-        stage.Await(() => informed.Find(static each => !each.Log.Says(OperatedCluster.RejoinCommand)) is { } silent
+        stage.Await(() => informed.Find(OwesACommand) is { } silent
             ? $"the former member {silent} prints no command"
             : null);
         stage.Wait(former.Count * stage.Random.Below(5 * Second));
@@ -187,6 +187,11 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
             cluster.Settle();
         }
     }
+
+    /// <summary>To an old majority, a restore with another cluster ID that omits it is an unrelated cluster.</summary>
+    private bool OwesACommand(HistoryMachine machine) => !machine.Log.Says(OperatedCluster.RejoinCommand)
+        && !(machine.Serving is { } old && cluster.Leader is { } leader
+            && old.Cluster.Identity.Cluster != leader.Cluster.Identity.Cluster);
 
     /// <summary>Nobody calls a former member, so one whose addresses are all outdated can learn nothing.</summary>
     private bool KnowsAMember(HistoryMachine machine)

@@ -141,14 +141,19 @@ internal sealed class SimulatedLinks(HistoryStage stage, HistoryMachine machine,
 
     private PeerResponse Distort(PeerResponse response)
     {
-        if (stage.Canary is not (HistoryCanary.HidesTheBackup or HistoryCanary.DismissesTheReplaced))
+        if (stage.Canary == HistoryCanary.None)
         {
             return response;
         }
 
         MemberReport report = MemberReportCodec.Decode(response);
-        return MemberReportCodec.Encode(stage.Canary == HistoryCanary.HidesTheBackup
-            ? report with { Generation = report.Generation with { Backup = 0 } }
-            : report with { Dismissed = report.Removed });
+        return MemberReportCodec.Encode(stage.Canary switch
+        {
+            HistoryCanary.HidesTheBackup => report with { Generation = report.Generation with { Backup = 0 } },
+            HistoryCanary.DismissesTheReplaced => report with { Dismissed = report.Removed },
+            HistoryCanary.TrustsALoneLeader when report is { Leads: true, Members.Count: 1 }
+                && machine.Serving is { } asking => report with { Members = asking.Cluster.Roster.Members },
+            _ => report,
+        });
     }
 }
