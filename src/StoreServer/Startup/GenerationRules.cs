@@ -19,7 +19,7 @@ internal static class GenerationRules
         MemberReport[] ours = [facts.Own, .. fellows.Select(static reply => reply.Report)];
         MemberReport own = facts.Own with
         {
-            Members = ours.MaxBy(static report => report.Seen)!.Members,
+            Members = [.. ours.MaxBy(static report => report.Seen)!.Members.Select(each => WithOwnName(each, facts))],
             HasLeader = Array.Exists(ours, static report => report.HasLeader),
         };
         PeerReply? real = Array.Find(
@@ -55,6 +55,12 @@ internal static class GenerationRules
             taken > 0 && 2 * taken >= voters.Length ? StartCase.Outnumbered : StartCase.Intact,
             StartAdvice.Outnumbered(facts, working[0]));
     }
+
+    /// <summary>A member may have got entries, and lost its majority before it could publish its name.</summary>
+    private static Member WithOwnName(Member member, MemberFacts facts) =>
+        member.ID == facts.Own.Self.Value && member.Name.Length == 0 && facts.Own.HasEntries
+            ? new Member(member) { Name = facts.Options.Name }
+            : member;
 
     /// <summary>
     /// Whether a cluster was founded by members that had only lost their disks: another cluster has worked with one of

@@ -133,6 +133,9 @@ internal sealed class StartRulesTests
         yield return Case("same backup, joined last time's", StartCase.Cofounder, misled, again);
         yield return Case("restored alone", StartCase.Outnumbered, Restored, Hears(Leader, Of(3)));
         yield return Case("founded, no entries", StartCase.FalseStart, FactsOf(Unused(1, Refounded)), Hears(survivor));
+        yield return Case(
+            "founded, not named yet", StartCase.FalseStart,
+            FactsOf(mistaken with { Members = [Listed(1), Listed(2), Listed(3)] }), Hears(survivor));
         yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
         yield return Case(
             "founded long ago", StartCase.Intact, FactsOf(mistaken with { IsYoung = false }), Hears(survivor));
