@@ -35,7 +35,7 @@ internal static class GenerationRules
             .. strangers.Where(other => other.Report.HasLeader && !strangers.Any(each =>
                 each.Report.SharesGeneration(other.Report) && IsFalseStart(each.Report, own, facts.AdvertisedUrls))),
         ];
-        if (Array.Find(working, other => Supersedes(other, own, facts.AdvertisedUrls)) is { } later)
+        if (Array.Find(working, other => Supersedes(other, own, facts)) is { } later)
         {
             bool isLeftOut =
                 later.Report.Generation.Kind == GenerationKind.Forced && later.Report.Removed.Contains(own.Self);
@@ -85,11 +85,13 @@ internal static class GenerationRules
 
     /// <summary>
     /// Whether a person has restored or forced this cluster on one of its own machines. A copy that was restored
-    /// elsewhere, for a test, ends nothing, even if it calls.
+    /// elsewhere, for a test, ends nothing, even if it calls. A restored master has another cluster ID and lists only
+    /// itself, but it can respond only with a certificate from this cluster's own CA.
     /// </summary>
-    private static bool Supersedes(PeerReply other, MemberReport own, IEnumerable<string> ownUrls) =>
+    private static bool Supersedes(PeerReply other, MemberReport own, MemberFacts facts) =>
         other.Report.Generation.Kind is GenerationKind.Restored or GenerationKind.Forced
         && other.Report.Generation.IsLaterThan(own.Generation)
-        && (other.Report.Cluster == own.Cluster || other.Report.FindAt(ownUrls) is not null)
+        && (other.Report.Cluster == own.Cluster || other.Report.FindAt(facts.AdvertisedUrls) is not null
+            || facts.Options.IsUnattended)
         && own.FindAt([$"{other.Url}"]) is { } former && own.HasRun(former.ID);
 }

@@ -42,7 +42,7 @@ internal sealed class BackupCommandTests
                 address => address.Ip),
             Is.EqualTo([machines.AddressOf(1)]));
 
-        await machines.Start(2, ["join", .. machines.FlagsOf(2)]).WaitForLineAsync("cluster ID mismatch");
+        await machines.Start(2, ["join", .. machines.FlagsOf(2)]).WaitForLineAsync("is stale, because");
         await machines[2].KillAsync();
         await machines.ExpectStatusAsync(3, 0, "1 member;", "controllers   m3 leads");
         await SucceedAsync(machines, 2, "leave", "--force");

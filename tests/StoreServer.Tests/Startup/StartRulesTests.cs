@@ -116,6 +116,9 @@ internal sealed class StartRulesTests
         yield return Case("restored, not working", StartCase.Intact, Used, Hears(restored with { HasLeader = false }));
         yield return Case("restored elsewhere", StartCase.Intact, Used, new() { Replies = [new(Url(9), restored)] });
         yield return Case("unrelated at a peer's address", StartCase.Intact, FactsOf(Of(1)), Hears(stranger));
+        yield return Case(
+            "a restored master", StartCase.Superseded,
+            FactsOf(Of(1)) with { Options = Flags with { IsUnattended = true } }, Hears(stranger));
         yield return Case("restored by a wrong clock", StartCase.Outnumbered, Used, Hears(earlier, earlier));
         yield return Case(
             "the stale one", StartCase.Intact, FactsOf(Of(1) with { Generation = Restore }), Hears(Leader));
