@@ -30,13 +30,19 @@ internal sealed class FolderDirectory(
             return null;
         }
 
-        if (InitialMembers.Of(options).Count > 1 && !DataDirectory.HasMember(options)
+        bool expectsOthers = InitialMembers.Of(options).Count > 1 || options.InitialClusterState == "existing";
+        if (expectsOthers && !DataDirectory.HasMember(options)
             && LogDirectory.IsOrphan(path, options.LogDirectory))
         {
             return "this member has a log, but its data directory is empty";
         }
 
         bool hasPeers = PeersFile.Read(path).Count > 0 || PeersFile.ReadFile(options.PeersCopy).Count > 0;
+        if (hasPeers && LogDirectory.IsMismatched(path, options.LogDirectory))
+        {
+            return "this member's data and its log are from before and after a replacement";
+        }
+
         return hasPeers && LogDirectory.IsLost(path, options.LogDirectory)
             ? "the directory of this member's log is empty"
             : null;

@@ -59,14 +59,23 @@ internal sealed class ReplacementTests
     }
 
     [Test]
-    public async Task Member_WithItsLogOnAnotherDisk_SurvivesTheLossOfEither([Values] bool losesLog)
+    public async Task Member_WithItsLogOnAnotherDisk_SurvivesTheLossAndReturnOfEither([Values] bool losesLog)
     {
         await using DiskCluster cluster = await StartAsync();
         DiskMember sick = cluster[0];
         await sick.RestartAsync(() => sick.Options = sick.Options with { LogDirectory = $"{cluster.Root}/log" });
         ulong id = sick.Id;
 
-        await sick.RestartAsync(() => Directory.Delete(losesLog ? $"{cluster.Root}/log" : sick.Folder, true));
+        string volume = losesLog ? $"{cluster.Root}/log" : sick.Folder;
+        await sick.RestartAsync(() => Directory.Move(volume, $"{cluster.Root}/away"));
+        await ExpectReplacedAsync(cluster, id);
+
+        id = sick.Id;
+        await sick.RestartAsync(() =>
+        {
+            Directory.Delete(volume, recursive: true);
+            Directory.Move($"{cluster.Root}/away", volume);
+        });
 
         await ExpectReplacedAsync(cluster, id);
     }

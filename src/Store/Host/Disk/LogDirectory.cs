@@ -104,11 +104,27 @@ internal static class LogDirectory
         && LogLink.Read(wanted, LogLink.InLog).Other == Full(directory);
 
     /// <summary>
+    /// Whether data and log point to each other, but are from different members: one of the two volumes was missing
+    /// when the member was replaced, and is back.
+    /// </summary>
+    public static bool IsMismatched(string directory, string wanted) =>
+        LogLink.Read(directory, LogLink.InData) is { Id.Length: > 0 } link
+        && (wanted.Length == 0 || Full(wanted) == link.Other)
+        && LogLink.Read(link.Other, LogLink.InLog) is var back && back.Other == Full(directory) && back.Id != link.Id;
+
+    /// <summary>
     /// Sets a separate log aside for a member that begins anew, and drops a link of which one end is gone. A log that
     /// was written for another data directory stays.
     /// </summary>
     public static void Abandon(IOwnedDisk data, string directory, string wanted)
     {
+        if (IsMismatched(directory, wanted))
+        {
+            using IOwnedDisk log = RealDisk.Open(LogLink.Read(directory, LogLink.InData).Other);
+            DamagedFiles.SetAllAside(log);
+            NoteFile.Delete(log, LogLink.InLog);
+        }
+
         if (IsLost(directory, wanted))
         {
             NoteFile.Delete(data, LogLink.InData);
@@ -134,7 +150,9 @@ internal static class LogDirectory
             return wanted;
         }
 
-        return link.Id.Length == 0 || IsLost(directory, wanted) ? null : Follow(Full(directory), link);
+        return link.Id.Length == 0 || IsLost(directory, wanted) || IsMismatched(directory, wanted)
+            ? null
+            : Follow(Full(directory), link);
     }
 
     private static string CopyOut(IOwnedDisk data, string directory, LogLink link, IOwnedDisk target)
