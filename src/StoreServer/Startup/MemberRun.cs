@@ -111,11 +111,11 @@ internal sealed class MemberRun(StoreServerOptions options, MemberPlatform platf
                 End(member, decision);
             }
         }
-        catch (Exception bug)
+        catch (Exception failure)
         {
             // Without its watch, the member would never learn that it must stop.
-            TryEndJoin(bug);
-            member.Running?.Fail(bug);
+            TryEndJoin(failure);
+            member.Running?.Fail(failure);
         }
     }
 

@@ -48,6 +48,15 @@ internal sealed class MemberWatch(
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or DiskException)
         {
+            if (decision.Step == StartStep.Replace)
+            {
+                // Without the verdict, the start that follows at once would resume, again and again.
+                throw new IOException(
+                    $"{decision.Reason}. This member must be replaced, but cannot note that in {path}: "
+                    + $"{exception.Message}. Make room, and start it again",
+                    exception);
+            }
+
             platform.Logger.NoteNotWritten(StartVerdict.FileName, exception.Message);
         }
 

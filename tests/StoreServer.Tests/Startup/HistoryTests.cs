@@ -42,7 +42,13 @@ internal sealed class HistoryTests
         await using DiskCluster cluster = await DiskCluster.StartAsync();
         DiskMember member = cluster[2];
         await member.RestartAsync(() => Directory.Move(member.Folder, $"{cluster.Root}/volume"));
-        await member.RestartAsync(() => Replace(member, $"{cluster.Root}/volume"));
+        // A folder in its place keeps the verdict from being written, as a full disk does.
+        Directory.CreateDirectory($"{cluster.Root}/volume/verdict");
+        IOException? refusal = await Assert.ThrowsAsync<IOException>(
+            () => member.RestartAsync(() => Replace(member, $"{cluster.Root}/volume")));
+        Assert.That(refusal!.Message, Does.Contain("cannot note that"));
+
+        await member.RestartAsync(() => Directory.Delete(member.PathOf("verdict")));
         await cluster.ExpectWholeAsync();
         Assert.That(LostWrites.ListFolders(member.Folder), Is.Empty);
         Assert.That(member.Files("repairs"), Is.Empty, "the disk is not to blame");
