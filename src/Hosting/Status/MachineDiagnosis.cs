@@ -16,7 +16,12 @@ internal static class MachineDiagnosis
     /// <summary>The time in a lease is by another machine's clock.</summary>
     private static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
 
-    public static IReadOnlyList<Finding> Of(MachineFacts facts) =>
+    /// <summary>What a machine that stays out knows of its former cluster would only mislead.</summary>
+    public static IReadOnlyList<Finding> Of(MachineFacts facts) => facts.Verdict is { StaysOut: true }
+        ? [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)]
+        : OfAll(facts);
+
+    private static Finding[] OfAll(MachineFacts facts) =>
     [
         .. OfMachine(facts),
         .. StoreDiagnosis.OfVerdict(facts),

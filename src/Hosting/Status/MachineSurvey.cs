@@ -9,8 +9,6 @@ using Keelson.Hosting.Nodes;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
-using Keelson.StoreServer.Repairs;
-using Keelson.StoreServer.Startup;
 
 namespace Keelson.Hosting.Status;
 
@@ -45,10 +43,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Certificates = CertificateSurvey.Read(directory, machine, cluster),
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
-            Verdict = StartVerdict.Find(Path.Combine(directory, "store")) is { } verdict
-                ? (verdict.Reason, new StartDecision(verdict.Case).Step == StartStep.Stop)
-                : null,
-            Disk = DiskNotes.Read(Path.Combine(directory, "store"), time.GetUtcNow()),
+            Verdict = StoreNotes.FindVerdict(directory),
+            Disk = StoreNotes.ReadDisk(directory, time.GetUtcNow()),
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),

@@ -59,7 +59,9 @@ internal static class DirectoryFacts
 
         if (facts.Origin is null)
         {
-            return $"this member's file \"{IdentityFile.FileName}\" is missing or damaged";
+            return facts.Content.HasFiles
+                ? $"this member's file \"{IdentityFile.FileName}\" is missing or damaged"
+                : $"this member has had peers, but {facts.Path} has no data";
         }
 
         // The entry 1 of a restored state is in no log.

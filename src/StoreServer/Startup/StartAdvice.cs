@@ -99,8 +99,9 @@ internal static class StartAdvice
         $"the others have no leader. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
 
     public static string NobodyResponds(MemberFacts facts, Survey survey) =>
-        $"no member of its cluster responds ({string.Join("; ", survey.Failures)}). Name a running one in "
-        + $"{facts.Options.Names.Members}. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
+        $"no member of its cluster responds ({string.Join("; ", survey.Failures)}). "
+        + (facts.Options.IsUnattended ? "" : $"Name a running one in {facts.Options.Names.Members}. ")
+        + $"If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
 
     public static string CannotJoin(MemberFacts facts, Survey survey)
     {

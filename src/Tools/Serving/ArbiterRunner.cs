@@ -47,9 +47,7 @@ internal static class ArbiterRunner
         await host.StopAsync(signal.IsCompleted ? await signal : StoreNode.RemovedReason);
         if (store.Removed.IsCompleted)
         {
-            await Console.Error.WriteLineAsync(
-                "this arbiter has left its cluster; "
-                + $"`keelson leave --force --data-dir {options.DataDirectory}` removes its data");
+            await Console.Error.WriteLineAsync(Departure.Explain("arbiter", options.DataDirectory));
         }
 
         return ExitCode.Success;

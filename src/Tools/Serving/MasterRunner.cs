@@ -68,7 +68,6 @@ internal static class MasterRunner
         return ExitCode.Success;
     }
 
-    private static Task ReportLeftAsync(ControlPlaneOptions options) => Console.Error.WriteLineAsync(
-        "this master has left its cluster; "
-        + $"`keelson leave --force --data-dir {options.DataDirectory}` removes its keys");
+    private static Task ReportLeftAsync(ControlPlaneOptions options) =>
+        Console.Error.WriteLineAsync(Departure.Explain("master", options.DataDirectory));
 }

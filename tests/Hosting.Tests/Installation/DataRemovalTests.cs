@@ -26,6 +26,7 @@ internal sealed class DataRemovalTests : HostFixture
     public async Task DataDirectory_IsDeletedWhole()
     {
         await UseAsync();
+        Array.ForEach(["store/verdict", "store/committed", "store/rejoin"], name => Write(name));
         Array.ForEach(Inputs, name => File.Delete(Path.Combine(Data, name)));
         Assert.That(new DataRemoval(Data).Run(), Is.Empty);
         Assert.That(Data, Does.Not.Exist);

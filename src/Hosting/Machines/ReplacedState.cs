@@ -1,9 +1,8 @@
 using System.Globalization;
-using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
 
-namespace Keelson.Hosting.Backups;
+namespace Keelson.Hosting.Machines;
 
 /// <summary>
 /// The store, keys and membership that a data directory had before a restore. They are set aside, not deleted: they may
