@@ -131,6 +131,7 @@ public sealed partial class DocumentTests
     [TestCase("make fuzz SECONDS=5 TARGET=dns  # a comment", true)]
     [TestCase("make fuzz KIND=cluster", false)]
     [TestCase("make fuz", false)]
+    [TestCase("make chaos STEPS=\"found:3 force:1\"", true)]
     [TestCase("make bench CASE=sets NODES=5", true)]
     [TestCase("make bench CASE=set", false)]
     public void MakeCommand_Sample_IsJudged(string line, bool exists) =>
@@ -201,6 +202,8 @@ public sealed partial class DocumentTests
 
     private static bool IsInMakefile(string line)
     {
+        // The words of a quoted value are no variables.
+        line = string.Concat(line.Split('"').Where(static (_, position) => position % 2 == 0));
         string[] words = line.Split('#')[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         string? rule = Repository.ReadText("Makefile").Split("\n\n")
             .FirstOrDefault(each => each.StartsWith($"{words[1]}:", StringComparison.Ordinal));

@@ -8,6 +8,9 @@ internal sealed partial class HistoryRun
     /// <summary>About when an empty member has asked to be replaced, and does not have the data yet.</summary>
     private static readonly TimeSpan BriefStart = TimeSpan.FromSeconds(1.2);
 
+    /// <summary>The machines whose image is from a time when they were the only voter.</summary>
+    private readonly HashSet<Machine> _imagedAlone = [];
+
     /// <summary>The backup has the writes before this time; null while there is none.</summary>
     private TimeSpan? _backedUp;
 
@@ -16,8 +19,14 @@ internal sealed partial class HistoryRun
     private static string ImageOf(Machine machine) => $"{machine.Data}.image";
 
     /// <summary>Like a snapshot of the volume under a running member.</summary>
-    private static async Task TakeImageAsync(Machine machine)
+    private async Task TakeImageAsync(Machine machine)
     {
+        _imagedAlone.Remove(machine);
+        if (Voters.SequenceEqual([machine]))
+        {
+            _imagedAlone.Add(machine);
+        }
+
         if (Directory.Exists(ImageOf(machine)))
         {
             Directory.Delete(ImageOf(machine), recursive: true);
@@ -109,6 +118,13 @@ internal sealed partial class HistoryRun
         PutImageBack(machine);
         // Then all the others have every write, so this step gives up none.
         await _check.AwaitWritesAsync(Voters.Where(voter => voter != machine));
+        if (_imagedAlone.Contains(machine))
+        {
+            // Nothing tells that member that it is no longer alone, until the others call. It must keep what it takes.
+            Guid volume = machine.Volume;
+            site.Ledger.GiveUp(write => write.Volume == volume, reusesRevisions: true);
+        }
+
         machine.Start();
     }
 

@@ -162,7 +162,10 @@ internal sealed partial class HistoryRun(Site site)
         foreach (Machine machine in Members)
         {
             machine.InitialState = step.Has(Variants.Existing) ? "existing" : "new";
-            machine.InitialCluster = step.Has(Variants.Current) ? ListOf(Members) : machine.InitialCluster;
+            if (step.Has(Variants.Current))
+            {
+                machine.InitialCluster = ListOf(Members);
+            }
         }
 
         TargetOf(step).Kill();
