@@ -270,8 +270,8 @@ public sealed record StoreServerOptions
     internal bool ExpectsMembers => InitialCluster.Contains(',') || !ListenPeerUrls.SequenceEqual(Local(2380));
 
     /// <summary>
-    /// Whether flags that name only this member may be those of a cluster's first member, to which others were added.
-    /// A master knows its peers from <see cref="PeersCopy"/> instead.
+    /// Whether flags that name only this member may be those of a cluster's first member, to which others were added. A
+    /// master knows its peers from <see cref="PeersCopy"/> instead.
     /// </summary>
     internal bool MayHaveGrown => ExpectsMembers && !IsInMemory && !IsUnattended
         && ListenPeerUrls.Any(static url => url.Port != 0) && !InitialAdvertisePeerUrls.SequenceEqual(Local(2380));

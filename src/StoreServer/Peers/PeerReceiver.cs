@@ -51,9 +51,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     /// <summary>Closes the connection; pending reads and writes fail.</summary>
     public void Abort() => stream.Dispose();
 
-    /// <summary>
-    /// Reads the hello and returns the response to it. <see cref="ReplyAsync"/> must follow.
-    /// </summary>
+    /// <summary>Reads the hello and returns the response to it. <see cref="ReplyAsync"/> must follow.</summary>
     public async Task<HelloResponse> ReadHelloAsync(CancellationToken cancellationToken)
     {
         PeerFrame frame = await _reader.ReadAsync(cancellationToken)

@@ -90,8 +90,8 @@ internal sealed class LowDiskMonitor(ServedStore store, TimeProvider time, ILogg
             return;
         }
 
-        // A transfer to a member that is down or behind would block proposals for an election timeout. An arbiter
-        // would hand the lead back.
+        // A transfer to a member that is down or behind would block proposals for an election timeout. An arbiter would
+        // hand the lead back.
         LogIndex committed = store.Replica.Committed;
         await Task.Delay(RetryDelays.UntilReady, time);
         Replication.LeaderView? leader = await store.Replica.Changes.GetLeaderViewAsync();

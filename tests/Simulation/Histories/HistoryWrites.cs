@@ -111,7 +111,7 @@ internal sealed class HistoryWrites
             return;
         }
 
-        bool isExcused = machine == SetBackMachine && member.Engine.Replica.Status.Configuration.Voters.Count() == 1
+        bool isExcused = machine == SetBackMachine && member.Engine.Replica.Status.Configuration.Voters.Count == 1
             && member.Engine.Replica.Status.Leader == member.Cluster.Identity.Member;
         _stage.Require(
             isExcused || (revision > floor && keys.TryAdd(revision, key)),

@@ -7,7 +7,6 @@ using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Repairs;
-using Keelson.StoreServer.Startup;
 
 namespace Keelson.Simulation.Histories;
 
