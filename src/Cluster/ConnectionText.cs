@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Keelson.Base.Input;
 using Keelson.Remote;
 using Keelson.StoreServer.Membership;
 
@@ -9,8 +10,6 @@ namespace Keelson.Cluster;
 internal sealed class ConnectionText
 {
     private const string Forever = "forever";
-
-    private static readonly string[] TimeFormats = [@"h\:mm\:ss", @"d\.hh\:mm\:ss"];
 
     private readonly DbConnectionStringBuilder _values;
     private readonly List<string> _known = [];
@@ -25,12 +24,12 @@ internal sealed class ConnectionText
         }
         else
         {
-            Directory = Take("Directory") ?? throw new ArgumentException(
+            Directory = TakePath("Directory") ?? throw new ArgumentException(
                 "expected a connection string with Directory=./data or Endpoints=http://host:2379, found neither");
             HistoryRetention = Take("HistoryRetention") switch
             {
                 null => TimeSpan.FromHours(1),
-                Forever => null,
+                var word when word.Equals(Forever, StringComparison.OrdinalIgnoreCase) => null,
                 var time => ParseTime("HistoryRetention", time),
             };
             Cluster = Take("Replicas") is { } count ? ReadCluster(ParseNumber("Replicas", count)) : null;
@@ -68,11 +67,8 @@ internal sealed class ConnectionText
             ? number
             : throw new ArgumentException($"{name}: expected a number, found \"{text}\"");
 
-    /// <summary>.NET's own formats take both 30 and 30:00:00 for days.</summary>
-    private static TimeSpan ParseTime(string name, string text) =>
-        TimeSpan.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, out TimeSpan time)
-            ? time
-            : throw new ArgumentException($"{name}: expected a duration such as 00:00:30 or 1.00:00:00, found {text}");
+    private static TimeSpan ParseTime(string name, string text) => DurationText.Parse(text)
+        ?? throw new ArgumentException($"{name}: expected {DurationText.Expected}, found \"{text}\"");
 
     private static Uri ParseAddress(string name, string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https"
@@ -87,9 +83,9 @@ internal sealed class ConnectionText
             Endpoints = [.. endpoints.Select(static each => ParseAddress("Endpoints", each))],
             User = Take("User"),
             Password = Take("Password"),
-            Authority = Take("Authority"),
-            Certificate = Take("Certificate"),
-            Key = Take("Key"),
+            Authority = TakePath("Authority"),
+            Certificate = TakePath("Certificate"),
+            Key = TakePath("Key"),
         };
         return Take("Timeout") is { } timeout ? options with { Timeout = ParseTime("Timeout", timeout) } : options;
     }
@@ -104,13 +100,19 @@ internal sealed class ConnectionText
         },
         Listen = Take("Listen") is { } listen ? ParseAddress("Listen", listen) : null,
         Clients = Take("Clients") is { } clients ? ParseAddress("Clients", clients) : null,
-        Certificates = (Take("Certificate"), Take("Key"), Take("Authority")) switch
+        Certificates = (TakePath("Certificate"), TakePath("Key"), TakePath("Authority")) switch
         {
             (null, null, null) => null,
             ({ } certificate, { } key, { } authority) => new ClusterCertificates(certificate, key, authority),
             _ => throw new ArgumentException("expected Certificate, Key and Authority together, found some of them"),
         },
     };
+
+    private string? TakePath(string name)
+    {
+        string? path = Take(name);
+        return PathText.FindUnexpanded(name, path ?? "") is { } error ? throw new ArgumentException(error) : path;
+    }
 
     private string? Take(string name)
     {

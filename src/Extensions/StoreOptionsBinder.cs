@@ -1,3 +1,4 @@
+using Keelson.Base.Input;
 using Keelson.Store;
 using Microsoft.Extensions.Configuration;
 
@@ -14,24 +15,24 @@ internal static class StoreOptionsBinder
 
     private static readonly Dictionary<string, Action<KeelsonStoreOptions, string>> Setters = new()
     {
-        [nameof(KeelsonStoreOptions.Directory)] = static (options, text) => options.Directory = text,
+        [nameof(KeelsonStoreOptions.Directory)] = static (options, text) => options.Directory = PathOf(text),
         [nameof(KeelsonStoreOptions.InMemory)] = static (options, text) => options.InMemory = bool.Parse(text),
         [nameof(KeelsonStoreOptions.HistoryRetention)] = static (options, text) =>
             options.HistoryRetention = TimeOrNull(text),
         [Inner + nameof(StoreOptions.RequestBytesMax)] = static (options, text) =>
-            options.Store = options.Store with { RequestBytesMax = Int(text) },
+            options.Store = options.Store with { RequestBytesMax = checked((int)Size(text)) },
         [Inner + nameof(StoreOptions.TransactionOperationsMax)] = static (options, text) =>
             options.Store = options.Store with { TransactionOperationsMax = Int(text) },
         [Inner + nameof(StoreOptions.WaitingBytesMax)] = static (options, text) =>
-            options.Store = options.Store with { WaitingBytesMax = Long(text) },
+            options.Store = options.Store with { WaitingBytesMax = Size(text) },
         [Inner + nameof(StoreOptions.TreeCacheBytesMax)] = static (options, text) =>
-            options.Store = options.Store with { TreeCacheBytesMax = Long(text) },
+            options.Store = options.Store with { TreeCacheBytesMax = Size(text) },
         [Inner + nameof(StoreOptions.ValueCacheBytesMax)] = static (options, text) =>
-            options.Store = options.Store with { ValueCacheBytesMax = Long(text) },
+            options.Store = options.Store with { ValueCacheBytesMax = Size(text) },
         [Inner + nameof(StoreOptions.TailBytesMax)] = static (options, text) =>
-            options.Store = options.Store with { TailBytesMax = Long(text) },
+            options.Store = options.Store with { TailBytesMax = Size(text) },
         [Inner + nameof(StoreOptions.LogSegmentBytes)] = static (options, text) =>
-            options.Store = options.Store with { LogSegmentBytes = Int(text) },
+            options.Store = options.Store with { LogSegmentBytes = checked((int)Size(text)) },
         [Inner + nameof(StoreOptions.HistoryFilesMax)] = static (options, text) =>
             options.Store = options.Store with { HistoryFilesMax = Int(text) },
         [Inner + nameof(StoreOptions.LeaseTtlSecondsMin)] = static (options, text) =>
@@ -43,9 +44,9 @@ internal static class StoreOptionsBinder
         [Inner + nameof(StoreOptions.WatchProgressInterval)] = static (options, text) =>
             options.Store = options.Store with { WatchProgressInterval = Time(text) },
         [Backup + nameof(ContinuousBackupOptions.Directory)] = static (options, text) =>
-            SetBackup(options, backup => backup with { Directory = text, Target = null }),
+            SetBackup(options, backup => backup with { Directory = PathOf(text), Target = null }),
         [Backup + nameof(ContinuousBackupOptions.KeyFile)] = static (options, text) =>
-            SetBackup(options, backup => backup with { KeyFile = text }),
+            SetBackup(options, backup => backup with { KeyFile = PathOf(text) }),
         [Backup + nameof(ContinuousBackupOptions.Retention)] = static (options, text) =>
             SetBackup(options, backup => backup with { Retention = Time(text) }),
     };
@@ -85,7 +86,18 @@ internal static class StoreOptionsBinder
 
     private static long Long(string text) => long.Parse(text, CultureInfo.InvariantCulture);
 
-    private static TimeSpan Time(string text) => TimeSpan.Parse(text, CultureInfo.InvariantCulture);
+    private static long Size(string text) =>
+        SizeText.Parse(text) ?? throw new FormatException($"expected {SizeText.Expected}");
 
-    private static TimeSpan? TimeOrNull(string text) => text.Length == 0 ? null : Time(text);
+    private static string PathOf(string text) =>
+        PathText.FindUnexpanded("it", text) is { } error ? throw new FormatException(error) : text;
+
+    /// <summary>The other forms of .NET mean what they do in the rest of a program's configuration.</summary>
+    private static TimeSpan Time(string text) => DurationText.Parse(text)
+        ?? (TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time)
+            ? time
+            : throw new FormatException($"expected {DurationText.Expected}"));
+
+    private static TimeSpan? TimeOrNull(string text) =>
+        text.Length == 0 || text.Equals("forever", StringComparison.OrdinalIgnoreCase) ? null : Time(text);
 }

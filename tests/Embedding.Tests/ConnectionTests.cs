@@ -25,7 +25,7 @@ public sealed class ConnectionTests : IDisposable
         await using KeelsonConnection replicated = await KeelsonConnection.OpenAsync(
             $"Directory={_directory};Replicas=1;Ordinal=0;Clients={clients};"
             + $"Address=http://127.0.0.1{{n}}:{LoopbackPort.FindFree()}");
-        await using KeelsonConnection remote = await KeelsonConnection.OpenAsync($"Endpoints={clients}");
+        await using KeelsonConnection remote = await KeelsonConnection.OpenAsync($"Endpoints={clients};Timeout=1min");
 
         Assert.That(replicated.Cluster!.Members, Has.Count.EqualTo(1));
         Assert.That($"{(await remote.Store.GetAsync("greeting"))?.Value}", Is.EqualTo("hello"));
@@ -37,6 +37,8 @@ public sealed class ConnectionTests : IDisposable
     }
 
     [TestCase(null, "with Directory=./data or Endpoints=")]
+    [TestCase("Directory=~/d", "~ is not expanded")]
+    [TestCase("Endpoints=https://a.invalid;Authority=%APPDATA%/ca.crt", "%APPDATA% is not expanded")]
     [TestCase("Directory=d;Replica=3", "found replica")]
     [TestCase("Directory=d;HistoryRetention=60", "a duration such as")]
     [TestCase("Directory=d;Replicas=3;Address=http://web.invalid:2380", "such as http://web-{n}")]
