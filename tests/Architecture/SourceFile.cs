@@ -43,6 +43,7 @@ internal sealed class SourceFile
             || Path.StartsWith("src/Objects/", StringComparison.Ordinal)
             || Path.StartsWith("src/Raft/", StringComparison.Ordinal)
             || Path.StartsWith("src/Store/", StringComparison.Ordinal))
+        && !Path.StartsWith("src/Base/Net/", StringComparison.Ordinal)
         && !Path.StartsWith("src/Base/Tasks/", StringComparison.Ordinal)
         && !Path.StartsWith("src/Store/Host/", StringComparison.Ordinal)
         && !IsEmbeddingApi;

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Text;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Transport;
@@ -32,21 +33,18 @@ internal static class Dialer
         SslClientAuthenticationOptions tls,
         TimeSpan? connectTimeout = null,
         Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect = null) =>
-        new()
+        new SocketsHttpHandler
         {
             SslOptions = tls,
-            UseProxy = false,
             // Cookies must not leak between users, and a node must not redirect this server's credentials elsewhere.
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
             ConnectTimeout = connectTimeout ?? ConnectTimeout,
             PooledConnectionLifetime = ConnectionLifetime,
-            ConnectCallback = connect
-                ?? (static (context, cancellation) => TransportDefaults.DialAsync(context, KeepAlive, cancellation)),
             MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             // Latin-1 keeps every byte, whatever encoding the server meant.
             ResponseHeaderEncodingSelector = static (_, _) => Encoding.Latin1,
-        };
+        }.DialWith(connect ?? (static (context, stop) => TransportDefaults.DialAsync(context, KeepAlive, stop)));
 }

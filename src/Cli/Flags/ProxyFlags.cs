@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Proxies;
 using Keelson.Tools.Migration;
@@ -90,9 +91,10 @@ internal sealed class ProxyFlags
 
         try
         {
-            IPAddress address = host.Length == 0 ? IPAddress.Any
-                : IPText.TryParse(host, out IPAddress? given) ? given
-                : Dns.GetHostAddresses(host).MinBy(static each => each.AddressFamily)!;
+            IPAddress address = host.Length == 0
+                ? IPAddress.Any
+                : HostAddresses.ResolveAsync(host, CancellationToken.None).GetAwaiter().GetResult()
+                    .MinBy(static each => each.AddressFamily)!;
             return new IPEndPoint(address, port);
         }
         catch (SocketException exception)

@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Text;
+using Keelson.Base.Net;
 
 namespace Keelson.Client.Connections;
 
@@ -53,12 +54,11 @@ internal static class ServerConnector
 
     private static SocketsHttpHandler CreatePool(ServerAccess access, TlsIdentity tls, TimeSpan keepAlive)
     {
-        var handler = new SocketsHttpHandler
+        SocketsHttpHandler handler = new SocketsHttpHandler
         {
             SslOptions = tls.CreateOptions(),
             // Each watch takes a stream, and servers allow about a hundred on a connection.
             EnableMultipleHttp2Connections = true,
-            ConnectCallback = (context, cancellation) => TransportDefaults.DialAsync(context, keepAlive, cancellation),
             ConnectTimeout = keepAlive,
             KeepAlivePingDelay = keepAlive,
             KeepAlivePingTimeout = keepAlive / 2,
@@ -69,7 +69,7 @@ internal static class ServerConnector
             UseCookies = false,
             MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
             AutomaticDecompression = access.IsWebhook ? DecompressionMethods.GZip : default,
-        };
+        }.DialWith((context, cancellation) => TransportDefaults.DialAsync(context, keepAlive, cancellation));
         if (access.SkipsVerification)
         {
             handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
@@ -83,7 +83,6 @@ internal static class ServerConnector
                         + (errors == SslPolicyErrors.None ? "it relies on the common name, use SANs" : errors));
         }
 
-        ProxyChoice.Apply(access, handler);
-        return handler;
+        return handler.Through(ProxyChoice.Of(access));
     }
 }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Net;
 
 namespace Keelson.Client.Connections;
 
@@ -21,7 +22,7 @@ internal static class TransportDefaults
         SocketsHttpConnectionContext context, TimeSpan keepAlive, CancellationToken cancellation)
     {
         const int Probes = 3;
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket = await TcpDialer.ConnectAsync(context.DnsEndPoint, cancellation);
         try
         {
             int seconds = (int)keepAlive.TotalSeconds;
@@ -30,7 +31,6 @@ internal static class TransportDefaults
             socket.SetSocketOption(
                 SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, Math.Max(1, seconds / 2 / Probes));
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
-            await socket.ConnectAsync(context.DnsEndPoint, cancellation);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 
 namespace Keelson.Client.Failover;
@@ -14,7 +15,7 @@ internal sealed class ServerCandidates(ServerAccess access, ApiServers servers)
     /// <summary>There is only one server, given by IP address, so DNS cannot add others.</summary>
     public bool IsSingle => Listed.Take(2).ToList() is [{ Server.HostNameType: not UriHostNameType.Dns }];
 
-    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = Dns.GetHostAddressesAsync;
+    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = HostAddresses.ResolveAsync;
 
     /// <summary>
     /// Learned addresses need verified TLS: an old one may belong to anyone by now, and only its certificate shows that

@@ -1,8 +1,7 @@
-using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.Base.Net;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Etcd.Client;
@@ -50,23 +49,28 @@ internal sealed class EtcdEndpoint : IDisposable
     }
 
     private GrpcChannel CreateChannel(Uri address, int? receivedBytesMax) => GrpcChannel.ForAddress(
-        address.Scheme switch
-        {
-            "unix" => new Uri("http://localhost"),
-            "unixs" => new Uri("https://localhost"),
-            _ => address,
-        },
+        StoreDialer.ToHttp(address),
         new GrpcChannelOptions { HttpHandler = _reachability, MaxReceiveMessageSize = receivedBytesMax });
 
     private static SocketsHttpHandler CreateTransport(Uri address, EtcdChannelOptions options)
     {
         var failure = new RecentDialFailure();
+        var dialer = new StoreDialer(address);
+        async ValueTask<Stream> ConnectAsync(CancellationToken cancellation)
+        {
+            Stream stream = await dialer.OpenAsync(cancellation);
+            return options.TlsPerConnection is { } tls && StoreDialer.IsTls(address)
+                ? await SecureAsync(stream, tls(), StoreDialer.ToHttp(address).IdnHost, cancellation)
+                : stream;
+        }
+
+        // With a custom callback, the gRPC library lets this handler connect, and each call reports whether it
+        // reached the server. Otherwise the library connects in advance, and fails calls until it tries again.
         return new SocketsHttpHandler
         {
             SslOptions = options.Tls ?? ClientTls.CreateDefault(),
             AllowAutoRedirect = false,
             UseCookies = false,
-            UseProxy = false,
             ActivityHeadersPropagator = null,
             ConnectTimeout = options.ConnectTimeout,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
@@ -74,34 +78,8 @@ internal sealed class EtcdEndpoint : IDisposable
             KeepAlivePingTimeout = options.KeepAliveTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             InitialHttp2StreamWindowSize = 1024 * 1024,
-            // With a custom callback, the gRPC library lets this handler connect, and each call reports whether it
-            // reached the server. Otherwise the library connects in advance, and fails calls until it tries again.
-            ConnectCallback = (context, cancellation) =>
-                failure.DialAsync(() => ConnectAsync(address, context, options, cancellation)),
-        };
+        }.DialWith((_, cancellation) => failure.DialAsync(() => ConnectAsync(cancellation)));
     }
-
-    private static async ValueTask<Stream> ConnectAsync(
-        Uri address,
-        SocketsHttpConnectionContext context,
-        EtcdChannelOptions options,
-        CancellationToken cancellationToken)
-    {
-        Stream stream = await (address.Scheme is "unix" or "unixs"
-            ? UnixDialer.ConnectAsync(Uri.UnescapeDataString(address.AbsolutePath), cancellationToken)
-            : ConnectAsync(Reachable(context.DnsEndPoint), cancellationToken));
-        return options.TlsPerConnection is { } tls && address.Scheme is ("https" or "unixs")
-            ? await SecureAsync(stream, tls(), context.DnsEndPoint.Host, cancellationToken)
-            : stream;
-    }
-
-    /// <summary>Go dials this machine for an unspecified address, and .NET refuses it.</summary>
-    private static EndPoint Reachable(DnsEndPoint target) => target.Host switch
-    {
-        "0.0.0.0" => new IPEndPoint(IPAddress.Loopback, target.Port),
-        "::" or "[::]" => new IPEndPoint(IPAddress.IPv6Loopback, target.Port),
-        _ => target,
-    };
 
     /// <summary>The handler uses a TLS stream as it is, and encrypts other streams itself.</summary>
     private static async ValueTask<Stream> SecureAsync(
@@ -118,21 +96,6 @@ internal sealed class EtcdEndpoint : IDisposable
         catch
         {
             await secured.DisposeAsync();
-            throw;
-        }
-    }
-
-    private static async ValueTask<Stream> ConnectAsync(EndPoint target, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(target, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
             throw;
         }
     }

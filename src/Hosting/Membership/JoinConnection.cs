@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Connections;
@@ -86,14 +88,12 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 
     private static SocketsHttpHandler HandlerOf(string? ca, Action<IPAddress>? connected)
     {
-        var handler = new SocketsHttpHandler
+        SocketsHttpHandler handler = new SocketsHttpHandler
         {
             SslOptions = new TlsIdentity(ca ?? "", Certificate: "", Key: "").CreateOptions(),
-            UseProxy = false,
             AllowAutoRedirect = false,
             ConnectTimeout = ConnectTimeout,
-            ConnectCallback = (context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation),
-        };
+        }.DialWith((context, cancellation) => DialAsync(context.DnsEndPoint, connected, cancellation));
         if (ca is null)
         {
             ClientTls.AcceptAny(handler.SslOptions);
@@ -105,19 +105,12 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     private static async ValueTask<Stream> DialAsync(
         DnsEndPoint server, Action<IPAddress>? connected, CancellationToken cancellation)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(server, cancellation);
-            IPAddress own = ((IPEndPoint)socket.LocalEndPoint!).Address;
-            connected?.Invoke(own.IsIPv4MappedToIPv6 ? own.MapToIPv4() : own);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
+        Stream stream = await new ProxyFallback(server).OpenAsync(cancellation);
+        // A tunnel through a proxy does not show which address leads to the master.
+        connected?.Invoke(stream is NetworkStream { Socket.LocalEndPoint: IPEndPoint own }
+            ? own.Address
+            : IPText.Parse(AddressChoice.FindDefault()));
+        return stream;
     }
 
     private sealed class Bearer(string? token, HttpMessageHandler inner) : DelegatingHandler(inner)

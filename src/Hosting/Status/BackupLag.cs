@@ -1,7 +1,7 @@
 using System.Globalization;
+using Keelson.Base.Net;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
-using Keelson.Rpc;
 using Keelson.StoreServer;
 
 namespace Keelson.Hosting.Status;
@@ -19,11 +19,8 @@ internal sealed record BackupLag(string Place, double Seconds)
             return null;
         }
 
-        using var handler = new SocketsHttpHandler
-        {
-            UseProxy = false,
-            ConnectCallback = (_, stop) => UnixDialer.ConnectAsync(StoreMembers.SocketIn(directory), stop),
-        };
+        using SocketsHttpHandler handler = new SocketsHttpHandler()
+            .DialWith((_, stop) => UnixDialer.ConnectAsync(StoreMembers.SocketIn(directory), stop));
         using var client = new HttpClient(handler) { Timeout = timeout };
         try
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Keelson.Base.Net;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Machines;
@@ -82,6 +83,6 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
         SslClientAuthenticationOptions tls =
             ClientTls.Read(Path.Combine(directory, ClusterInfo.ServingCAFile), certificate, key);
         tls.TargetHost = ClusterInfo.ServerName;
-        return new SocketsHttpHandler { SslOptions = tls, UseProxy = false, AllowAutoRedirect = false };
+        return new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst();
     }
 }

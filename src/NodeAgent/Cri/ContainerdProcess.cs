@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Keelson.Base.Net;
 using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Cri;
@@ -65,7 +66,7 @@ internal sealed class ContainerdProcess(string socketPath, TimeProvider time)
     /// <returns>The folder of containerd's process in /proc.</returns>
     private async Task<string> FindAsync(CancellationToken cancellation)
     {
-        await using var stream = (NetworkStream)await Rpc.UnixDialer.ConnectAsync(socketPath, cancellation);
+        await using var stream = (NetworkStream)await UnixDialer.ConnectAsync(socketPath, cancellation);
         int[] peer = new int[3];
         stream.Socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(peer.AsSpan()));
         (int id, int user) = (peer[0], peer[1]);

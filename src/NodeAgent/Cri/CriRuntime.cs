@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.Base.Net;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Cri.Messages;
 using Keelson.NodeAgent.Network.Cni;
@@ -29,12 +30,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         _process = new ContainerdProcess(socketPath, time);
         _channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler
-            {
-                ConnectCallback = (_, cancellation) => Rpc.UnixDialer.ConnectAsync(socketPath, cancellation),
-                EnableMultipleHttp2Connections = true,
-                UseProxy = false,
-            },
+            HttpHandler = new SocketsHttpHandler { EnableMultipleHttp2Connections = true }
+                .DialWith((_, cancellation) => UnixDialer.ConnectAsync(socketPath, cancellation)),
             DisposeHttpClient = true,
             MaxReceiveMessageSize = 16 << 20,
         });

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.Base.Net;
 using Keelson.NodeAgent.Files;
 
 namespace Keelson.NodeAgent.Csi;
@@ -64,7 +65,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
 
     private GrpcChannel CreateChannel() => GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
     {
-        HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
+        HttpHandler = new SocketsHttpHandler().DialWith(ConnectAsync),
         DisposeHttpClient = true,
     });
 
@@ -79,7 +80,7 @@ internal sealed class PluginSocket(string path, TimeSpan timeout, TimeProvider t
 
         try
         {
-            return await Rpc.UnixDialer.ConnectAsync(NativeFiles.PathOf(file), path, cancellation);
+            return await UnixDialer.ConnectAsync(NativeFiles.PathOf(file), path, cancellation);
         }
         finally
         {

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Keelson.Base.Net;
 using Keelson.Rpc.Health;
 
 namespace Keelson.NodeAgent.Probes;
@@ -20,7 +21,7 @@ internal static class GrpcHealth
     {
         string address = ProbeErrors.AddressOf(target.Address, grpc.Port);
         // A proxy in the agent's environment is not the way to a pod.
-        using var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false };
+        using SocketsHttpHandler handler = new SocketsHttpHandler { AllowAutoRedirect = false }.DialDirectly();
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{address}", new() { HttpHandler = handler });
         try
         {

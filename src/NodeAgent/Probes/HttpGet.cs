@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 using Keelson.NodeAgent.Values;
 using Keelson.Rpc.Certificates;
@@ -22,7 +23,6 @@ internal sealed class HttpGet : IDisposable
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
-        UseProxy = false,
         UseCookies = false,
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         ActivityHeadersPropagator = null,
@@ -35,7 +35,7 @@ internal sealed class HttpGet : IDisposable
             CertificateChainPolicy = new CertificateTrust([]).CreatePolicy(),
             RemoteCertificateValidationCallback = static (_, _, _, _) => true,
         },
-    });
+    }.DialDirectly());
 
     public async Task<ProbeAnswer> ProbeAsync(ProbeTarget target, HTTPGetAction get, CancellationToken cancellation)
     {

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Runtime;
@@ -113,10 +115,9 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
         }
 
         string host = HostName.Of(tcp.Host.Length > 0 ? tcp.Host : target.Address).Text;
-        using var client = new TcpClient();
         try
         {
-            await client.ConnectAsync(host, port, cancellation);
+            await using Stream accepted = await TcpDialer.OpenAsync(new DnsEndPoint(host, port), cancellation);
             return new ProbeAnswer(true);
         }
         catch (SocketException exception)

@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Base.Net;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
@@ -22,10 +23,9 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
 
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
-        UseProxy = false,
         UseCookies = false,
         ActivityHeadersPropagator = null,
-    });
+    }.DialDirectly());
 
     /// <exception cref="LogException">There is no such pod or container.</exception>
     public async Task ConnectAsync(HttpContext http, string[] path, CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Keelson.Base.Tasks;
 
 namespace Keelson.Rpc.Server;
@@ -9,7 +10,7 @@ internal sealed class TcpForwarder : IAsyncDisposable
 {
     private const int BufferBytes = 16 << 10;
 
-    private readonly TcpListener _listener;
+    private readonly Socket _listener;
     private readonly int _connectionsMax;
     private readonly SemaphoreSlim _slots;
     private readonly Func<Socket, CancellationToken, Task<Socket?>> _connect;
@@ -27,21 +28,12 @@ internal sealed class TcpForwarder : IAsyncDisposable
         Action<string>? acceptFailed = null)
     {
         (_connectionsMax, _slots, _connect) = (connectionsMax, new SemaphoreSlim(connectionsMax), connect);
-        _listener = new TcpListener(listen);
-        try
-        {
-            _listener.Start();
-        }
-        catch
-        {
-            _listener.Dispose();
-            throw;
-        }
-
+        _listener = Listeners.Open(listen);
+        EndPoint = (IPEndPoint)Listeners.NameOf(_listener, listen);
         _accepting = AcceptAsync(time, acceptFailed);
     }
 
-    public IPEndPoint EndPoint => (IPEndPoint)_listener.LocalEndpoint;
+    public IPEndPoint EndPoint { get; }
 
     /// <summary>Closes all connections.</summary>
     public async ValueTask DisposeAsync()
@@ -88,7 +80,7 @@ internal sealed class TcpForwarder : IAsyncDisposable
             await _slots.WaitAsync(_stop.Token);
             try
             {
-                _ = ForwardAsync(await _listener.AcceptSocketAsync(_stop.Token));
+                _ = ForwardAsync(await _listener.AcceptAsync(_stop.Token));
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {

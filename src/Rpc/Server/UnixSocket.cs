@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Keelson.Base.Net;
 
 namespace Keelson.Rpc.Server;
 
@@ -14,21 +14,16 @@ internal static class UnixSocket
     /// Binds a socket. The file mode is set before the server listens, so that nobody else can connect in between.
     /// </summary>
     /// <returns>The socket, and what closes it.</returns>
-    public static (Socket Socket, Action Close) CreateBound(EndPoint endPoint)
+    public static (Socket Socket, Action Close) Listen(UnixDomainSocketEndPoint endPoint)
     {
-        if (endPoint is not UnixDomainSocketEndPoint unix)
-        {
-            Socket other = SocketTransportOptions.CreateDefaultBoundListenSocket(endPoint);
-            return (other, other.Dispose);
-        }
-
         string path = endPoint.ToString()!;
         RemoveStale(path, endPoint);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            socket.Bind(new OpaqueEndPoint(unix));
+            socket.Bind(new OpaqueEndPoint(endPoint));
             DateTime mark = Claim(path);
+            socket.Listen(Listeners.Backlog);
             return (socket, () => Close(socket, path, mark));
         }
         catch
@@ -75,7 +70,7 @@ internal static class UnixSocket
     }
 
     /// <summary>A killed process leaves its socket file behind. It is removed if nothing listens on it.</summary>
-    private static void RemoveStale(string path, EndPoint endPoint)
+    public static void RemoveStale(string path, EndPoint endPoint)
     {
         if (!File.Exists(path) || !IsSocket(path))
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
 
 namespace Keelson.StoreServer.Options;
 
@@ -61,7 +62,7 @@ public sealed record EndpointUrl
             return new IPEndPoint(IPAddress.Loopback, Port);
         }
 
-        return IPText.TryParse(Host, out IPAddress? address) ? new IPEndPoint(address, Port) : null;
+        return HostAddresses.Parse(Host) is { } address ? new IPEndPoint(address, Port) : null;
     }
 
     public override string ToString()

@@ -43,8 +43,7 @@ internal sealed class PeerListener : IPeerListener
         var listener = new PeerListener(options, events, metrics, logger);
         try
         {
-            listener._sockets.AddRange(
-                urls.Select(url => PeerSocket.Listen(url, urls.Count(other => other.Port == url.Port) == 1)));
+            listener._sockets.AddRange(urls.Select(url => PeerSocket.Listen(url, urls)));
         }
         catch
         {

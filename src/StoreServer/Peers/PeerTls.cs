@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Net;
 using Keelson.StoreServer.Certificates;
 using Keelson.StoreServer.Options;
 
@@ -36,7 +37,7 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
             return stream;
         }
 
-        EndPoint? remote = (stream as NetworkStream)?.Socket.RemoteEndPoint;
+        EndPoint? remote = (stream as NetworkStream)?.Socket.RemoteEndPoint.Unmapped();
         return await SecureAsync(stream, async secured =>
         {
             await secured.AuthenticateAsServerAsync(tls.Accept(), cancellationToken);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Keelson.Base.Net;
 using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Discovery;
@@ -70,9 +71,8 @@ public sealed record ProxyDiscovery(string Domain, string Name)
         timeout.CancelAfter(VerifyTimeout);
         try
         {
-            using var client = new TcpClient();
-            await client.ConnectAsync([.. target.Addresses], target.Port, timeout.Token);
-            await using var stream = new SslStream(client.GetStream());
+            Uri url = new UriBuilder(target.Scheme, target.Host, target.Port).Uri;
+            await using var stream = new SslStream(await new StoreDialer(url).OpenAsync(timeout.Token));
             await stream.AuthenticateAsClientAsync(tls, timeout.Token);
             return null;
         }

@@ -1,6 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
-using Keelson.Base.Codec;
+using Keelson.Base.Net;
 
 namespace Keelson.StoreServer.Proxies;
 
@@ -12,10 +11,12 @@ internal static class ProxyLoopGuard
     /// <exception cref="IOException">One of the targets is the proxy.</exception>
     public static async Task RefuseAsync(IPEndPoint listen, IEnumerable<Uri> targets)
     {
-        bool isAny = listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any);
+        bool isAny = listen.Address.IsWildcard();
         foreach (Uri target in targets.Where(target => target.Port == listen.Port))
         {
-            if ((await ResolveAsync(target)).Any(each => each.Equals(listen.Address) || (isAny && IsLocal(each))))
+            // A name without addresses may resolve later.
+            IPAddress[] found = await HostAddresses.FindAsync(target.IdnHost, CancellationToken.None);
+            if (TcpDialer.Order(found, null).Any(each => each.Equals(listen.Address) || (isAny && IsLocal(each))))
             {
                 throw new IOException(
                     $"the endpoint {target.Authority} is the address on which this proxy listens ({listen}): name the "
@@ -27,19 +28,4 @@ internal static class ProxyLoopGuard
     private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
         || System.Net.NetworkInformation.IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses()
             .Any(own => own.Address.Equals(address));
-
-    private static async Task<IPAddress[]> ResolveAsync(Uri target)
-    {
-        try
-        {
-            return IPText.TryParse(target.IdnHost, out IPAddress? address)
-                ? [address]
-                : await Dns.GetHostAddressesAsync(target.IdnHost);
-        }
-        catch (SocketException)
-        {
-            // The name may resolve later.
-            return [];
-        }
-    }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Keelson.Base.Net;
 using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
@@ -47,10 +48,9 @@ internal sealed class ProxyPages(Upstream upstream, PrometheusExporter metrics, 
     {
         using var client = new HttpClient(new SocketsHttpHandler
         {
-            UseProxy = false,
             AllowAutoRedirect = false,
             SslOptions = members.TlsPerConnection?.Invoke() ?? ClientTls.CreateDefault(),
-        });
+        }.DialDirectlyFirst());
         client.Timeout = members.ConnectTimeout;
         string error = "none has an address for HTTP";
         foreach (Uri member in upstream.Endpoints.Where(static url => url.Scheme is "http" or "https"))

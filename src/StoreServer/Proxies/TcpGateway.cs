@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
@@ -69,17 +70,15 @@ public sealed class TcpGateway : IAsyncDisposable
         {
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stopping);
             timeout.CancelAfter(ConnectTimeout);
-            Socket? socket = null;
             try
             {
-                socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-                await socket.ConnectAsync(target.Url.IdnHost, target.Url.Port, timeout.Token);
+                var member = new DnsEndPoint(target.Url.IdnHost, target.Url.Port);
+                Socket socket = await TcpDialer.ConnectAsync(member, timeout.Token);
                 _selector.NoteReached(target);
                 return socket;
             }
             catch (Exception exception) when (exception is SocketException or OperationCanceledException)
             {
-                socket?.Dispose();
                 _selector.NoteFailed(target);
                 _logger.Deactivated(target.Url.Authority, _retryDelay, exception.Message);
             }

@@ -1,5 +1,5 @@
 using System.Net.Security;
-using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Etcd.Mirroring;
@@ -20,16 +20,8 @@ internal sealed record ServerAddress(IReadOnlyList<Uri> Endpoints, SslClientAuth
     public string Self { get; init; } = "";
 
     /// <exception cref="IOException">The text is not an address.</exception>
-    public static Uri ReadEndpoint(string text, bool isSecure)
-    {
-        string url = text.Contains("://", StringComparison.Ordinal) ? text
-            : isSecure ? $"https://{text}"
-            : $"http://{text}";
-        return Uri.TryCreate(IPText.Expand(url), UriKind.Absolute, out Uri? uri)
-            && uri is { Scheme: "http" or "https" or "unix" or "unixs" }
-            ? uri
-            : throw new IOException($"\"{text}\" is not an address: write host:port, http://host:port or https://…");
-    }
+    public static Uri ReadEndpoint(string text, bool isSecure) => StoreDialer.Parse(text, isSecure)
+        ?? throw new IOException($"\"{text}\" is not an address: write host:port, http://host:port or https://…");
 
     /// <summary>Authenticates. Tokens expire, so each new connection gets a new one.</summary>
     /// <exception cref="MirrorException">The server refused the user, or was not reached.</exception>

@@ -35,7 +35,7 @@ internal static class LayerRules
             ["Admission/Optional", "Admission/Policies", "Admission/Webhooks", "ApiServerOptions.cs",
                 "Pipeline/Metrics"],
             ["Admission/Mutations", "Registry/Versions"], ["Pipeline"], ["Pipeline/Stages"], [Layers.Top]),
-        new("Keelson.Base", [Layers.Top], ["Identity"], ["Codec", "Memory", "Seams", "Tasks"], ["Input"]),
+        new("Keelson.Base", [Layers.Top], ["Identity"], ["Codec", "Memory", "Seams", "Tasks"], ["Input"], ["Net"]),
         new("Keelson.Cel",
             ["Types"], ["Values"], ["Costs"], ["Functions"], ["Syntax"], ["Checking", "Evaluation"], [Layers.Top]),
         new("Keelson.Cli", ["Help"], ["Flags"], ["Commands"], [Layers.Top]),

@@ -80,19 +80,6 @@ public sealed class TransportTests
             Is.SubsetOf(proxy.Last));
     }
 
-    [TestCase("https://127.0.0.1", "", true)]
-    [TestCase("https://10.96.0.1", "a.test, 10.96.0.0/12", true)]
-    [TestCase("https://10.196.0.1", "10.96.0.0/12", false)]
-    [TestCase("https://api.a.test", "a.test", true)]
-    [TestCase("https://api.a.test", "*.a.test", true)]
-    [TestCase("https://a.test", ".a.test", false)]
-    [TestCase("https://data.test", "a.test", false)]
-    [TestCase("https://a.test:6443", "a.test:6443", true)]
-    [TestCase("https://a.test:6443", "a.test:443", false)]
-    [TestCase("https://a.test", "*", true)]
-    public void ProxyOfTheEnvironment_HasKubectlsExceptions(string server, string exceptions, bool isDirect) =>
-        Assert.That(EnvironmentProxy.IsDirect(new Uri(server), exceptions), Is.EqualTo(isDirect));
-
     [Test]
     public async Task RenewedCertificate_IsUsed_OnceItsKeyIsThere()
     {

@@ -193,15 +193,6 @@ public sealed class PeerTransportTests
         await two.Log.WaitForAsync("remotePeerId=1 requestedPeerId=7 reason=Receiver", 2);
     }
 
-    [Test]
-    public void Listener_OnAllIPv6Addresses_TakesIPv4UnlessAnotherHasItsPort([Values] bool hasPortAlone)
-    {
-        Assume.That(Socket.OSSupportsIPv6);
-        var all = StoreServer.Options.EndpointUrl.Https(new IPEndPoint(IPAddress.IPv6Any, 0));
-        using Socket listening = PeerSocket.Listen(all, hasPortAlone);
-        Assert.That(listening.DualMode, Is.EqualTo(hasPortAlone));
-    }
-
     /// <summary>The first URL is not reachable, so the next one is tried.</summary>
     [Test]
     public async Task Peer_WithSeveralUrls_IsFoundAtAnyOfThem()

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Text;
 using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Authentication.Oidc;
@@ -17,11 +18,10 @@ internal sealed class IssuerClient(string bundle, int bytesMax) : IDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         SslOptions = BundleTrust.Apply(Encoding.ASCII.GetBytes(bundle), new SslClientAuthenticationOptions()),
-        Proxy = new EnvironmentProxy(),
         AutomaticDecompression = DecompressionMethods.GZip,
         MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
         UseCookies = false,
-    })
+    }.DialByProxyRules())
     {
         MaxResponseContentBufferSize = bytesMax,
         // Web application firewalls refuse requests without it.

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Keelson.ApiServer.Storage.Encryption.Messages;
+using Keelson.Base.Net;
 using Calls = Keelson.ApiServer.Storage.Encryption.Messages.KeyManagementService.KeyManagementServiceClient;
 
 namespace Keelson.ApiServer.Storage.Encryption;
@@ -46,7 +47,7 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
     {
         using var channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
         {
-            HttpHandler = new SocketsHttpHandler { ConnectCallback = ConnectAsync, UseProxy = false },
+            HttpHandler = new SocketsHttpHandler().DialWith(ConnectAsync),
             DisposeHttpClient = true,
         });
         // gRPC compares the deadline with the machine's clock.
@@ -72,5 +73,5 @@ internal sealed class KmsPlugin(KmsSettings settings, EncryptionMetrics metrics)
     }
 
     private ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation) =>
-        Rpc.UnixDialer.ConnectAsync(settings.ReadSocket()!, cancellation);
+        UnixDialer.ConnectAsync(settings.ReadSocket()!, cancellation);
 }

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Transport.Webhooks;
@@ -170,9 +171,9 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
 
         return _clients.GetOrAdd(key, _ =>
         {
-            SocketsHttpHandler pool =
-                Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect);
-            (pool.UseProxy, pool.Proxy, pool.AutomaticDecompression) = (usesProxy, Proxy, DecompressionMethods.GZip);
+            SocketsHttpHandler pool = Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect)
+                .Through(usesProxy ? Proxy : null);
+            pool.AutomaticDecompression = DecompressionMethods.GZip;
             pool.SslOptions.ClientCertificateContext = address.User?.Certificate;
             var dialing = new DialingHandler(pool);
             return new(WebhookHandler.WithRetries(

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 
 namespace Keelson.NodeAgent.Network.Dns;
 
@@ -12,24 +13,26 @@ internal sealed class ListenSockets : IDisposable
     private const int SendTimeoutMilliseconds = 10;
     private const int FreePortTries = 10;
 
-    private ListenSockets(AddressFamily family)
+    private ListenSockets(IPEndPoint endpoint)
     {
-        Udp = new Socket(family, SocketType.Dgram, ProtocolType.Udp);
-        Tcp = new Socket(family, SocketType.Stream, ProtocolType.Tcp);
+        // TCP comes first: it fails if another server has this address, whereas UDP would steal its datagrams.
+        Tcp = Listeners.Open(endpoint);
+        Endpoint = (IPEndPoint)Listeners.NameOf(Tcp, endpoint);
+        Udp = new Socket(endpoint.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
     }
 
     public Socket Udp { get; }
 
     public Socket Tcp { get; }
 
-    public IPEndPoint Endpoint => (IPEndPoint)Tcp.LocalEndPoint!;
+    public IPEndPoint Endpoint { get; }
 
     /// <exception cref="SocketException">The address is not the machine's, is taken, or needs more rights.</exception>
     public static ListenSockets Open(IPEndPoint endpoint)
     {
         for (int tries = 1; ; tries++)
         {
-            var sockets = new ListenSockets(endpoint.AddressFamily);
+            var sockets = new ListenSockets(endpoint);
             try
             {
                 sockets.Bind(endpoint);
@@ -56,9 +59,6 @@ internal sealed class ListenSockets : IDisposable
 
     private void Bind(IPEndPoint endpoint)
     {
-        // Bind TCP first: it fails if another server has this address, whereas UDP would steal its datagrams.
-        Tcp.Bind(endpoint);
-        Tcp.Listen();
         if (OperatingSystem.IsLinux() && endpoint.Port != 0)
         {
             // SO_REUSEADDR, in case a local resolver has this UDP port on all addresses. .NET's own option would add

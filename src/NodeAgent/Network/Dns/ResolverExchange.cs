@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Keelson.Base.Net;
 using Keelson.Network.Dns;
 
 namespace Keelson.NodeAgent.Network.Dns;
@@ -57,8 +58,7 @@ internal static class ResolverExchange
     private static async Task<DnsMessage?> QueryTcpAsync(
         IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
     {
-        using var socket = new Socket(resolver.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        await socket.ConnectAsync(resolver, cancellation);
+        using Socket socket = await TcpDialer.ConnectAsync(resolver, cancellation);
         await using var stream = new NetworkStream(socket);
         await stream.WriteAsync(StreamFrames.Of(query), cancellation);
         byte[]? bytes = await StreamFrames.ReadAsync(stream, DnsMessage.BytesMax, cancellation);

@@ -292,6 +292,6 @@ internal sealed class ServiceProxy : IAsyncDisposable
     }
 
     private Task<IAsyncDisposable> OpenAsync(int healthCheckPort) => PlainHttpServer.StartAsync(
-        new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, healthCheckPort),
+        new IPEndPoint(IPAddress.IPv6Any, healthCheckPort),
         context => Health.RespondToServiceAsync(context, healthCheckPort));
 }

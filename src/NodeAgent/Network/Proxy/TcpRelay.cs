@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Keelson.Network.Services;
 using Keelson.Rpc.Server;
 
@@ -19,14 +20,13 @@ internal static class TcpRelay
         Socket? server = null;
         try
         {
-            server = new Socket(relay.Target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            server = await TcpDialer.ConnectAsync(relay.Target, stop);
             foreach (Socket socket in (Socket[])[client, server])
             {
                 // A removed pod does not close its connections.
                 socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
             }
 
-            await server.ConnectAsync(relay.Target, stop);
             return server;
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Microsoft.AspNetCore.Connections;
 
 namespace Keelson.Rpc.Server.Connections;
@@ -9,12 +10,6 @@ namespace Keelson.Rpc.Server.Connections;
 /// </summary>
 internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisposable
 {
-    /// <summary>
-    /// The maximum number of connections that wait to be accepted. Like Go, it leaves the real limit to the kernel
-    /// (net.core.somaxconn).
-    /// </summary>
-    private const int Backlog = 4096;
-
     private readonly HttpServerOptions _options;
     private readonly ConnectionGate _gate;
     private readonly BlockPool _blocks;
@@ -32,7 +27,6 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
         EndPoint endpoint, CancellationToken cancellationToken = default)
     {
         (Socket socket, Action close) = Bind(endpoint);
-        socket.Listen(Backlog);
         return ValueTask.FromResult<IConnectionListener>(
             new BoundedListener(
                 token => AcceptAsync(socket, token),
@@ -41,7 +35,7 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
                 Failed,
                 _options.Time)
             {
-                EndPoint = socket.LocalEndPoint!,
+                EndPoint = Listeners.NameOf(socket, endpoint),
             });
     }
 
@@ -51,11 +45,17 @@ internal sealed class BoundedListenerFactory : IConnectionListenerFactory, IDisp
         _blocks.Dispose();
     }
 
-    private static (Socket Socket, Action Close) Bind(EndPoint endpoint)
+    private (Socket Socket, Action Close) Bind(EndPoint endpoint)
     {
         try
         {
-            return UnixSocket.CreateBound(endpoint);
+            if (endpoint is UnixDomainSocketEndPoint path)
+            {
+                return UnixSocket.Listen(path);
+            }
+
+            Socket socket = Listeners.Open(endpoint, _options.Listen.Select(static each => each.Address));
+            return (socket, socket.Dispose);
         }
         catch (SocketException exception) when (exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
         {

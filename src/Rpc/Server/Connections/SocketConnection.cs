@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Net.Sockets;
+using Keelson.Base.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -21,8 +22,8 @@ internal sealed class SocketConnection : ConnectionContext, IConnectionSocketFea
     public SocketConnection(Socket socket, IMemoryPoolFeature blocks)
     {
         Socket = socket;
-        LocalEndPoint = socket.LocalEndPoint;
-        RemoteEndPoint = socket.RemoteEndPoint;
+        LocalEndPoint = socket.LocalEndPoint.Unmapped();
+        RemoteEndPoint = socket.RemoteEndPoint.Unmapped();
         Features.Set<IConnectionSocketFeature>(this);
         Features.Set(blocks);
     }

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Keelson.Rpc;
+namespace Keelson.Base.Net;
 
 /// <summary>
 /// Connects to a Unix socket, with Go's errors. Those of .NET mislead: a missing file is "Cannot assign requested
