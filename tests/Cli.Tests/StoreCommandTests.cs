@@ -125,7 +125,9 @@ internal sealed class StoreCommandTests
     [TestCase("--eviction-hard takes thresholds such as", "node", "--eviction-hard", "memory.available<lots")]
     [TestCase("--quota-backend-bytes takes 67108864 or more", "up", "--quota-backend-bytes", "1")]
     [TestCase("is for the built-in store", "up", "--store-endpoints=http://127.0.0.1:1",
-        "--quota-backend-bytes=99999999")]
+        "--quota-backend-bytes=8GiB")]
+    [TestCase("is yet to come", "history", "--at", "2999-01-01")]
+    [TestCase("write 930 or 09:30", "restore", "backup", "--at", "0930")]
     [TestCase("--secure-port takes 0", "apiserver", "--secure-port", "-1")]
     [TestCase("--max-requests-inflight takes a number", "apiserver", "--max-requests-inflight", "many")]
     [TestCase("--rev takes a revision, not \"new\"", "store", "hashkv", "--rev", "new", "data")]

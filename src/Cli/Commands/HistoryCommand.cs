@@ -22,10 +22,14 @@ internal static class HistoryCommand
     private static readonly Option<bool> AllNamespaces =
         new("--all-namespaces", "-A") { Description = "All namespaces, and cluster-scoped objects." };
 
-    private static readonly Option<string> Since = Time("--since", "Only changes from this time or age on.");
+    private static readonly Option<string> Since = Time("--since", "Only changes from this time or age on.")
+        .Refusing(static text => PastTime.FindFuture(text, TimeProvider.System));
+
     private static readonly Option<string> Until = Time("--until", "Only changes up to this time or age.");
     private static readonly Option<string> At = Time(
-        "--at", "Print the object, or all that people made in the namespace, as it was then, for kubectl apply.");
+        "--at", "Print the object, or all that people made in the namespace, as it was then, for kubectl apply.")
+        .Refusing(static text =>
+            PastTime.FindFuture(text, TimeProvider.System) ?? PastTime.FindDoubt(text, TimeProvider.System));
 
     private static readonly Option<bool> Controllers = Define.Flag<bool>(
         "--controllers", "Also list what the cluster's own components changed. One object's history always does.");

@@ -23,7 +23,7 @@ internal static class InstallCommand
     private static readonly Option<bool> Removes = Define.Switch("--remove", "Remove the unit. Data is kept.");
 
     private static readonly Option<string> Folder =
-        Define.Text("--unit-dir", UnitFolder.Default, "Directory for the unit file.");
+        Define.Text("--unit-dir", UnitFolder.Default, "Directory for the unit file.").AsPath(PathKind.Unchecked);
 
     public static Command Create()
     {

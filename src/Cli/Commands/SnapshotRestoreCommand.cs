@@ -28,7 +28,7 @@ internal static class SnapshotRestoreCommand
         Define.Folder("--data-dir", "Data directory to create. Defaults to <name>.etcd.");
 
     private static readonly Option<string?> WalDirectory =
-        Define.Flag<string?>("--wal-dir", "Dedicated directory for the write-ahead log.");
+        Define.Flag<string?>("--wal-dir", "Dedicated directory for the write-ahead log.").AsPath(PathKind.Unchecked);
 
     private static readonly Option<string> NameOption =
         Define.Flag<string>("--name", "Name of the member.").WithDefault("default");

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Keelson.Base.Codec;
+using Keelson.Base.Input;
 using Keelson.Hosting.Status;
 using Keelson.StoreServer.Logging;
 
@@ -67,7 +67,7 @@ internal static class Define
         return option;
     }
 
-    /// <summary>A duration in whole seconds, in the syntax of Kubernetes' programs; some accept zero.</summary>
+    /// <summary>A duration of at least a second, or zero.</summary>
     public static Option<string> Duration(string name, string initial, string description) => Text(
         name, initial, description)
         .AcceptingDuration(
@@ -93,9 +93,22 @@ internal static class Define
         return option;
     }
 
+    /// <param name="findFault">Completes a sentence about the value; returns null for a good one.</param>
+    public static Option<string> Refusing(this Option<string> option, Func<string, string?> findFault)
+    {
+        option.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<string>() is { } text && findFault(text) is { } fault)
+            {
+                result.AddError($"{option.Name} \"{text}\" {fault}");
+            }
+        });
+        return option;
+    }
+
     public static Option<string> AcceptingDuration(
         this Option<string> option, Predicate<TimeSpan> isValid, string expected) =>
-        option.Accepting(text => GoDuration.TryParse(text, out TimeSpan duration) && isValid(duration), expected);
+        option.Accepting(text => DurationText.Parse(text) is { } duration && isValid(duration), expected);
 
     /// <summary>Checks flags that depend on each other. The function returns null if they agree.</summary>
     public static void AddCheck(this Command command, Func<CommandResult, string?> findError) =>
@@ -122,12 +135,8 @@ internal static class Define
     }
 
     /// <summary>Parses a value that <see cref="Duration"/> accepted.</summary>
-    public static TimeSpan ReadDuration(this ParseResult result, Option<string> option)
-    {
-        bool isValid = GoDuration.TryParse(result.GetRequiredValue(option), out TimeSpan duration);
-        Base.Invariant.Require(isValid);
-        return duration;
-    }
+    public static TimeSpan ReadDuration(this ParseResult result, Option<string> option) =>
+        DurationText.Parse(result.GetRequiredValue(option))!.Value;
 
     /// <inheritdoc cref="DataDirectories.Choose"/>
     public static string FindDataDirectory(this ParseResult flags, Option<string> option, bool isRemoving = false) =>

@@ -1,3 +1,4 @@
+using Keelson.Base.Input;
 using Keelson.Hosting.Nodes;
 
 namespace Keelson.Cli.Flags;
@@ -46,7 +47,7 @@ internal static class LineChecks
         (from path in PathsOf(flags)
          where path.Value.Length > 0
          let error = KindOf(path, flags).Validate?.Invoke(path.Value)
-         select PathKind.FindUnexpanded(path.Name, path.Value, ".")
+         select PathText.FindUnexpanded(path.Name, path.Value)
             ?? (error is null ? null : $"{path.Name} takes {error}")).FirstOrDefault(static error => error is not null);
 
     private static PathKind KindOf(GivenPath path, ParseResult flags) => path.Name switch
@@ -69,6 +70,11 @@ internal static class LineChecks
                 && option.GetValueOrDefault<string?>() is { } value)
             {
                 yield return new(option.Option.Name, value, kind);
+            }
+            else if (given is OptionResult { Tokens: [.., { Value: [not ' ', ..] last }] } other
+                && other.Option.FindPathKind() is not null)
+            {
+                yield return new(other.Option.Name, last, PathKind.Unchecked);
             }
             else if (given is ArgumentResult { Tokens: [var token] } argument
                 && PathArguments.Contains(argument.Argument.Name))

@@ -1,3 +1,4 @@
+using Keelson.Base.Input;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
@@ -14,10 +15,11 @@ internal static class MasterStoreFlags
             static text => ParseUrls(text).All(static url => url is { IsTls: false }),
             "URLs such as http://127.0.0.1:2381, comma-separated");
 
-    private static readonly Option<long> Quota = Define.Flag<long>(
-        "--quota-backend-bytes", "Store size in bytes above which new objects are rejected.")
-        .WithDefault(StoreServerOptions.QuotaBytesDefault)
-        .Between(QuotaBytesMin, long.MaxValue, $"{QuotaBytesMin} or more")
+    private static readonly Option<string> Quota = Define.Text(
+        "--quota-backend-bytes",
+        $"{StoreServerOptions.QuotaBytesDefault}",
+        "Store size above which new objects are rejected, in bytes or such as 8GiB.")
+        .Accepting(static text => SizeText.Parse(text) >= QuotaBytesMin, $"{QuotaBytesMin} or more, such as 8GiB")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> AutoReplace = Define.Flag<bool>(
@@ -36,7 +38,7 @@ internal static class MasterStoreFlags
     public static StoreServerOptions WithMasterFlags(this StoreServerOptions store, ParseResult flags) => store with
     {
         ListenMetricsUrls = [.. ParseUrls(flags.GetRequiredValue(MetricsUrls)).OfType<EndpointUrl>()],
-        QuotaBackendBytes = flags.GetValue(Quota),
+        QuotaBackendBytes = SizeText.Parse(flags.GetRequiredValue(Quota))!.Value,
         ReplacesMembers = flags.GetValue(AutoReplace),
     };
 

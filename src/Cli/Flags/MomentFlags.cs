@@ -13,7 +13,10 @@ internal sealed class MomentFlags
 
     public Option<string> At { get; } = Define.Flag<string>(
         "--at", "Time or revision of a continuous backup, such as 14:05, 90m or 48213. Defaults to its last moment.")
-        .Accepting(static text => Parse(text) is not null, $"a revision, or {PastTime.Expected}");
+        .Accepting(static text => Parse(text) is not null, $"a revision, or {PastTime.Expected}")
+        .Refusing(static text => text is ['0', _, _, _] && text.All(char.IsAsciiDigit)
+            ? $"may be a revision or a time: write {text.TrimStart('0')} or {text.Insert(2, ":")}"
+            : PastTime.FindDoubt(text, TimeProvider.System));
 
     public Option<bool> Lists { get; } = Define.Switch("--list", "Only list the moments that the folder has.");
 

@@ -1,5 +1,5 @@
 using Keelson.ApiServer;
-using Keelson.Base.Codec;
+using Keelson.Base.Input;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Flags;
@@ -25,7 +25,7 @@ internal static class RetentionFlags
         "24h0m0s",
         "How long `keelson history` remembers changes; off records none, and 0 also deletes those there are.")
         .Accepting(
-            static text => text == Off || (GoDuration.TryParse(text, out TimeSpan duration)
+            static text => text == Off || (DurationText.Parse(text) is { } duration
                 && (duration == TimeSpan.Zero || duration >= TimeSpan.FromSeconds(1))),
             "off, 0 or a duration of at least 1s, such as 90s, 5m or 1h30m")
         .Shared(FlagSharing.Masters);
@@ -35,8 +35,7 @@ internal static class RetentionFlags
         "Space for those changes, at most an eighth of the store's quota. Defaults to 256Mi, or 16Mi in an "
         + "external store.")
         .Accepting(
-            static text => Define.FindError(() => Quantity.Parse(text)) is null
-                && Quantity.Parse(text).ToDouble() is >= 1 << 20 and <= 1L << 40,
+            static text => ParseSize(text) is >= 1 << 20 and <= 1L << 40,
             "a size from 1Mi to 1Ti, such as 512Mi")
         .Shared(FlagSharing.Masters);
 
@@ -50,7 +49,11 @@ internal static class RetentionFlags
         History = flags.GetValue(HistoryRetention) == Off ? null : new ObjectHistoryOptions
         {
             Retention = flags.ReadDuration(HistoryRetention),
-            BytesMax = flags.GetValue(HistorySize) is { } size ? Quantity.Parse(size).Value : null,
+            BytesMax = flags.GetValue(HistorySize) is { } size ? (long?)ParseSize(size) : null,
         },
     };
+
+    /// <summary>Kubernetes has further forms, such as 1e9.</summary>
+    private static double? ParseSize(string text) => (double?)SizeText.Parse(text)
+        ?? (Define.FindError(() => Quantity.Parse(text)) is null ? Quantity.Parse(text).ToDouble() : null);
 }

@@ -12,10 +12,10 @@ internal sealed class BackupCipher
     private const int ChunkBytes = 1 << 16;
     private const int TagBytes = 16;
 
-    private readonly byte[] _secret;
+    private readonly byte[][] _secrets;
 
-    /// <inheritdoc cref="PieceCipher.ReadSecret"/>
-    public BackupCipher(string keyFile) => _secret = PieceCipher.ReadSecret(keyFile);
+    /// <exception cref="IOException">The key file cannot be read, or is too short.</exception>
+    public BackupCipher(string keyFile) => _secrets = BackupKey.ReadSecrets(keyFile);
 
     private static ReadOnlySpan<byte> Magic => "keelson-encrypted-backup-1\n"u8;
 
@@ -31,7 +31,7 @@ internal sealed class BackupCipher
     {
         byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
         yield return (byte[])[.. Magic, .. salt];
-        using AesGcm cipher = CreateCipher(salt);
+        using AesGcm cipher = CreateCipher(_secrets[0], salt);
         byte[] chunk = new byte[ChunkBytes + TagBytes];
         for (long index = 0, length = ChunkBytes; length == ChunkBytes; index++)
         {
@@ -53,19 +53,25 @@ internal sealed class BackupCipher
         byte[] chunk = new byte[ChunkBytes + TagBytes];
         int head = Magic.Length + SaltBytes;
         int length = await encrypted.ReadAtLeastAsync(chunk.AsMemory(..head), head, throwOnEndOfStream: false, stop);
-        using AesGcm cipher = chunk.AsSpan(..length).StartsWith(Magic)
-            ? CreateCipher(chunk[Magic.Length..length])
+        byte[] salt = chunk.AsSpan(..length).StartsWith(Magic)
+            ? chunk[Magic.Length..length]
             : throw new IOException(
                 "expected an encrypted backup of Keelson, found something else", new CryptographicException());
-        long index = 0;
-        do
+        length = await ReadChunkAsync();
+        using AesGcm cipher = CreateCipher(ChooseSecret(salt, chunk, length), salt);
+        for (long index = 0; ; length = await ReadChunkAsync())
         {
-            // The last chunk is shorter than the others, so a file that is cut at a chunk's end fails too.
-            length = await encrypted.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, stop) - TagBytes;
             Decrypt(cipher, index++, chunk, length);
             await plain.WriteAsync(chunk.AsMemory(..length), stop);
+            // The last chunk is shorter than the others, so a file that is cut at a chunk's end fails too.
+            if (length < ChunkBytes || index * ChunkBytes >= enoughBytes)
+            {
+                return;
+            }
         }
-        while (length == ChunkBytes && index * ChunkBytes < enoughBytes);
+
+        async ValueTask<int> ReadChunkAsync() =>
+            await encrypted.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, stop) - TagBytes;
     }
 
     private static void Decrypt(AesGcm cipher, long index, byte[] chunk, int length)
@@ -91,6 +97,25 @@ internal sealed class BackupCipher
         return nonce;
     }
 
-    private AesGcm CreateCipher(byte[] salt) =>
-        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, _secret, KeyBytes, salt, Magic.ToArray()), TagBytes);
+    private static AesGcm CreateCipher(byte[] secret, byte[] salt) =>
+        new(HKDF.DeriveKey(HashAlgorithmName.SHA256, secret, KeyBytes, salt, Magic.ToArray()), TagBytes);
+
+    private byte[] ChooseSecret(byte[] salt, byte[] firstChunk, int length)
+    {
+        foreach (byte[] secret in _secrets[..^1])
+        {
+            try
+            {
+                using AesGcm cipher = CreateCipher(secret, salt);
+                Decrypt(cipher, 0, [.. firstChunk], length);
+                return secret;
+            }
+            catch (IOException)
+            {
+                // The file does not name its key, so the next is tried.
+            }
+        }
+
+        return _secrets[^1];
+    }
 }

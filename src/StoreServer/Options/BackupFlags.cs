@@ -14,7 +14,7 @@ internal static class BackupFlags
             static (backup, value) => backup with { Directory = value.Text }),
         Of("continuous-backup-s3-url", FlagKind.Text, "", "The same in S3, such as s3://BUCKET/FOLDER.",
             static (backup, value) => backup with { S3Url = value.Text }),
-        Of("continuous-backup-retention", FlagKind.Duration, "48h", "How far back any moment can be restored.",
+        Of("continuous-backup-retention", FlagKind.OwnDuration, "48h", "How far back any moment can be restored.",
             static (backup, value) => backup with { Retention = value.Duration }),
         Of("backup-key-file", FlagKind.Path, "", "File with the random text that encrypts the backup.",
             static (backup, value) => backup with { KeyFile = value.Text }),

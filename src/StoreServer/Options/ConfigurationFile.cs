@@ -1,3 +1,4 @@
+using Keelson.Base.Codec;
 using SharpYaml;
 using SharpYaml.Events;
 using Kinds = Keelson.StoreServer.Options.ConfigurationScalar.Kinds;
@@ -5,7 +6,7 @@ using Kinds = Keelson.StoreServer.Options.ConfigurationScalar.Kinds;
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
-/// etcd's configuration file: YAML whose keys are the flags' names, durations as whole nanoseconds, the TLS flags
+/// etcd's configuration file: YAML whose keys are the flags' names, its durations as nanoseconds, the TLS flags
 /// grouped under client-transport-security and peer-transport-security (etcd 3.5, etcd.conf.yml.sample).
 /// </summary>
 /// <remarks>
@@ -178,7 +179,7 @@ internal sealed class ConfigurationFile
         {
             // Without a value the default stays.
         }
-        else if (ParseValue(flag, value.Text, out string error) is { } parsed)
+        else if (ParseValue(flag, AddFormerUnit(flag, value), out string error) is { } parsed)
         {
             Values[flag] = parsed;
         }
@@ -186,6 +187,24 @@ internal sealed class ConfigurationFile
         {
             _errors.Add($"invalid value \"{value.Text}\" for {name} in the configuration file: {error}");
         }
+    }
+
+    /// <summary>
+    /// Release 0.5 demanded nanoseconds for our durations too, and its files must still start. Nobody means a number
+    /// with nine zeros in another unit; any other number is refused.
+    /// </summary>
+    private string AddFormerUnit(Flag flag, ConfigurationScalar value)
+    {
+        if (flag.Kind != FlagKind.OwnDuration || value.Kind != Kinds.Number
+            || !value.Text.EndsWith("000000000", StringComparison.Ordinal)
+            || !GoDuration.TryParse($"{value.Text}ns", out TimeSpan duration))
+        {
+            return value.Text;
+        }
+
+        string text = GoDuration.Format(duration);
+        _warnings.Add($"{flag.Name} in the configuration file has no unit, and is taken as {text}: write that");
+        return text;
     }
 
     private void SetUnknown(string group, string name, ConfigurationScalar value)

@@ -53,7 +53,7 @@ internal sealed record ConfigurationScalar(ConfigurationScalar.Kinds Kind, strin
             FlagKind.Signed or FlagKind.Unsigned or FlagKind.Real or FlagKind.Duration => Kinds.Number,
             _ => ConfigurationFields.IsList(flag) ? Kinds.List : Kinds.Text,
         };
-        if (Kind == wanted || Kind == Kinds.Null)
+        if (Kind == wanted || Kind == Kinds.Null || flag.Kind == FlagKind.OwnDuration)
         {
             return null;
         }

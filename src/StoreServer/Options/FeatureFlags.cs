@@ -12,7 +12,7 @@ internal static class FeatureFlags
         Flag.Served("feature-gates", FlagKind.List, "",
             "InitialCorruptCheck=true; CompactHashCheck, SetMemberLocalAddr. Others are always on or not needed.",
             static (options, value) => options with { FeatureGates = value.Words }),
-        Flag.Served("scrub-interval", FlagKind.Duration, "24h",
+        Flag.Served("scrub-interval", FlagKind.OwnDuration, "24h",
             "Interval between checks of all of this member's files (0: never).",
             static (options, value) => options with { ScrubInterval = value.Duration }),
         Flag.Served("corrupt-check-time", FlagKind.Duration, "0s",

@@ -10,6 +10,9 @@ internal enum FlagKind
     Real,
     Duration,
 
+    /// <summary>A duration in a flag that etcd lacks, which is read as in all our settings.</summary>
+    OwnDuration,
+
     /// <summary>Text that names a file or directory.</summary>
     Path,
 

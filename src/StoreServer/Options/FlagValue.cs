@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Input;
 
 namespace Keelson.StoreServer.Options;
 
@@ -32,6 +33,7 @@ internal sealed record FlagValue(string Text)
             FlagKind.Duration => GoDuration.TryParse(text, out TimeSpan duration)
                 ? new FlagValue(text) { Duration = duration }
                 : null,
+            FlagKind.OwnDuration => DurationText.Parse(text) is { } own ? new FlagValue(text) { Duration = own } : null,
             FlagKind.Urls => ParseUrls(text, ref error),
             FlagKind.List => new FlagValue(text) { Words = Split(text) },
             _ => new FlagValue(text),
@@ -43,6 +45,7 @@ internal sealed record FlagValue(string Text)
         FlagKind.Boolean => "true or false",
         FlagKind.Unsigned => "a whole number without a sign",
         FlagKind.Duration => "a time with its unit, such as 5m or 1h30m",
+        FlagKind.OwnDuration => DurationText.Expected,
         _ => "a number",
     };
 

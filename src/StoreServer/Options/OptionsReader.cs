@@ -1,3 +1,5 @@
+using Keelson.Base.Input;
+
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
@@ -125,6 +127,12 @@ public static class OptionsReader
         StoreServerOptions options = defaults;
         foreach ((Flag flag, FlagValue value) in values)
         {
+            if (flag.Kind == FlagKind.Path && PathText.FindUnexpanded($"--{flag.Name}", value.Text) is { } literal)
+            {
+                // etcd takes such a path as it is written.
+                (BackupFlags.All.Contains(flag) ? errors : warnings).Add(literal);
+            }
+
             if (flag.Apply is not null)
             {
                 options = flag.Apply(options, value);

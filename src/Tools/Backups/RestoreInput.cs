@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
 using Keelson.S3;
@@ -166,7 +167,7 @@ internal sealed class RestoreInput(
         }
 
         // The archive has the cluster's keys, and only this user can enter the folder.
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("keelson-restore-");
+        DirectoryInfo folder = TemporaryFolder.Create("keelson-restore-");
         try
         {
             string path = Path.Combine(folder.FullName, "backup.tar");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Keelson.Client.History;
 
 namespace Keelson.Tools.Changes;
@@ -20,8 +19,7 @@ internal sealed class ChangeText(TimeZoneInfo zone, bool hasColors)
     public static string[] HeaderOf(bool hasNamespace) =>
         ["TIME", "USER", .. hasNamespace ? ["NAMESPACE"] : (string[])[], "OBJECT", "CHANGE"];
 
-    public string TimeOf(DateTimeOffset time) =>
-        TimeZoneInfo.ConvertTime(time, zone).ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+    public string TimeOf(DateTimeOffset time) => PastTime.Describe(TimeZoneInfo.ConvertTime(time, zone));
 
     public string[] RowOf(ChangeEntry change, bool hasNamespace)
     {

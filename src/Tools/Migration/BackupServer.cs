@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Store;
 using Keelson.StoreServer;
@@ -26,7 +27,7 @@ internal sealed class BackupServer : IAsyncDisposable
     public static async Task<BackupServer> StartAsync(
         string file, RestoreOptions options, CancellationToken cancellationToken)
     {
-        string directory = Directory.CreateTempSubdirectory("keelson-import-").FullName;
+        string directory = TemporaryFolder.Create("keelson-import-").FullName;
         try
         {
             string data = Path.Combine(directory, "data");

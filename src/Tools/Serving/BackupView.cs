@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Encryption;
+using Keelson.Base.Tasks;
 using Keelson.Hosting;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
@@ -80,7 +81,7 @@ internal static class BackupView
 
     private static async Task<int> RunAsync(Func<string, Task> serve)
     {
-        DirectoryInfo folder = Directory.CreateTempSubdirectory("keelson-view-");
+        DirectoryInfo folder = TemporaryFolder.Create("keelson-view-");
         try
         {
             await serve(folder.FullName);

@@ -1,3 +1,4 @@
+using Keelson.Base.Input;
 using Keelson.Hosting.Cloud;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
@@ -51,24 +52,12 @@ internal sealed record PathKind(Func<string, string?>? Validate)
 
     private PathRewrite Rewrite { get; init; } = static (value, resolve) => resolve(value);
 
-    /// <summary>
-    /// An error for a path that only a shell would expand; null for other paths. A directory that has been made under
-    /// such a name goes on being used.
-    /// </summary>
-    public static string? FindUnexpanded(string flag, string path, string from)
-    {
-        string first = path.Split('/')[0];
-        return first is ['~' or '$', ..] && !Path.Exists(Path.Combine(from, first))
-            ? $"{flag} takes a path, and {first} is not expanded here: write it in full"
-            : null;
-    }
-
     /// <summary>Makes a flag mean the same in another directory, such as a service's.</summary>
     /// <param name="from">The directory at which a relative path begins.</param>
     /// <exception cref="FormatException">A path needs a shell.</exception>
     public GivenFlag MakeAbsolute(GivenFlag flag, string from)
     {
-        string Resolve(string path) => FindUnexpanded(flag.Name, path, from) is { } error
+        string Resolve(string path) => PathText.FindUnexpanded(flag.Name, path, from) is { } error
             ? throw new FormatException(error)
             : Path.GetFullPath(path, from);
         return flag.Value is { Length: > 0 } value ? flag.WithValue(Rewrite(value, Resolve)) : flag;

@@ -13,6 +13,13 @@ internal sealed class MasterTaskFlagsTests
         UpLine.Read($"--data-dir /d --container-runtime-endpoint /none {flags}").ManifestDirectory,
         Is.EqualTo(expected));
 
+    [Test]
+    public void Values_HaveTheUnitsThatPeopleType()
+    {
+        var options = UpLine.Read("--backup-interval 7d --history-retention 1w --history-size 64MiB");
+        Assert.That(options.Backups!.Interval, Is.EqualTo(TimeSpan.FromDays(7)));
+    }
+
     [TestCase("--backup-interval 1h --backup-dir /b", "")]
     [TestCase("--backup-interval 0 --backup-dir /b", "")]
     [TestCase(

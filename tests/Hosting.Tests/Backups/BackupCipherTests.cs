@@ -22,6 +22,10 @@ internal sealed class BackupCipherTests : HostFixture
     }
 
     [Test]
+    public async Task Backup_OpensWithACopyOfItsKey_ThatHasOtherLines() =>
+        Assert.That(await DecryptAsync(Encrypt(new byte[Chunk]), Key.Insert(9, "\r\n")), Has.Length.EqualTo(Chunk));
+
+    [Test]
     public async Task Sample_OfTheFirstFormat_Opens() => Assert.That(
         await DecryptAsync(Convert.FromBase64String(Sample), Key),
         Is.EqualTo("backup"u8.ToArray()));

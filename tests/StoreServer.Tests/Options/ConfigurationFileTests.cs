@@ -5,6 +5,27 @@ namespace Keelson.StoreServer.Tests.Options;
 /// <summary>Goal: etcd's configuration files are read as etcd reads them, and no file can cause harm.</summary>
 internal sealed class ConfigurationFileTests
 {
+    [TestCase("72h", 0)]
+    [TestCase("'3 days'", 0)]
+    [TestCase("259200000000000", 2)]
+    public void Duration_OfOurs_HasAUnit_UnlessAnEarlierReleaseDemandedIt(string text, int warnings)
+    {
+        OptionsReading.Serve serve = Serve($"continuous-backup-retention: {text}\nscrub-interval: {text}");
+        Assert.That(serve.Options.Backup.Retention, Is.EqualTo(TimeSpan.FromDays(3)));
+        Assert.That(serve.Options.ScrubInterval, Is.EqualTo(TimeSpan.FromDays(3)));
+        Assert.That(serve.Warnings, Has.Exactly(warnings).Contains("is taken as 72h"));
+    }
+
+    [TestCase("continuous-backup-retention: 259200", "a duration such as")]
+    [TestCase("scrub-interval: 2592000000", "a duration such as")]
+    [TestCase("continuous-backup-dir: ~/backup", "~ is not expanded")]
+    public void Value_OfOurs_ThatWouldBeMisread_IsRefused(string text, string fault) =>
+        Assert.That((Read(text) as OptionsReading.Refuse)?.Faults, Has.One.Contains(fault));
+
+    [Test]
+    public void Path_OfEtcds_StaysAsWritten_WithAWarning() =>
+        Assert.That(Serve("data-dir: $HOME/etcd").Warnings, Has.One.Contains("$HOME is not expanded"));
+
     [Test]
     public void File_LikeEtcdsSample_IsRead()
     {

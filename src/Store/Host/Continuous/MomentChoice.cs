@@ -88,15 +88,23 @@ internal sealed class MomentChoice
 
     /// <summary>Says why there is no chain, and what can be had instead.</summary>
     /// <param name="fault">The first piece that was found to be unusable, and why; null if none was.</param>
-    public IOException Refuse(string? fault)
+    /// <param name="findUnreadable">Tries pieces, since their names do not show another key or damage.</param>
+    public IOException Refuse(string? fault, Func<TimelineListing, PieceName[], PieceName?> findUnreadable)
     {
-        TimelineListing furthest = _timelines.MaxBy(timeline => FindEnd(timeline)?.Revision ?? 0)!;
-        PieceName? last = FindEnd(furthest);
-        return new IOException(
-            $"{fault ?? DescribeMissing(_timelines[0])}. Nothing was restored. "
-            + (last is null
-                ? "No earlier moment can be restored either"
-                : $"The last moment that can be restored is {last.DescribeMoment()}, in {furthest.Name}"));
+        string cause = $"{fault ?? DescribeMissing(_timelines[0])}. Nothing was restored";
+        while (_timelines.MaxBy(timeline => FindLast(timeline)?[^1].Revision ?? 0) is { } furthest
+            && FindLast(furthest) is { } chain)
+        {
+            if (findUnreadable(furthest, [.. chain[0].ListParts(), .. chain[1..]]) is not { } unreadable)
+            {
+                return new IOException($"{cause}. The last moment that can be restored is "
+                    + $"{chain[^1].DescribeMoment()}, in {furthest.Name}");
+            }
+
+            furthest.Exclude(unreadable);
+        }
+
+        return new IOException($"{cause}. No earlier moment can be restored either");
     }
 
     /// <summary>A restored store may begin while its original still writes.</summary>
@@ -121,8 +129,8 @@ internal sealed class MomentChoice
         return timeline.Moments.Skip(first).FirstOrDefault(Reaches) ?? timeline.Moments[^1];
     }
 
-    private PieceName? FindEnd(TimelineListing timeline) =>
-        timeline.Bases.LastOrDefault(IsNotAfter) is { } start ? timeline.Follow(start)[^1] : null;
+    private List<PieceName>? FindLast(TimelineListing timeline) =>
+        timeline.Bases.LastOrDefault(IsNotAfter) is { } start ? timeline.Follow(start) : null;
 
     private bool MayDisagree(TimelineListing other)
     {

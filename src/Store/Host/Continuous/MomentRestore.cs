@@ -14,6 +14,10 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
 {
     private const long ProgressBytes = 64 << 20;
 
+    /// <summary>A typed second means its end, and clocks differ a little.</summary>
+    private static readonly TimeSpan AheadMax = TimeSpan.FromSeconds(5);
+
+    private readonly HashSet<(TimelineName, PieceName)> _readable = [];
     private (long Done, long Total) _reported;
 
     /// <summary>Restores a continuous backup if the path is a directory, and otherwise a file.</summary>
@@ -40,11 +44,12 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     /// <exception cref="IOException">The names of the files or the key already rule the moment out.</exception>
     public void Check()
     {
-        var choice = new MomentChoice(location.Target.Place, location.ReadTimelines(), options);
+        MomentChoice choice = Choose(location.ReadTimelines());
+        var cipher = PieceCipher.Of(options.KeyFile);
         string? firstFault = null;
         while (choice.FindChain() is var (timeline, chain))
         {
-            var files = new PieceFiles(location.Target, timeline.Name, PieceCipher.Of(options.KeyFile));
+            var files = new PieceFiles(location.Target, timeline.Name, cipher);
             if (files.Read(chain[0], new PooledBuffer()) is not { } fault)
             {
                 return;
@@ -54,7 +59,7 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             timeline.Exclude(chain[0]);
         }
 
-        throw choice.Refuse(firstFault);
+        throw choice.Refuse(firstFault, (timeline, pieces) => FindUnreadable(timeline, pieces, cipher));
     }
 
     /// <summary>Restores the moment into a new or empty directory, completely or not at all.</summary>
@@ -103,7 +108,7 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
     public (ChainReplay Replay, RestoredMoment Moment) Replay(IDisk disk, PieceCipher cipher)
     {
         TimelineListing[] all = location.ReadTimelines();
-        var choice = new MomentChoice(location.Target.Place, all, options);
+        MomentChoice choice = Choose(all);
         List<string> faults = [];
         while (choice.FindChain() is var (timeline, chain))
         {
@@ -130,7 +135,45 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             }
         }
 
-        throw choice.Refuse(faults.FirstOrDefault());
+        throw choice.Refuse(faults.FirstOrDefault(), (timeline, pieces) => FindUnreadable(timeline, pieces, cipher));
+    }
+
+    /// <summary>
+    /// A time to come is mostly one of another zone, and would give the state after the accident. It only counts if the
+    /// backup has it, because the store's clock was ahead of this one.
+    /// </summary>
+    private MomentChoice Choose(TimelineListing[] all)
+    {
+        var choice = new MomentChoice(location.Target.Place, all, options);
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        DateTimeOffset last = all.SelectMany(static each => each.Moments).Max(static piece => piece.Time);
+        if (options.AtTime is { } at && at != DateTimeOffset.MaxValue && at - now > AheadMax && at - last > AheadMax)
+        {
+            throw new IOException(
+                $"{at:u} is yet to come: it is {now:u}, and the backup ends at {last:u}. Give the time with the offset "
+                + "of your time zone, or give none for the last moment");
+        }
+
+        return choice;
+    }
+
+    private PieceName? FindUnreadable(TimelineListing timeline, PieceName[] pieces, PieceCipher cipher)
+    {
+        var files = new PieceFiles(location.Target, timeline.Name, cipher);
+        PieceName[] untried = Array.FindAll(pieces, piece => !_readable.Contains((timeline.Name, piece)));
+        foreach ((PieceName piece, string? fault, PooledBuffer plain) in files.ReadAll(untried))
+        {
+            stop.ThrowIfCancellationRequested();
+            plain.Release();
+            if (fault is not null)
+            {
+                return piece;
+            }
+
+            _readable.Add((timeline.Name, piece));
+        }
+
+        return null;
     }
 
     /// <summary>Returns what is wrong with the first unusable piece, which it excludes from the timeline.</summary>
@@ -151,6 +194,7 @@ internal sealed class MomentRestore(BackupLocation location, RestoreOptions opti
             }
 
             plain.Release();
+            _readable.Add((timeline.Name, piece));
             done += timeline.BytesOf(piece);
             Report(done / _reported.Total / 2);
         }

@@ -10,9 +10,9 @@ namespace Keelson.Store.Host.Continuous;
 /// Compresses and encrypts the files of a continuous backup (docs/formats/piece.md). Without a key file the
 /// secret is empty: anybody can then read the files, but damage still shows.
 /// </summary>
-internal sealed class PieceCipher(byte[] secret)
+/// <param name="others">Further secrets that open files.</param>
+internal sealed class PieceCipher(byte[] secret, params byte[][] others)
 {
-    private const int SecretLengthMin = 32;
     private const int VersionOffset = 8;
     private const int LengthOffset = 12;
     private const int KeyIdOffset = 16;
@@ -26,27 +26,15 @@ internal sealed class PieceCipher(byte[] secret)
     private static readonly byte[] Nonce = new byte[12];
 
     /// <summary>Tells a wrong key from damage; 0 without a key.</summary>
-    public ulong KeyId { get; } = secret.Length == 0
-        ? 0
-        : BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(secret, Magic));
+    public ulong KeyId { get; } = IdOf(secret);
 
     private static ReadOnlySpan<byte> Magic => "KEELPIEC"u8;
 
-    /// <inheritdoc cref="ReadSecret"/>
-    public static PieceCipher Of(string? keyFile) => new(keyFile is null ? [] : ReadSecret(keyFile));
-
-    /// <param name="keyFile">Has a long random text. White space around it does not count.</param>
     /// <exception cref="IOException">The key file cannot be read, or is too short.</exception>
-    public static byte[] ReadSecret(string keyFile)
+    public static PieceCipher Of(string? keyFile)
     {
-        byte[] text = Encoding.UTF8.GetBytes(File.ReadAllText(keyFile).Trim());
-        if (text.Length < SecretLengthMin)
-        {
-            throw new IOException($"expected at least {SecretLengthMin} random characters in {keyFile}, found "
-                + $"{text.Length}: write it with `head -c 32 /dev/urandom | base64`");
-        }
-
-        return text;
+        byte[][] secrets = keyFile is null ? [[]] : BackupKey.ReadSecrets(keyFile);
+        return new PieceCipher(secrets[0], secrets[1..]);
     }
 
     /// <param name="path">The file's folder and name. It cannot be read under others.</param>
@@ -62,7 +50,7 @@ internal sealed class PieceCipher(byte[] secret)
 
         int length = PieceCompression.Write(plain, all[HeaderBytes..^TagBytes]);
         Span<byte> body = all.Slice(HeaderBytes, length);
-        using AesGcm cipher = CreateCipher(all, path);
+        using AesGcm cipher = CreateCipher(secret, all, path);
         cipher.Encrypt(Nonce, body, body, all.Slice(HeaderBytes + length, TagBytes));
         file.Advance(HeaderBytes + length + TagBytes);
     }
@@ -80,7 +68,7 @@ internal sealed class PieceCipher(byte[] secret)
         }
 
         ulong keyId = BinaryPrimitives.ReadUInt64LittleEndian(file[KeyIdOffset..]);
-        if (keyId != KeyId)
+        if ((keyId == KeyId ? secret : Array.Find(others, other => IdOf(other) == keyId)) is not { } fitting)
         {
             return (keyId, KeyId) switch
             {
@@ -95,7 +83,7 @@ internal sealed class PieceCipher(byte[] secret)
         try
         {
             Span<byte> compressed = decrypted.GetSpan(body.Length)[..body.Length];
-            using AesGcm cipher = CreateCipher(file, path);
+            using AesGcm cipher = CreateCipher(fitting, file, path);
             cipher.Decrypt(Nonce, body, file[^TagBytes..], compressed);
             int length = BinaryPrimitives.ReadInt32LittleEndian(file[LengthOffset..]);
             bool isWhole = BrotliDecoder.TryDecompress(compressed, plain.GetSpan(length), out int written);
@@ -114,7 +102,10 @@ internal sealed class PieceCipher(byte[] secret)
 
     private static ulong ChecksumOf(ReadOnlySpan<byte> file) => Hash64.Compute(file[..ChecksumOffset], 0);
 
-    private AesGcm CreateCipher(ReadOnlySpan<byte> file, string path) => new(
+    private static ulong IdOf(byte[] secret) =>
+        secret.Length == 0 ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(secret, Magic));
+
+    private static AesGcm CreateCipher(byte[] secret, ReadOnlySpan<byte> file, string path) => new(
         HKDF.DeriveKey(
             HashAlgorithmName.SHA256, [.. Magic, .. secret], KeyBytes, [.. file[..HeaderBytes]],
             Encoding.UTF8.GetBytes(path)),

@@ -26,6 +26,26 @@ public sealed class ContinuousBackupTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Test]
+    public async Task Restore_OfATimeToCome_IsRefused()
+    {
+        await RunAsync("after the accident");
+        Assert.That(await RefusalOfAsync(new() { AtTime = DateTimeOffset.Now.AddHours(1) }), Does.Contain("to come"));
+    }
+
+    [Test]
+    public async Task Restore_WithAWrongKey_PromisesNoMomentOfAMemberThatWasBehind()
+    {
+        await RunAsync("first");
+        string timeline = Directory.GetDirectories(Folder).Single();
+        string behind = Directory.CreateDirectory($"{timeline[..^8]}00000000").FullName;
+        Array.ForEach(Files("*"), file => File.Copy(file, Path.Combine(behind, Path.GetFileName(file))));
+        await RunAsync("second");
+        await File.WriteAllTextAsync(KeyFile, new string('n', 32));
+
+        Assert.That(await RefusalOfAsync(new()), Does.Contain("another key").And.Contain("No earlier moment"));
+    }
+
+    [Test]
     public async Task Restore_OfARevision_HasItsHash_AlsoWithinABatch()
     {
         await using KeyValueStore store = await OpenAsync();
