@@ -1,44 +1,30 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
-using System.Xml;
-using Amazon;
-using Amazon.Runtime;
-using Amazon.Runtime.CredentialManagement;
-using Amazon.S3;
 using Amazon.S3.Model;
-using Keelson.Base.Tasks;
 
 namespace Keelson.S3;
 
-/// <summary>The calls to an S3 service, in the forms that services other than Amazon's take too.</summary>
-internal sealed class S3Bucket(S3Location place) : IDisposable
+/// <summary>
+/// The calls to an S3 service, in the forms that services other than Amazon's take too. Each has a time limit, and
+/// fails with an <see cref="IOException"/>.
+/// </summary>
+/// <param name="isPatient">Whether calls outlast a short outage, since the caller would lose much work.</param>
+internal sealed class S3Bucket(S3Location place, bool isPatient)
 {
+    public const string Listing = "ListObjectsV2";
+
     /// <summary>One part is in memory. S3 takes 10,000 parts, which is more than a store can hold.</summary>
     private const int PartBytes = 8 << 20;
 
-    private readonly AmazonS3Client _client = Connect(place);
+    /// <summary>An upload may be as slow as a quarter of a megabit per second.</summary>
+    private const int BytesPerSecondMin = 32 << 10;
 
-    /// <summary>Limits the time of some calls, and turns all their failures into an IOException.</summary>
-    /// <param name="url">The object or folder that errors name.</param>
-    public static async Task GuardAsync(
-        string url, TimeSpan limit, Func<CancellationToken, Task> work, CancellationToken stop)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(limit);
-        try
-        {
-            await work(timeout.Token);
-        }
-        catch (Exception exception) when (exception is AmazonClientException or AmazonServiceException or IOException
-            or HttpRequestException or TimeoutException or InvalidDataException or XmlException
-            or OperationCanceledException)
-        {
-            stop.ThrowIfCancellationRequested();
-            string cause =
-                exception is OperationCanceledException ? "the service did not respond in time" : exception.Explain();
-            throw new IOException($"{url}: {cause}", exception);
-        }
-    }
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>Some services copy all parts before they respond.</summary>
+    private static readonly TimeSpan CompletionTimeout = TimeSpan.FromMinutes(30);
+
+    private readonly S3Service _service = new(place, isPatient ? Patience : TimeSpan.Zero);
 
     /// <summary>The names of the objects in the folder that begin with a text.</summary>
     public async Task<List<string>> ListAsync(string start, CancellationToken stop) =>
@@ -50,124 +36,100 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
     {
         var request =
             new ListObjectsV2Request { BucketName = place.Bucket, Prefix = place.Folder + start, Delimiter = "/" };
+        var call = new S3Call(place.UrlOf(request.Prefix), Listing, "s3:ListBucket");
+        HashSet<string> tokens = [];
         (List<(string, long)> objects, List<string> folders) = ([], []);
         do
         {
-            ListObjectsV2Response page = await _client.ListObjectsV2Async(request, stop);
+            ListObjectsV2Response page =
+                await _service.CallAsync(call, (client, token) => client.ListObjectsV2Async(request, token), stop);
             objects.AddRange((page.S3Objects ?? []).Select(each => (each.Key[place.Folder.Length..], each.Size ?? 0)));
             folders.AddRange((page.CommonPrefixes ?? []).Select(each => each[place.Folder.Length..]));
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
-        while (request.ContinuationToken is not null);
-        return (objects, folders);
+        while (request.ContinuationToken is { } next && tokens.Add(next));
+        return request.ContinuationToken is null
+            ? (objects, folders)
+            : throw call.Fail(new IOException("the service repeats a page of the listing"));
     }
 
     /// <summary>Writes a small object with one request.</summary>
-    public async Task PutAsync(string key, ArraySegment<byte> bytes, CancellationToken stop)
+    public Task PutAsync(string key, ArraySegment<byte> bytes, CancellationToken stop)
     {
-        using var content = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false);
-        var request = new PutObjectRequest
+        return _service.CallAsync(
+            Writing(key, "PutObject", bytes.Count), (client, token) => client.PutObjectAsync(Request(), token), stop);
+
+        PutObjectRequest Request() => new()
         {
             BucketName = place.Bucket,
             Key = key,
-            InputStream = content,
+            InputStream = new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false),
             MD5Digest = DigestOf(bytes),
             UseChunkEncoding = false,
         };
-        await _client.PutObjectAsync(request, stop);
     }
 
-    public async Task ReadAsync(string key, Func<Stream, Task> read, CancellationToken stop)
-    {
-        using GetObjectResponse response = await _client.GetObjectAsync(place.Bucket, key, stop);
-        await read(response.ResponseStream);
-    }
+    /// <summary>The first read sends the request.</summary>
+    public Stream Open(string key) => new ObjectStream(_service, place, key);
 
     public async Task WriteAsync(string key, IEnumerable<ReadOnlyMemory<byte>> pieces, CancellationToken stop)
     {
-        string id = (await _client.InitiateMultipartUploadAsync(place.Bucket, key, stop)).UploadId;
+        string id = (await _service.CallAsync(
+            Writing(key, "CreateMultipartUpload"),
+            (client, token) => client.InitiateMultipartUploadAsync(place.Bucket, key, token),
+            stop)).UploadId;
         var completion =
             new CompleteMultipartUploadRequest { BucketName = place.Bucket, Key = key, UploadId = id, PartETags = [] };
         try
         {
             foreach (ArraySegment<byte> part in PartsOf(pieces))
             {
-                using var content = new MemoryStream(part.Array!, 0, part.Count, writable: false);
-                var request = new UploadPartRequest
-                {
-                    BucketName = place.Bucket,
-                    Key = key,
-                    UploadId = id,
-                    PartNumber = completion.PartETags.Count + 1,
-                    InputStream = content,
-                    MD5Digest = DigestOf(part),
-                    // Not every service takes a body with signed chunks.
-                    UseChunkEncoding = false,
-                };
-                completion.AddPartETags(await _client.UploadPartAsync(request, stop));
+                completion.AddPartETags(await _service.CallAsync(
+                    Writing(key, "UploadPart", part.Count),
+                    (client, token) => client.UploadPartAsync(RequestFor(part), token),
+                    stop));
             }
 
-            await _client.CompleteMultipartUploadAsync(completion, stop);
+            await _service.CallAsync(
+                Writing(key, "CompleteMultipartUpload") with { Timeout = CompletionTimeout },
+                (client, token) => client.CompleteMultipartUploadAsync(completion, token),
+                stop);
         }
         catch
         {
             // The parts would cost money for good.
             using var brief = new CancellationTokenSource(TimeSpan.FromSeconds(5));
-            await Task.WhenAny(_client.AbortMultipartUploadAsync(place.Bucket, key, id, brief.Token));
+            await Task.WhenAny(_service.CallAsync(
+                new S3Call(place.UrlOf(key), "AbortMultipartUpload", "s3:AbortMultipartUpload"),
+                (client, token) => client.AbortMultipartUploadAsync(place.Bucket, key, id, token),
+                brief.Token));
             throw;
         }
-    }
 
-    public Task DeleteAsync(string key, CancellationToken stop) => _client.DeleteObjectAsync(place.Bucket, key, stop);
-
-    public void Dispose() => _client.Dispose();
-
-    private static AmazonS3Client Connect(S3Location place)
-    {
-        var config = new AmazonS3Config
+        UploadPartRequest RequestFor(ArraySegment<byte> part) => new()
         {
-            // Many other services refuse the checksums that the SDK adds by default. Each copy is read back instead.
-            RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
-            ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
-            MaxErrorRetry = 2,
+            BucketName = place.Bucket,
+            Key = key,
+            UploadId = id,
+            PartNumber = completion.PartETags.Count + 1,
+            InputStream = new MemoryStream(part.Array!, 0, part.Count, writable: false),
+            MD5Digest = DigestOf(part),
+            // Not every service takes a body with signed chunks.
+            UseChunkEncoding = false,
         };
-        if (place.Endpoint is { } endpoint)
-        {
-            (config.ServiceURL, config.AuthenticationRegion, config.ForcePathStyle) =
-                ($"{endpoint}", place.Region, true);
-        }
-        else
-        {
-            config.RegionEndpoint = RegionEndpoint.GetBySystemName(place.Region);
-        }
-
-        return place.CredentialsFile is { } file
-            ? new AmazonS3Client(ReadCredentials(file), config)
-            : new AmazonS3Client(config);
     }
 
-    private static AWSCredentials ReadCredentials(string file)
+    public async Task DeleteAsync(string key, CancellationToken stop)
     {
-        string expected = $"expected [default] with aws_access_key_id and aws_secret_access_key in {file}";
-        CredentialProfile? profile;
         try
         {
-            new SharedCredentialsFile(file).TryGetProfile("default", out profile);
+            var call = new S3Call(place.UrlOf(key), "DeleteObject", "s3:DeleteObject");
+            await _service.CallAsync(call, (client, token) => client.DeleteObjectAsync(place.Bucket, key, token), stop);
         }
-        catch (Exception exception) when (exception is InvalidDataException or AmazonClientException)
+        catch (IOException failure) when (S3Call.RefusalOf(failure) is { ErrorCode: "NoSuchKey" })
         {
-            // The SDK's message quotes the line, which may be the key.
-            throw new IOException($"{expected}, found a line that is neither [NAME] nor NAME = VALUE");
+            // An attempt whose response was lost may have deleted it.
         }
-
-        if (profile?.Options is not { AccessKey: [_, ..] id, SecretKey: [_, ..] secret } options)
-        {
-            throw new IOException(File.Exists(file) ? expected : $"{expected}, found no such file");
-        }
-
-        return options.Token is [_, ..] token
-            ? new SessionAWSCredentials(id, secret, token)
-            : new BasicAWSCredentials(id, secret);
     }
 
     /// <summary>
@@ -196,4 +158,10 @@ internal sealed class S3Bucket(S3Location place) : IDisposable
 
         yield return new ArraySegment<byte>(part, 0, length);
     }
+
+    private S3Call Writing(string key, string operation, int bytes = 0) =>
+        new(place.UrlOf(key), operation, "s3:PutObject")
+        {
+            Timeout = S3Call.ResponseTimeout + TimeSpan.FromSeconds(bytes / BytesPerSecondMin),
+        };
 }

@@ -11,14 +11,24 @@ public sealed record S3Location(string Bucket, string Prefix, string KeyFile)
     /// <summary>The URL of the service; null for Amazon's.</summary>
     public Uri? Endpoint { get; init; }
 
-    /// <summary>The bucket's region.</summary>
-    public string Region { get; init; } = "us-east-1";
+    /// <summary>
+    /// The bucket's region. Unless it is set, that of AWS's variables or profile comes before us-east-1. A service that
+    /// names another region is followed.
+    /// </summary>
+    public string Region { get => GivenRegion ?? "us-east-1"; init => GivenRegion = value; }
+
+    /// <summary>Where requests name the bucket.</summary>
+    public S3AddressingStyle AddressingStyle { get; init; }
 
     /// <summary>
-    /// A file in AWS's format with the profile <c>default</c>; null for the usual sources of AWS credentials, such as
-    /// the environment or an instance's role.
+    /// A file in AWS's format with the profile <c>default</c>, or that of AWS_PROFILE; null for the usual sources of
+    /// AWS credentials, such as the environment, a web identity or an instance's role.
     /// </summary>
     public string? CredentialsFile { get; init; }
+
+    internal string? GivenRegion { get; init => field = string.IsNullOrWhiteSpace(value) ? null : value; }
+
+    internal Func<string, string?> ReadVariable { get; init; } = Environment.GetEnvironmentVariable;
 
     /// <summary>The prefix without slashes around it. For a restore, it may be an object's whole key.</summary>
     internal string Key => Prefix.Trim('/');
@@ -34,6 +44,13 @@ public sealed record S3Location(string Bucket, string Prefix, string KeyFile)
         string[] parts = url[Scheme.Length..].Split('/', 2);
         return new S3Location(parts[0], parts.ElementAtOrDefault(1) ?? "", keyFile);
     }
+
+    internal static S3AddressingStyle ParseStyle(string? text) => text switch
+    {
+        "path" => S3AddressingStyle.Path,
+        "virtual" => S3AddressingStyle.Virtual,
+        _ => S3AddressingStyle.Auto,
+    };
 
     internal string UrlOf(string key) => $"{Scheme}{Bucket}/{key}";
 }

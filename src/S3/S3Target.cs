@@ -1,6 +1,5 @@
-using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Amazon.S3;
 using Keelson.Base.Codec;
 using Keelson.Store.Backup;
 using Keelson.Store.Host.Continuous;
@@ -10,17 +9,17 @@ namespace Keelson.S3;
 
 /// <summary>A continuous backup in a bucket.</summary>
 /// <param name="cancellation">Ends all calls.</param>
-internal sealed class S3Target(S3Location place, CancellationToken cancellation) : IBackupTarget
+/// <param name="isPatient">For a restore. A running backup reports a failure at once, and repeats its step.</param>
+internal sealed class S3Target(S3Location place, CancellationToken cancellation, bool isPatient = false)
+    : IBackupTarget
 {
     private const int ReadBytes = 1 << 16;
 
-    /// <summary>A piece takes this long at half a megabit per second.</summary>
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(1);
+    /// <summary>One object that stays unreadable holds uploads back no longer than this.</summary>
+    private static readonly TimeSpan HoldMax = TimeSpan.FromMinutes(15);
 
-    private static readonly TimeSpan ListTimeout = TimeSpan.FromMinutes(10);
-
-    /// <summary>Clients between two calls. One that has failed is dropped, so that new credentials are read.</summary>
-    private readonly ConcurrentStack<S3Bucket> _idle = [];
+    private readonly S3Bucket _bucket = new(place, isPatient);
+    private volatile FailedRead? _unread;
 
     public string Place => place.UrlOf(place.Key).TrimEnd('/');
 
@@ -30,85 +29,77 @@ internal sealed class S3Target(S3Location place, CancellationToken cancellation)
     public static BackupLocation Locate(S3Location named, CancellationToken stop)
     {
         int slash = named.Key.LastIndexOf('/');
-        return TimelineName.Parse(named.Key[(slash + 1)..]) is { } only
-            ? new BackupLocation(new S3Target(named with { Prefix = named.Key[..Math.Max(slash, 0)] }, stop), only)
-            : new BackupLocation(new S3Target(named, stop));
+        var only = TimelineName.Parse(named.Key[(slash + 1)..]);
+        S3Location folder = only is null ? named : named with { Prefix = named.Key[..Math.Max(slash, 0)] };
+        return new BackupLocation(new S3Target(folder, stop, isPatient: true), only);
     }
 
     public IReadOnlyList<string> ListFolders() =>
-        Call(ListTimeout, static (bucket, stop) => bucket.ListEntriesAsync("", stop))
-            .Folders.ConvertAll(static folder => folder.TrimEnd('/'));
+        Wait(_bucket.ListEntriesAsync("", cancellation)).Folders.ConvertAll(static folder => folder.TrimEnd('/'));
 
     /// <param name="folder">Empty for the objects beside the timelines.</param>
     public IReadOnlyList<(string Name, long Bytes)> List(string folder)
     {
         string start = folder.Length == 0 ? "" : $"{folder}/";
-        return Call(ListTimeout, (bucket, stop) => bucket.ListEntriesAsync(start, stop))
+        return Wait(_bucket.ListEntriesAsync(start, cancellation))
             .Objects.ConvertAll(each => (each.Name[start.Length..], each.Bytes));
     }
 
-    public bool TryRead(string folder, string name, PooledBuffer content) => Call(CallTimeout, async (bucket, stop) =>
+    public bool TryRead(string folder, string name, PooledBuffer content)
     {
         try
         {
-            await bucket.ReadAsync(KeyOf(folder, name), body => CopyAsync(body, content, stop), stop);
-            return true;
+            return Wait(TryReadAsync(KeyOf(folder, name), content));
         }
-        catch (AmazonS3Exception exception) when (exception.ErrorCode == "NoSuchKey")
+        catch (IOException)
         {
-            return false;
+            _unread = new FailedRead(KeyOf(folder, name), Stopwatch.GetTimestamp());
+            throw;
         }
-    });
+    }
 
     public void Write(string folder, string name, ReadOnlyMemory<byte> content)
     {
+        if (_unread is { } unread && Stopwatch.GetElapsedTime(unread.Timestamp) < HoldMax)
+        {
+            // An upload only counts once it is read back, and a versioned bucket bills each. So reads must work first.
+            Wait(TryReadAsync(unread.Key, new PooledBuffer()));
+            _unread = null;
+        }
+
         ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out var array) ? array : content.ToArray();
-        Call((bucket, stop) => bucket.PutAsync(KeyOf(folder, name), bytes, stop));
+        CallerThread.Wait(new ValueTask(_bucket.PutAsync(KeyOf(folder, name), bytes, cancellation)));
     }
 
     public void Delete(string folder, string name) =>
-        Call((bucket, stop) => bucket.DeleteAsync(KeyOf(folder, name), stop));
+        CallerThread.Wait(new ValueTask(_bucket.DeleteAsync(KeyOf(folder, name), cancellation)));
 
-    private static async Task CopyAsync(Stream body, PooledBuffer content, CancellationToken stop)
+    private static T Wait<T>(Task<T> call) => CallerThread.Wait(new ValueTask<T>(call));
+
+    private async Task<bool> TryReadAsync(string key, PooledBuffer content)
     {
-        while (await body.ReadAsync(content.GetMemory(ReadBytes), stop) is > 0 and var length)
+        try
         {
-            content.Advance(length);
-            if (content.Length > IBackupTarget.FileBytesMax)
+            await using Stream body = _bucket.Open(key);
+            while (await body.ReadAsync(content.GetMemory(ReadBytes), cancellation) is > 0 and var length)
             {
-                content.Clear();
-                return;
+                content.Advance(length);
+                if (content.Length > IBackupTarget.FileBytesMax)
+                {
+                    content.Clear();
+                    break;
+                }
             }
+
+            return true;
+        }
+        catch (IOException failure) when (S3Call.RefusalOf(failure) is { ErrorCode: "NoSuchKey" })
+        {
+            return false;
         }
     }
 
     private string KeyOf(string folder, string name) => $"{place.Folder}{folder}/{name}";
 
-    private void Call(Func<S3Bucket, CancellationToken, Task> work) => Call(CallTimeout, async (bucket, stop) =>
-    {
-        await work(bucket, stop);
-        return true;
-    });
-
-    private T Call<T>(TimeSpan limit, Func<S3Bucket, CancellationToken, Task<T>> work)
-    {
-        T result = default!;
-        CallerThread.Wait(new ValueTask(S3Bucket.GuardAsync(Place, limit, UseClientAsync, cancellation)));
-        return result;
-
-        async Task UseClientAsync(CancellationToken stop)
-        {
-            S3Bucket bucket = _idle.TryPop(out S3Bucket? idle) ? idle : new S3Bucket(place);
-            try
-            {
-                result = await work(bucket, stop);
-                _idle.Push(bucket);
-            }
-            catch
-            {
-                bucket.Dispose();
-                throw;
-            }
-        }
-    }
+    private sealed record FailedRead(string Key, long Timestamp);
 }

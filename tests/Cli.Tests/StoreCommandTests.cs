@@ -139,6 +139,16 @@ internal sealed class StoreCommandTests
     }
 
     [Test]
+    public async Task View_WithoutATemporaryFolder_NamesIt()
+    {
+        using KeelsonProcess process = KeelsonProcess.StartWrapped(
+            "env",
+            [$"TMPDIR={_directory}/none", .. KeelsonProcess.Program, "store", "snapshot", "restore", "a", "--serve"]);
+        Assert.That(await process.WaitForExitAsync(), Is.EqualTo(1));
+        Assert.That(process.Text, Does.Contain($"{_directory}/none").And.Contain("TMPDIR"));
+    }
+
+    [Test]
     public async Task ConfigurationFile_ThatIsNotUtf8_IsNamed()
     {
         string path = Path.Combine(_directory, "etcd.yml");

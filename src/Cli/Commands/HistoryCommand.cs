@@ -28,8 +28,7 @@ internal static class HistoryCommand
     private static readonly Option<string> Until = Time("--until", "Only changes up to this time or age.");
     private static readonly Option<string> At = Time(
         "--at", "Print the object, or all that people made in the namespace, as it was then, for kubectl apply.")
-        .Refusing(static text =>
-            PastTime.FindFuture(text, TimeProvider.System) ?? PastTime.FindDoubt(text, TimeProvider.System));
+        .Refusing(static text => PastTime.FindFuture(text, TimeProvider.System));
 
     private static readonly Option<bool> Controllers = Define.Flag<bool>(
         "--controllers", "Also list what the cluster's own components changed. One object's history always does.");
@@ -93,6 +92,8 @@ internal static class HistoryCommand
     {
         { At: null, Format: "yaml" } => "changes are listed as table, diff or json: yaml needs --at",
         { At: null } => null,
+        _ when PastTime.FindDoubt(flags.GetRequiredValue(At), TimeProvider.System) is { } doubt =>
+            $"--at \"{flags.GetValue(At)}\" {doubt}",
         { Name: "" } when flags.GetValue(AllNamespaces) => "--at needs one namespace or one object, and not -A",
         _ when flags.GetResult(Limit) is { Implicit: false } => "--at prints all objects, and takes no --limit",
         { Since: not null } or { Until: not null } or { Format: "table" or "diff" } =>

@@ -16,16 +16,18 @@ internal sealed class S3Flags
         Define.Flag<string>("--backup-s3-endpoint", "URL of an S3 service other than Amazon's.").Accepting(
             BackupFlags.IsEndpoint, "a URL such as https://s3.example.com");
 
-    private readonly Option<string?> _region =
-        Define.Flag<string?>("--backup-s3-region", "Region of the bucket. Defaults to us-east-1.");
+    private readonly Option<string?> _region = Define.Flag<string?>("--backup-s3-region", BackupFlags.RegionHelp);
+
+    private readonly Option<string> _style = Define.Flag<string>("--backup-s3-addressing-style", BackupFlags.StyleHelp)
+        .Accepting(BackupFlags.IsStyle, BackupFlags.Styles);
 
     private readonly Option<string?> _credentials = Define.File(
         CredentialsFile, "AWS credentials file. Defaults to the usual sources, such as an instance's role.");
 
-    public Option[] Options => [_key, _endpoint, _region, _credentials];
+    public Option[] Options => [_key, _endpoint, _region, _style, _credentials];
 
     /// <summary>Those that mean nothing without a bucket.</summary>
-    public Option[] OfService => [_endpoint, _region, _credentials];
+    public Option[] OfService => [_endpoint, _region, _style, _credentials];
 
     public void AddTo(Command command, HelpGroup group) => command.AddFlags(group, Options);
 
@@ -44,7 +46,10 @@ internal sealed class S3Flags
             Endpoint = endpoint is null ? null
                 : BackupFlags.IsEndpoint(endpoint) ? new Uri(endpoint)
                 : throw new FormatException($"{_endpoint.Name} takes a URL, not \"{endpoint}\""),
-            Region = find(_region) ?? place.Region,
+            GivenRegion = find(_region),
+            AddressingStyle = find(_style) is var style && BackupFlags.IsStyle(style ?? "auto")
+                ? S3Location.ParseStyle(style)
+                : throw new FormatException($"{_style.Name} takes {BackupFlags.Styles}, not \"{style}\""),
             CredentialsFile = find(_credentials) is { } file ? Path.GetFullPath(file) : null,
         };
     }

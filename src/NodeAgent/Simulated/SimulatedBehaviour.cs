@@ -1,4 +1,4 @@
-using Keelson.Base.Codec;
+using Keelson.Base.Input;
 using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Simulated;
@@ -48,7 +48,7 @@ internal sealed record SimulatedBehaviour
     {
         string Text(string name) => annotations.GetValueOrDefault($"{container}.{Prefix}{name}")
             ?? annotations.GetValueOrDefault(Prefix + name, "");
-        TimeSpan? Time(string name) => GoDuration.TryParse(Text(name), out TimeSpan time) ? time : null;
+        TimeSpan? Time(string name) => DurationText.Parse(Text(name));
         return new SimulatedBehaviour
         {
             StartAfter = Time("start-after") ?? default,

@@ -7,6 +7,9 @@ namespace Keelson.StoreServer.Options;
 internal static class BackupFlags
 {
     public const string Title = "Continuous backup";
+    public const string RegionHelp = "Region of the bucket. Defaults to AWS_REGION, the profile's, or us-east-1.";
+    public const string Styles = "auto, path or virtual";
+    public const string StyleHelp = $"Whether the bucket is named in the path or in the host: {Styles}.";
 
     public static readonly Flag[] All =
     [
@@ -20,8 +23,10 @@ internal static class BackupFlags
             static (backup, value) => backup with { KeyFile = value.Text }),
         Of("backup-s3-endpoint", FlagKind.Text, "", "URL of an S3 service other than Amazon's.",
             static (backup, value) => backup with { S3Endpoint = value.Text }),
-        Of("backup-s3-region", FlagKind.Text, "", "Region of the bucket. Defaults to us-east-1.",
+        Of("backup-s3-region", FlagKind.Text, "", RegionHelp,
             static (backup, value) => backup with { S3Region = value.Text }),
+        Of("backup-s3-addressing-style", FlagKind.Text, "", StyleHelp,
+            static (backup, value) => backup with { S3AddressingStyle = value.Text }),
         Of("backup-s3-credentials-file", FlagKind.Path, "", "AWS credentials file. Defaults to the usual sources.",
             static (backup, value) => backup with { S3CredentialsFile = value.Text }),
     ];
@@ -58,11 +63,18 @@ internal static class BackupFlags
             yield return "backups in S3 are encrypted, and need --backup-key-file";
         }
 
+        if (backup.S3AddressingStyle is [_, ..] style && !IsStyle(style))
+        {
+            yield return $"--backup-s3-addressing-style takes {Styles}, not \"{style}\"";
+        }
+
         if (backup.S3Endpoint.Length > 0 && !IsEndpoint(backup.S3Endpoint))
         {
             yield return $"--backup-s3-endpoint takes a URL, not \"{backup.S3Endpoint}\"";
         }
     }
+
+    public static bool IsStyle(string text) => text is "auto" or "path" or "virtual";
 
     public static bool IsEndpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https";

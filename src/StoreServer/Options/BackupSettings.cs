@@ -11,6 +11,8 @@ internal sealed record BackupSettings
 
     public string S3Region { get; init; } = "";
 
+    public string S3AddressingStyle { get; init; } = "";
+
     public string S3CredentialsFile { get; init; } = "";
 
     public string KeyFile { get; init; } = "";

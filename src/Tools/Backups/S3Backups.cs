@@ -1,6 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
-using Amazon.Runtime;
+using Keelson.Base;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
@@ -14,8 +14,8 @@ namespace Keelson.Tools.Backups;
 /// </summary>
 internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCopies
 {
-    /// <summary>Without a timeout, a connection that goes silent would end all further backups.</summary>
-    private static readonly TimeSpan TransferTimeout = TimeSpan.FromHours(2);
+    /// <summary>Each upload is a whole backup, so a failure that lasts costs at most 24 a day.</summary>
+    private static readonly ExponentialBackoff UploadPauses = new(TimeSpan.FromSeconds(5), TimeSpan.FromHours(1));
 
     private static readonly BackupHead Unknown = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
 
@@ -24,6 +24,9 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
 
     /// <summary>The key of the last copy that was read back.</summary>
     private string? _checked;
+
+    /// <summary>The uploads in a row that have failed, with the last one's time and error.</summary>
+    private (int Count, long Timestamp, string Error) _failed;
 
     public async Task<SavedBackup[]> ListAsync(string master, CancellationToken stop)
     {
@@ -48,10 +51,10 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
             bool isThere = listed.Any(each => place.Folder + each == key);
             if (!isThere || (key != _checked && !await IsEqualAsync(bucket, file, key, cancellation)))
             {
-                await UploadAsync(bucket, file, key, cancellation);
+                await UploadUnlessPausedAsync(bucket, file, key, cancellation);
             }
 
-            _checked = key;
+            (_checked, _failed) = (key, default);
             await RemoveAsync(bucket, old, cancellation);
         }
     }
@@ -78,14 +81,15 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         exception.InnerException is CryptographicException or ArgumentException;
 
     /// <param name="key">The key of the object or folder that errors name.</param>
-    private Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
+    private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
     {
-        return S3Bucket.GuardAsync(place.UrlOf(key), TransferTimeout, ConnectAsync, stop);
-
-        async Task ConnectAsync(CancellationToken cancellation)
+        try
         {
-            using var bucket = new S3Bucket(place);
-            await work(bucket, cancellation);
+            await work(new S3Bucket(place, isPatient: true), stop);
+        }
+        catch (IOException failure) when (!failure.Message.Contains(S3Location.Scheme, StringComparison.Ordinal))
+        {
+            throw new IOException($"{place.UrlOf(key)}: {failure.Message}", failure);
         }
     }
 
@@ -138,18 +142,37 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         using var start = new MemoryStream();
         try
         {
-            await bucket.ReadAsync(
-                key, encrypted => cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop), stop);
+            await using Stream encrypted = bucket.Open(key);
+            await cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop);
             return BackupHead.Parse(start.ToArray());
         }
         catch (IOException exception) when (IsUndecryptable(exception))
         {
             return null;
         }
-        catch (AmazonServiceException refusal) when (refusal.StatusCode is HttpStatusCode.Forbidden
+        catch (IOException failure) when (S3Call.RefusalOf(failure)?.StatusCode is HttpStatusCode.Forbidden
             or HttpStatusCode.NotFound)
         {
             return null;
+        }
+    }
+
+    /// <summary>A versioned bucket keeps and bills every upload, also one that cannot be read back.</summary>
+    private async Task UploadUnlessPausedAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
+    {
+        if (_failed.Count > 0 && time.GetElapsedTime(_failed.Timestamp) < UploadPauses.AfterFailures(_failed.Count))
+        {
+            throw new IOException(_failed.Error);
+        }
+
+        try
+        {
+            await UploadAsync(bucket, file, key, stop);
+        }
+        catch (IOException failure)
+        {
+            _failed = (_failed.Count + 1, time.GetTimestamp(), failure.Message);
+            throw;
         }
     }
 
@@ -177,7 +200,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
                 await bucket.DeleteAsync(KeyOf(copy), stop);
             }
         }
-        catch (AmazonServiceException refusal)
+        catch (IOException refusal)
         {
             throw new IOException(
                 $"the newest backup is copied, but older copies cannot be removed: {refusal.Message}", refusal);
@@ -201,9 +224,10 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         return (await SHA256.HashDataAsync(original, stop)).SequenceEqual(hash.Hash!);
     }
 
-    private Task DecryptAsync(S3Bucket bucket, string key, Stream plain, CancellationToken stop)
+    private async Task DecryptAsync(S3Bucket bucket, string key, Stream plain, CancellationToken stop)
     {
         var cipher = new BackupCipher(place.KeyFile);
-        return bucket.ReadAsync(key, encrypted => cipher.DecryptAsync(encrypted, plain, stop), stop);
+        await using Stream encrypted = bucket.Open(key);
+        await cipher.DecryptAsync(encrypted, plain, stop);
     }
 }

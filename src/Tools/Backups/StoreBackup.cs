@@ -31,7 +31,8 @@ internal static class StoreBackup
         return place with
         {
             Endpoint = flags.S3Endpoint.Length == 0 ? null : new Uri(flags.S3Endpoint),
-            Region = Given(flags.S3Region) ?? place.Region,
+            GivenRegion = flags.S3Region,
+            AddressingStyle = S3Location.ParseStyle(flags.S3AddressingStyle),
             CredentialsFile = Given(flags.S3CredentialsFile),
         };
     }

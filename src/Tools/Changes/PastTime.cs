@@ -71,7 +71,7 @@ internal static partial class PastTime
 
         Match zoned = Zoned().Match(text);
         TimeZoneInfo? zone = zoned.Success ? ZoneOf(zoned) : time.LocalTimeZone;
-        text = zoned.Success ? zoned.Groups["time"].Value : text;
+        text = Zoned().Replace(text, "${time}");
         if (zone is null)
         {
             return null;

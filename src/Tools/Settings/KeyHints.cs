@@ -30,6 +30,7 @@ internal static class KeyHints
         ["etcd-snapshot-schedule-cron"] = "backup-interval",
         ["etcd-s3-bucket"] = "backup-s3-url",
         ["etcd-s3-endpoint"] = "backup-s3-endpoint",
+        ["etcd-s3-bucket-lookup-type"] = "backup-s3-addressing-style",
         ["etcd-s3-region"] = "backup-s3-region",
     };
 

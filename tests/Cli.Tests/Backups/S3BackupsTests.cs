@@ -8,6 +8,7 @@ using Keelson.Rpc.Certificates;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.Tools.Backups;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Cli.Tests.Backups;
 
@@ -111,6 +112,25 @@ internal sealed class S3BackupsTests : IDisposable
         }
 
         Assert.That(_bucket.Downloads, Is.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Copy_ThatComesBackWrong_IsUploadedEverMoreSeldom()
+    {
+        var time = new FakeTimeProvider();
+        var copies = new S3Backups(_place, time);
+        string file = Write(Lost, days: -1, revision: 2);
+        int uploads = 0;
+        _bucket.Intercept = (call, _) => call.Request.HttpMethod == "PUT" && ++uploads > 0 ? (200, []) : null;
+        for (int check = 0; check < 8; check++)
+        {
+            await Assert.ThatAsync(
+                () => copies.CopyAsync(file, Keeping(Lost, 1), default),
+                Throws.TypeOf<IOException>().With.Message.Contains("returns something else"));
+            time.Advance(TimeSpan.FromSeconds(5));
+        }
+
+        Assert.That(uploads, Is.EqualTo(4));
     }
 
     [Test]

@@ -30,14 +30,19 @@ internal sealed class TestBucket : IDisposable
 
     public bool RefusesDeletions { get; set; }
 
+    /// <summary>Gets each request with its body, and may respond in the bucket's place.</summary>
+    public Func<HttpListenerContext, byte[], (int, byte[])?> Intercept { get; set; } = static (_, _) => null;
+
+    public int BytesUntilBreak { get; set; } = int.MaxValue;
+
     public int Downloads { get; private set; }
 
     public void Dispose() => _listener.Close();
 
-    private static (int Status, byte[] Body) Xml(int status, string text) => (status, Encoding.UTF8.GetBytes(text));
+    public static (int Status, byte[] Body) Xml(int status, string text) => (status, Encoding.UTF8.GetBytes(text));
 
-    private static (int Status, byte[] Body) Error(int status, string code) =>
-        Xml(status, $"<Error><Code>{code}</Code><Message>{code}</Message></Error>");
+    public static (int Status, byte[] Body) Error(int status, string code, string more = "") =>
+        Xml(status, $"<Error><Code>{code}</Code><Message>{code}{more}</Message></Error>");
 
     private async Task ServeAsync()
     {
@@ -48,8 +53,17 @@ internal sealed class TestBucket : IDisposable
                 HttpListenerContext call = await _listener.GetContextAsync();
                 using var body = new MemoryStream();
                 await call.Request.InputStream.CopyToAsync(body);
-                (call.Response.StatusCode, byte[] answer) = Answer(call.Request, body.ToArray());
                 call.Response.Headers["ETag"] = "\"part-1\"";
+                (call.Response.StatusCode, byte[] answer) =
+                    Intercept(call, body.ToArray()) ?? Answer(call.Request, body.ToArray());
+                if (answer.Length > BytesUntilBreak)
+                {
+                    (call.Response.ContentLength64, call.Response.KeepAlive) = (answer.Length, false);
+                    await call.Response.OutputStream.WriteAsync(answer.AsMemory(0, BytesUntilBreak));
+                    call.Response.Abort();
+                    continue;
+                }
+
                 call.Response.Close(answer, willBlock: true);
             }
             catch (Exception exception) when (exception is HttpListenerException or ObjectDisposedException

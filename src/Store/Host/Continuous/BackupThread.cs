@@ -7,11 +7,19 @@ namespace Keelson.Store.Host.Continuous;
 /// Runs a loop of a continuous backup, and repeats a step that fails. It has a thread of its own, which can be left
 /// behind, because a call to a share may never return.
 /// </summary>
-internal sealed class BackupThread(Action<string> warn)
+/// <param name="interval">The time between two pieces.</param>
+internal sealed class BackupThread(TimeSpan interval, Action<string> warn)
 {
+    /// <summary>With the usual interval, a target that works again is noticed within half a minute.</summary>
+    private const int PauseIntervalsMax = 6;
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ThreadSignal _signal = new();
+    private readonly ExponentialBackoff _backoff = new(
+        RetryDelays.AfterFailure, new(Math.Max(PauseIntervalsMax * interval.Ticks, RetryDelays.AfterFailure.Ticks)));
+
+    private TimeSpan _pause;
     private Thread? _thread;
     private volatile string? _error;
     private volatile bool _isStopping;
@@ -71,7 +79,8 @@ internal sealed class BackupThread(Action<string> warn)
         }
     }
 
-    private TimeSpan TryStep(Func<TimeSpan> step, Func<bool> hasRecovered)
+    /// <summary>Returns how long to sleep.</summary>
+    internal TimeSpan TryStep(Func<TimeSpan> step, Func<bool> hasRecovered)
     {
         try
         {
@@ -79,7 +88,7 @@ internal sealed class BackupThread(Action<string> warn)
             if (_error is not null && hasRecovered())
             {
                 warn("what had failed works again");
-                _error = null;
+                (_error, _pause) = (null, TimeSpan.Zero);
             }
 
             return sleep;
@@ -93,7 +102,8 @@ internal sealed class BackupThread(Action<string> warn)
             }
 
             _error = exception.Message;
-            return RetryDelays.AfterFailure;
+            _pause = _backoff.After(_pause);
+            return _pause;
         }
     }
 }

@@ -22,7 +22,7 @@ internal sealed class ContinuousBackup
         string? keyFile = options.KeyFile is null ? null : Path.GetFullPath(options.KeyFile);
         // A bad key is refused now, and not only logged.
         _ = PieceCipher.Of(keyFile);
-        (_changes, _bases) = (new BackupThread(warn), new BackupThread(warn));
+        (_changes, _bases) = (new BackupThread(options.Interval, warn), new BackupThread(options.Interval, warn));
         var clock = new SystemClock();
         var feed = new BatchFeed(clock, options.PieceBytes, store.WaitingBytesMax, Wake);
         _context = new(options, options.Target ?? new FolderTarget(options.Directory), feed, clock, new SystemRandom())

@@ -26,6 +26,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private const int IntervalsWithoutRoom = 60;
 
     private const int IntervalsWhileUnlisted = 12;
+    private const int IntervalsAfterFailureMin = 2;
 
     private readonly TimelinePruner _pruner = new(context);
     private BaseUpload? _upload;
@@ -37,6 +38,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private long _listAt;
     private long _uploadAt;
     private int _attempts;
+    private int _intervalsAfterFailure = IntervalsAfterFailureMin;
     private int _losses;
     private long _lackingBytes;
     private bool _hasSoughtRoom;
@@ -241,7 +243,14 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         {
             // The next listing finds the parts that were written, and they are removed before the next attempt.
             _lackingBytes = context.Target.LackingBytes;
-            (_listAt, _uploadAt) = (0, context.After(_lackingBytes > 0 ? IntervalsWithoutRoom : 2));
+            _listAt = 0;
+            _uploadAt = context.After(_lackingBytes > 0 ? IntervalsWithoutRoom : _intervalsAfterFailure);
+            if (upload.Name.Number > 0)
+            {
+                // Each attempt sends those parts again.
+                _intervalsAfterFailure = Math.Min(2 * _intervalsAfterFailure, IntervalsPerListing);
+            }
+
             Dispose();
             throw;
         }
@@ -252,7 +261,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             context.Feed.ReportRestorable(upload.Name.Index);
         }
 
-        (_listAt, _uploadAt) = (0, 0);
+        (_listAt, _uploadAt, _intervalsAfterFailure) = (0, 0, IntervalsAfterFailureMin);
         Dispose();
     }
 }

@@ -26,6 +26,15 @@ public sealed class ContinuousBackupTests : IDisposable
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     [Test]
+    public void Pauses_AfterFailures_Grow_UntilAStepWorks()
+    {
+        var loop = new BackupThread(TimeSpan.FromSeconds(5), static _ => { });
+        double Step(int index) =>
+            loop.TryStep(() => index == 7 ? TimeSpan.Zero : throw new IOException(), static () => true).TotalSeconds;
+        Assert.That(string.Join(' ', Enumerable.Range(0, 9).Select(Step)), Is.EqualTo("1 2 4 8 16 30 30 0 1"));
+    }
+
+    [Test]
     public async Task Restore_OfATimeToCome_IsRefused()
     {
         await RunAsync("after the accident");
