@@ -1,5 +1,3 @@
-using System.Text;
-using Keelson.Base.Codec;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
@@ -21,7 +19,7 @@ internal sealed record CommitNote(ulong Generation, CommittedTerms Terms)
     public static CommitNote? Read(IMemberNotes notes)
     {
         if (notes.Read(FileName) is not [var line, ..] || line.Split(' ') is not [var generation, var terms, var sum]
-            || sum != ChecksumOf($"{generation} {terms}"))
+            || sum != NoteChecksum.Of($"{generation} {terms}"))
         {
             return null;
         }
@@ -32,8 +30,6 @@ internal sealed record CommitNote(ulong Generation, CommittedTerms Terms)
     public void Write(IMemberNotes notes)
     {
         string text = $"{Generation:x} {Convert.ToHexStringLower(Terms.Encode())}";
-        notes.WriteUnsynced(FileName, $"{text} {ChecksumOf(text)}");
+        notes.WriteUnsynced(FileName, $"{text} {NoteChecksum.Of(text)}");
     }
-
-    private static string ChecksumOf(string text) => $"{Crc32C.Compute(Encoding.UTF8.GetBytes(text)):x8}";
 }

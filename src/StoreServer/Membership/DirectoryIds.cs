@@ -1,5 +1,3 @@
-using System.Text;
-using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.StoreServer.Logging;
@@ -95,7 +93,7 @@ internal sealed class DirectoryIds
     private static OrderedDictionary<ulong, ulong> Read(IMemberNotes notes)
     {
         OrderedDictionary<ulong, ulong> ids = [];
-        if (notes.Read(FileName) is [.. var lines, var checksum] && checksum == ChecksumOf(lines))
+        if (notes.Read(FileName) is [.. var lines, var checksum] && checksum == NoteChecksum.Of(lines))
         {
             foreach (string[] words in lines.Select(static line => line.Split(' ')))
             {
@@ -107,9 +105,6 @@ internal sealed class DirectoryIds
     }
 
     private void Publish() => All = [.. _ids.Select(static pair => (new MemberId(pair.Key), pair.Value))];
-
-    private static string ChecksumOf(string[] lines) =>
-        $"{Crc32C.Compute(Encoding.UTF8.GetBytes(string.Join('\n', lines))):x8}";
 
     /// <summary>A full disk must not keep members apart.</summary>
     private void TryWrite()
@@ -148,6 +143,6 @@ internal sealed class DirectoryIds
     private static string[] LinesOf(OrderedDictionary<ulong, ulong> ids)
     {
         string[] lines = [.. ids.Select(static pair => $"{pair.Key:x} {pair.Value:x}")];
-        return [.. lines, ChecksumOf(lines)];
+        return [.. lines, NoteChecksum.Of(lines)];
     }
 }

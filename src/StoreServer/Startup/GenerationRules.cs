@@ -69,8 +69,10 @@ internal static class GenerationRules
     /// <param name="realUrls">Where the other cluster's member is.</param>
     private static bool IsFalseStart(MemberReport founded, MemberReport real, IEnumerable<string> realUrls)
     {
+        // The cluster's ID is a hash of its founders. A founder that came late has no list of them.
         bool isAsFounded = founded.Generation.Kind == GenerationKind.Founded
-            && founded.Members.Select(static each => new MemberId(each.ID)).ToHashSet().SetEquals(founded.Founders);
+            && NodeIdentity.ClusterOf([.. founded.Members.Select(static each => new MemberId(each.ID))])
+                == founded.Cluster;
         bool hasMet = founded.FindAt(realUrls) is { } there && founded.HasRun(there.ID);
         return isAsFounded && !hasMet && real.HasEntries && (real.HasLeader || founded.IsYoung)
             && founded.Members.Any(member => founded.HasRun(member.ID) && real.FindAt(member.PeerURLs) is { } former

@@ -141,6 +141,8 @@ internal sealed class StartRulesTests
             FactsOf(mistaken with { Members = [Listed(1), Listed(2), Listed(3)] }), Hears(survivor));
         yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
         yield return Case(
+            "founded, came late", StartCase.FalseStart, FactsOf(mistaken with { Founders = [] }), Hears(survivor));
+        yield return Case(
             "founded long ago", StartCase.Intact, FactsOf(mistaken with { IsYoung = false }), Hears(survivor));
         yield return Case(
             "founded by all", StartCase.Intact, FactsOf(mistaken with { Members = Leader.Members }), Hears(survivor));
