@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Resources;
@@ -20,7 +21,7 @@ public static class MachineDescription
         {
             ["cpu"] = Quantity.Of(Environment.ProcessorCount),
             ["memory"] = Quantity.Of(MachineUsage.ReadMemory()["MemTotal"], QuantityFormat.BinarySI),
-            ["ephemeral-storage"] = Quantity.Of(new DriveInfo("/").TotalSize, QuantityFormat.BinarySI),
+            ["ephemeral-storage"] = Quantity.Of(DiskSpace.Of("/").TotalBytes, QuantityFormat.BinarySI),
             ["pods"] = Quantity.Of(DefaultPodsMax),
         },
         Reserved = new Dictionary<string, Quantity>

@@ -25,7 +25,7 @@ public sealed partial class KeyValueStore
     /// <param name="cancellation">Cancels the watch.</param>
     /// <exception cref="StoreException">
     /// Compacted: <paramref name="from"/>, or the next revision of a slow consumer, is older than the compact revision;
-    /// or the changes of one revision take more than 1 GiB, or than <see cref="StoreOptions.Within"/> allows.
+    /// or the changes of one revision take more than 2 GiB, or than <see cref="StoreOptions.Within"/> allows.
     /// Stopped: the store was closed or has failed. EmptyKey.
     /// </exception>
     public async IAsyncEnumerable<WatchBatch> WatchAsync(

@@ -152,7 +152,7 @@ public sealed record StoreOptions
     /// These options for a process with limited memory. Below 2 GiB the caches are smaller, checkpoints are more
     /// frequent (changes since the last one are in memory) and fewer requests may wait. With any limit, the response to
     /// a write (prev_kvs, the ranges of a transaction) is dropped above an eighth of the memory, and a watch ends at a
-    /// revision whose changes take more than a sixteenth. This suits a process with little else in memory;
+    /// revision whose changes would take half of it. This suits a process with little else in memory;
     /// <c>GC.GetGCMemoryInfo().TotalAvailableMemoryBytes</c> returns the limit of a container.
     /// </summary>
     public StoreOptions Within(long memoryBytes) => this with

@@ -101,8 +101,7 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         try
         {
             RpcStatus status = await CallAsync(method, command, response, cancellationToken);
-            // The reply keeps slices of its message, and the buffer is reused.
-            return status.IsOK ? method.Read(response.Written.ToArray()) : status;
+            return status.IsOK ? method.Read(Detach(response)) : status;
         }
         finally
         {
@@ -132,6 +131,19 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
         }
     }
 
+    /// <summary>A reply keeps slices of its message, and the buffer is reused. A large copy might not fit.</summary>
+    private static ReadOnlyMemory<byte> Detach(ProtoBuffer response)
+    {
+        if (response.Length <= ReadGates.NarrowBytesMax)
+        {
+            return response.Written.ToArray();
+        }
+
+        var kept = new PooledBuffer();
+        kept.TakeOver(response);
+        return kept.WrittenMemory;
+    }
+
     private static ITimer? AskForProgress(WatchSubscription? subscription, TimeSpan? interval) =>
         subscription is null || interval is not { } period
             ? null
@@ -152,6 +164,7 @@ internal sealed class LocalKeyValueStore(Router router, ServedStore store, RpcCa
 
     private WatchReply ToBatch(WatchItem item)
     {
+        store.Errors.LogIfTooLarge(item);
         AnswerHeader header = store.Header(item.HeaderRevision);
         return item switch
         {

@@ -26,7 +26,7 @@ internal static class ServiceRoutes
         voters.AddUnary(KeyValues, "DeleteRange", new DeleteRangeHandler(store, gates));
         voters.AddUnary(KeyValues, "Txn", new TxnHandler(store, metrics, gates));
         voters.AddUnary(KeyValues, "Compact", new CompactHandler(store));
-        voters.AddBidiStream("etcdserverpb.Watch", "Watch", new WatchHandler(store, gates, logger));
+        voters.AddBidiStream("etcdserverpb.Watch", "Watch", new WatchHandler(store, gates));
         voters.AddUnary(Leases, "LeaseGrant", new LeaseGrantHandler(store, metrics));
         voters.AddUnary(Leases, "LeaseRevoke", new LeaseRevokeHandler(store));
         voters.AddBidiStream(Leases, "LeaseKeepAlive", new LeaseKeepAliveHandler(store));

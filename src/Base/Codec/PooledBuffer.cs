@@ -31,6 +31,9 @@ public class PooledBuffer : IBufferWriter<byte>
     /// </summary>
     public bool IsOverflown { get; private set; }
 
+    /// <summary>Whether the content takes half of what <see cref="GiveUpAbove"/> allows.</summary>
+    internal bool IsHalfFull => Length >= _bytesMax / 2;
+
     public ReadOnlySpan<byte> Written => _bytes.AsSpan(0, Length);
 
     public ReadOnlyMemory<byte> WrittenMemory => _bytes.AsMemory(0, Length);

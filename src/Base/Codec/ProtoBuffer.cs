@@ -9,6 +9,9 @@ namespace Keelson.Base.Codec;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ProtoBuffer : PooledBuffer
 {
+    /// <summary>Whether the owner wants references to stored values, which it reads later, in their place.</summary>
+    internal bool IsOutline { get; init; }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void UInt64(int field, ulong value)
     {

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
 
 namespace Keelson.Hosting.Backups;
@@ -22,16 +23,16 @@ internal sealed class BackupRoom(string folder, long? freeBytesMin) : IProgress<
     /// <exception cref="IOException">There is no room for them.</exception>
     public void Report(ulong value)
     {
-        var disk = new DriveInfo(folder);
+        var disk = DiskSpace.Of(folder);
         _bytes = Math.Max(_bytes, (long)value);
         // The archive is a second copy.
         long needed = (long)value + _bytes;
-        long kept = freeBytesMin ?? KeptFreeOf(disk.TotalSize);
-        LackingBytes = kept - (disk.AvailableFreeSpace - needed);
+        long kept = freeBytesMin ?? KeptFreeOf(disk.TotalBytes);
+        LackingBytes = kept - (disk.FreeBytes - needed);
         if (LackingBytes > 0)
         {
             throw new IOException(
-                $"the disk of {folder} has {HumanBytes.Format(disk.AvailableFreeSpace)} left; a backup needs "
+                $"the disk of {folder} has {HumanBytes.Format(disk.FreeBytes)} left; a backup needs "
                 + $"{HumanBytes.Format(2 * _bytes)} and leaves {HumanBytes.Format(kept)} free");
         }
     }

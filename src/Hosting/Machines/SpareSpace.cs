@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Hosting.Machines;
@@ -29,7 +30,7 @@ internal static class SpareSpace
 
     public static string PathIn(string directory) => Path.Combine(directory, "spare");
 
-    private static long FreeIn(string directory) => new DriveInfo(directory).AvailableFreeSpace;
+    private static long FreeIn(string directory) => DiskSpace.Of(directory).FreeBytes;
 
     private static void Adjust(string directory)
     {

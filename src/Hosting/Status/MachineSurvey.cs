@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
@@ -31,7 +32,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Machine = machine,
             Now = time.GetUtcNow(),
             Process = ProcessSurvey.Find(directory),
-            DiskFreeBytes = new DriveInfo(directory).AvailableFreeSpace,
+            DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
             IsInstalled = DataDirectories.FindInstalled() == directory,
             StartArguments = HintFile.Command.Read(directory),
             NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)

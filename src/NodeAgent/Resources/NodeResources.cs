@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -50,8 +51,8 @@ internal sealed class NodeResources(AgentContext agent)
 
     public static ResourceSignal ReadDisk(string signal, string folder)
     {
-        var disk = new DriveInfo(folder);
-        return new ResourceSignal(signal, disk.AvailableFreeSpace, disk.TotalSize);
+        var disk = DiskSpace.Of(folder);
+        return new ResourceSignal(signal, disk.FreeBytes, disk.TotalBytes);
     }
 
     private static ResourceSignal ReadMemory()

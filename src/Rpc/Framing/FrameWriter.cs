@@ -15,6 +15,10 @@ internal sealed class FrameWriter : IBufferWriter<byte>
     private Memory<byte> _block;
     private int _blockUsed;
     private long _length;
+    private long? _announced;
+
+    /// <summary>Called before a part of a message is flushed, which sends the response's headers.</summary>
+    public Action? Flushing { get; init; }
 
     /// <summary>Whether bytes of the current message are in the pipe and cannot be withdrawn.</summary>
     public bool IsCommitted { get; private set; }
@@ -41,11 +45,25 @@ internal sealed class FrameWriter : IBufferWriter<byte>
         _block = default;
         _blockUsed = 0;
         _length = 0;
+        _announced = null;
         IsCommitted = false;
     }
 
     /// <summary>Fills in the length and adds the message to the pipe, which must still be flushed.</summary>
     public void End()
+    {
+        if (_announced is null)
+        {
+            Announce(_length);
+        }
+
+        Invariant.Require(_announced == _length);
+        CommitBlock();
+        Discard();
+    }
+
+    /// <summary>Fills in the length in advance, so that the message can leave in parts.</summary>
+    public void Announce(long length)
     {
         if (_prefix.IsEmpty)
         {
@@ -54,9 +72,21 @@ internal sealed class FrameWriter : IBufferWriter<byte>
 
         Span<byte> prefix = _prefix.Span;
         prefix[0] = 0;
-        BinaryPrimitives.WriteUInt32BigEndian(prefix[1..], (uint)_length);
-        _pipe!.Advance(_blockUsed);
-        Discard();
+        BinaryPrimitives.WriteUInt32BigEndian(prefix[1..], (uint)length);
+        _announced = length;
+    }
+
+    /// <summary>Waits until the connection has taken what was written of an announced message.</summary>
+    /// <exception cref="OperationCanceledException">The client has left.</exception>
+    public async ValueTask FlushPartAsync(CancellationToken cancellation)
+    {
+        Invariant.Require(_length <= _announced);
+        CommitBlock();
+        Flushing?.Invoke();
+        if (await _pipe!.FlushAsync(cancellation) is { IsCompleted: true } or { IsCanceled: true })
+        {
+            throw new OperationCanceledException(cancellation);
+        }
     }
 
     public void Advance(int count)
@@ -89,9 +119,19 @@ internal sealed class FrameWriter : IBufferWriter<byte>
             return;
         }
 
-        _pipe.Advance(_blockUsed);
-        IsCommitted = true;
+        CommitBlock();
         _block = _pipe.GetMemory(sizeHint);
+    }
+
+    private void CommitBlock()
+    {
+        if (!_block.IsEmpty)
+        {
+            _pipe!.Advance(_blockUsed);
+        }
+
+        IsCommitted = true;
+        _block = default;
         _blockUsed = 0;
     }
 }

@@ -34,11 +34,12 @@ internal sealed class RpcExchange : RpcCall
     public RpcExchange(TimeProvider time)
     {
         _time = time;
+        Output = new FrameWriter { Flushing = SetContentType };
     }
 
     public FrameReader Input { get; } = new();
 
-    public FrameWriter Output { get; } = new();
+    public FrameWriter Output { get; }
 
     public IFeatureCollection Features => _features!;
 
@@ -133,6 +134,15 @@ internal sealed class RpcExchange : RpcCall
         Input.Start(Call.RequestBody.Reader, GetMetadata("grpc-encoding"), messageBytesMax);
         Output.Start(Call.ResponseBody.Writer);
         return TimeLeft == TimeSpan.Zero ? RpcStatus.DeadlineExceeded : RpcStatus.OK;
+    }
+
+    /// <summary>Called before anything of a response is sent.</summary>
+    public void SetContentType()
+    {
+        if (!Call.Response.HasStarted)
+        {
+            Call.Response.Headers.ContentType = RpcResponse.ContentType;
+        }
     }
 
     /// <summary>Cancels the call's token.</summary>

@@ -21,7 +21,7 @@ internal static class RpcResponse
         IFeatureCollection features = exchange.Features;
         if (status.IsOK)
         {
-            exchange.Call.Response.Headers.ContentType = ContentType;
+            exchange.SetContentType();
             exchange.Output.End();
             exchange.Call.Trailers.Trailers.GrpcStatus = "0";
             return;
@@ -45,6 +45,12 @@ internal static class RpcResponse
         {
             // Trailers would wait behind a message that the client does not read.
             features.GetRequiredFeature<IHttpResetFeature>().Reset(CancelError);
+        }
+        else if (exchange.Output.IsCommitted)
+        {
+            // Only a reset ends a message halfway. grpc-go reports that code as Internal, after which etcd's client
+            // resumes its watches (client/v3, client.go: isHaltErr).
+            features.GetRequiredFeature<IHttpResetFeature>().Reset(InternalError);
         }
         else if (exchange.Call.Response.HasStarted)
         {

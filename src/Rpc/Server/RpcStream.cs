@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Keelson.Rpc.Framing;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.Rpc.Server;
 
@@ -68,12 +67,7 @@ internal sealed class RpcStream : IMessageReader, IMessageWriter
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> SendAsync()
     {
-        IHttpResponseFeature response = _exchange.Call.Response;
-        if (!response.HasStarted)
-        {
-            response.Headers.ContentType = RpcResponse.ContentType;
-        }
-
+        _exchange.SetContentType();
         _observer?.MessageSent(_exchange.Route!, _exchange.Output.Length);
         _exchange.Output.End();
         bool hasLeft = false;

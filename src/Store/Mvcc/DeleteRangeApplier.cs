@@ -49,7 +49,7 @@ internal sealed class DeleteRangeApplier(
             return 0;
         }
 
-        WritePrevious(entry, previous);
+        WritePrevious(entry, key.Length, previous);
         state.RecordFound(key, VersionEntry.DeletedBy(state.NextChange()), default);
         leases.Move(key, entry.Lease, default);
         return 1;
@@ -96,7 +96,7 @@ internal sealed class DeleteRangeApplier(
     /// <summary>Records the deletion of the walk's current key everywhere except in the tree of keys.</summary>
     private void Delete(VersionEntry entry, ChangeRevision change, ProtoBuffer? previous)
     {
-        WritePrevious(entry, previous);
+        WritePrevious(entry, state.Versions.KeyLength, previous);
         state.Versions.CopyKey(state.AppendTombstone(change, state.Versions.KeyLength));
         if (entry.Lease != default)
         {
@@ -118,11 +118,11 @@ internal sealed class DeleteRangeApplier(
     }
 
     /// <summary>Once the response has been dropped, the values are not even read.</summary>
-    private void WritePrevious(VersionEntry entry, ProtoBuffer? previous)
+    private void WritePrevious(VersionEntry entry, int keyLength, ProtoBuffer? previous)
     {
         if (previous is { IsOverflown: false })
         {
-            previous.Message(PreviousField, state.History.Read(entry.Modified));
+            ValueReference.WriteStored(previous, PreviousField, state.History, entry, keyLength);
         }
     }
 }

@@ -67,9 +67,13 @@ internal sealed class LateResponse(LateReads owner, PageStore pages, HistoryStor
         byte[] marked = response.Written.ToArray();
         response.Clear();
         response.GiveUpAbove(bytesMax);
-        // Reserve the whole size at once, since a buffer this large is slow to grow.
-        long bytes = marked.Length + _reads.Sum(Measure);
-        response.GetSpan((int)Math.Min(bytes, bytesMax));
+        if (!response.IsOutline)
+        {
+            // Reserve the whole size at once, since a buffer this large is slow to grow.
+            long bytes = marked.Length + _reads.Sum(Measure);
+            response.GetSpan((int)Math.Min(bytes, bytesMax));
+        }
+
         Copy(marked, request == RequestKind.Txn ? OperationKind.Txn : OperationKind.DeleteRange, response);
     }
 

@@ -14,11 +14,14 @@ internal sealed class PreviousValues(PageStore pages, HistoryStore history, Func
 {
     private readonly VersionReader _versions = new(pages);
 
+    /// <summary>The oldest revision of a reader that keeps later compactions from taking effect.</summary>
+    public long? RetainedFrom { get; init; }
+
     public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change)
     {
         StoreState state = published();
         var before = new Revision(change.Main - 1);
-        return before.Value >= state.CompactRevision
+        return before.Value >= (RetainedFrom ?? state.CompactRevision)
             && _versions.TryGet(state.Keys, key, before, out VersionEntry entry)
             ? history.Read(entry.Modified)
             : default;

@@ -34,9 +34,9 @@ internal sealed class PutApplier(WorkingState state, LeaseTable leases)
             state.Operations.Range();
         }
 
-        if (exists && request.PreviousKeyValue)
+        if (exists && request.PreviousKeyValue && response is not null)
         {
-            response?.Message(PreviousField, state.History.Read(previous.Modified));
+            ValueReference.WriteStored(response, PreviousField, state.History, previous, request.Key.Length);
         }
 
         ReadOnlySpan<byte> value = request.Value;

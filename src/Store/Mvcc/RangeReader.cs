@@ -195,7 +195,7 @@ internal sealed class RangeReader(
             return;
         }
 
-        output.Message(keyValuesField, history.Read(entry.Modified));
+        ValueReference.WriteStored(output, keyValuesField, history, entry, request.Key.Length);
     }
 
     private void WriteInKeyOrder(ReadView view, scoped in RangeRequest request, Revision revision, ProtoBuffer output)
@@ -215,6 +215,11 @@ internal sealed class RangeReader(
         {
             WriteCurrent(entry, request.KeysOnly, output);
             written++;
+            if (output.IsOutline && !request.KeysOnly)
+            {
+                bytesMax -= _versions.KeyLength + entry.ValueLength;
+            }
+
             hasSpace = written < limit && output.Length < bytesMax && !output.IsOverflown;
         }
 
@@ -265,6 +270,7 @@ internal sealed class RangeReader(
     private void WriteSorted(ReadView view, scoped in RangeRequest request, Revision revision, ProtoBuffer output)
     {
         _sorter.Begin(request.SortTarget, request.SortOrder == SortOrder.Descend);
+        _sorter.KeepsKeys = request.KeysOnly && !output.IsOutline;
         long count = request.Interval.IsEmpty ? 0 : Gather(view, request, revision, output);
         if (request.NeedsSorting && !output.IsOverflown)
         {
@@ -275,7 +281,7 @@ internal sealed class RangeReader(
         for (int index = 0; index < limit && !output.IsOverflown; index++)
         {
             scope.Step();
-            WriteKeyValue(_sorter.KeyAt(index), _sorter.EntryAt(index), request.KeysOnly, output);
+            WriteSortedAt(index, request.KeysOnly, output);
         }
 
         _values.Flush(output);
@@ -299,7 +305,7 @@ internal sealed class RangeReader(
             count++;
             if ((!limitsFirst || _sorter.Count < needed) && RangeFilter.Passes(request, entry))
             {
-                _versions.CopyKey(_sorter.Add(entry, _versions.KeyLength));
+                _sorter.Add(entry, _versions);
                 _sorter.Prune(needed);
                 output.GiveUpIfAbove(_sorter.Bytes);
             }
@@ -324,6 +330,13 @@ internal sealed class RangeReader(
             return;
         }
 
+        // Finding a key again means reading its value, so an outline keeps the keys while it has room.
+        if (output.IsOutline && output.IsHalfFull)
+        {
+            WriteKeyReference(entry, _versions.KeyLength, output);
+            return;
+        }
+
         RememberKey();
         WriteWithoutValue(_key.Written, entry, output);
     }
@@ -336,15 +349,27 @@ internal sealed class RangeReader(
         _key.Advance(length);
     }
 
-    private void WriteKeyValue(ReadOnlySpan<byte> key, VersionEntry entry, bool keysOnly, ProtoBuffer output)
+    private void WriteSortedAt(int index, bool keysOnly, ProtoBuffer output)
     {
+        VersionEntry entry = _sorter.EntryAt(index);
         if (!keysOnly)
         {
-            _values.Add(entry, key.Length, output);
-            return;
+            _values.Add(entry, _sorter.KeyLengthAt(index), output);
         }
+        else if (_sorter.KeepsKeys)
+        {
+            WriteWithoutValue(_sorter.KeyAt(index), entry, output);
+        }
+        else
+        {
+            WriteKeyReference(entry, _sorter.KeyLengthAt(index), output);
+        }
+    }
 
-        WriteWithoutValue(key, entry, output);
+    private void WriteKeyReference(VersionEntry entry, int keyLength, ProtoBuffer output)
+    {
+        int length = (entry with { ValueLength = 0 }).KeyValueBytes(keyLength);
+        new ValueReference(keyValuesField, entry.Modified, length, KeysOnly: true).Write(output);
     }
 
     /// <summary>A request with keys_only needs no history, since the tree has everything but the value.</summary>

@@ -8,7 +8,7 @@ using Keelson.Store.Requests;
 
 namespace Keelson.Store.Mvcc;
 
-/// <summary>Gathers the results of one range and sorts them. Holds entries and keys, never values.</summary>
+/// <summary>Gathers the results of one range and sorts them. It holds no values.</summary>
 internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
 {
     /// <summary>A longer list is not kept for the next range.</summary>
@@ -21,6 +21,10 @@ internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
     private Comparison<Item>? _comparison;
     private SortTarget _target;
     private bool _isDescending;
+    private int _added;
+
+    /// <summary>False if the keys come from the history later. An item's offset is then its place in key order.</summary>
+    public bool KeepsKeys { get; set; }
 
     public int Count => _items.Count;
 
@@ -36,19 +40,25 @@ internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
     public void Clear()
     {
         _items.Clear();
+        _added = 0;
         _items.Capacity = Math.Min(_items.Capacity, KeptItemsMax);
         _keys.Release();
         _keptKeys.Release();
     }
 
-    /// <summary>Adds a result and returns the space for its key.</summary>
-    public Span<byte> Add(VersionEntry entry, int keyLength)
+    /// <summary>Adds the result at which a walk stands.</summary>
+    public void Add(VersionEntry entry, VersionReader walk)
     {
-        _items.Add(new Item(entry, _keys.Length, keyLength));
-        Span<byte> key = _keys.GetSpan(keyLength)[..keyLength];
-        _keys.Advance(keyLength);
-        return key;
+        int length = walk.KeyLength;
+        _items.Add(new Item(entry, KeepsKeys ? _keys.Length : _added++, length));
+        if (KeepsKeys)
+        {
+            walk.CopyKey(_keys.GetSpan(length)[..length]);
+            _keys.Advance(length);
+        }
     }
+
+    public int KeyLengthAt(int index) => _items[index].KeyLength;
 
     public VersionEntry EntryAt(int index) => _items[index].Entry;
 
@@ -67,6 +77,11 @@ internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
 
         Sort();
         _items.RemoveRange(needed, Count - needed);
+        if (!KeepsKeys)
+        {
+            return;
+        }
+
         _items.Sort(static (left, right) => left.KeyOffset.CompareTo(right.KeyOffset));
         foreach (ref Item item in CollectionsMarshal.AsSpan(_items))
         {

@@ -22,22 +22,36 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
     private PendingValue[] _items = new PendingValue[64];
     private int _count;
     private int _bytes;
+
+    /// <summary>All values of a chunk have the same field.</summary>
+    private int _field;
+
     private bool _isAscending = true;
 
     /// <summary>Adds a result, and writes the chunk if it is full.</summary>
-    public void Add(VersionEntry entry, int keyLength, ProtoBuffer output)
+    public void Add(VersionEntry entry, int keyLength, ProtoBuffer output) =>
+        Add(new ValueReference(field, entry.Modified, entry.KeyValueBytes(keyLength)), output);
+
+    /// <inheritdoc cref="Add(VersionEntry, int, ProtoBuffer)"/>
+    public void Add(in ValueReference value, ProtoBuffer output)
     {
+        if (output.IsOutline)
+        {
+            value.Write(output);
+            return;
+        }
+
         if (_count == _items.Length)
         {
             Array.Resize(ref _items, 2 * _count);
             Array.Resize(ref _revisions, 2 * _count);
         }
 
-        _isAscending &= _count == 0 || _revisions[_count - 1] <= entry.Modified.Main;
-        int length = entry.KeyValueBytes(keyLength);
-        _revisions[_count] = entry.Modified.Main;
-        _items[_count] = new PendingValue(entry.Modified, _bytes, length);
-        _bytes += ProtoSize.Message(field, length);
+        _isAscending &= _count == 0 || _revisions[_count - 1] <= value.Revision.Main;
+        _revisions[_count] = value.Revision.Main;
+        _items[_count] = new PendingValue(value.Revision, _bytes, value.Length);
+        _field = value.Field;
+        _bytes += ProtoSize.Message(value.Field, value.Length);
         _count++;
         if (_count >= ValuesMax || _bytes >= BytesMax)
         {
@@ -72,7 +86,7 @@ internal sealed class RangeValueWriter(HistoryStore history, int field)
             }
 
             var writer = new ProtoWriter(target[item.Offset..]);
-            writer.BeginMessage(field, item.Length);
+            writer.BeginMessage(_field, item.Length);
             writer.Raw(keyValue);
         }
 

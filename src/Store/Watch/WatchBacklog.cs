@@ -27,7 +27,7 @@ internal sealed class WatchBacklog(WatchOptions options)
 
     /// <summary>
     /// Whether a group that has so many bytes of a revision may get more of it. What slow clients hold counts only
-    /// against other large revisions, so that they never end a watch of ordinary ones.
+    /// against other large revisions, so that ordinary ones are always queued.
     /// </summary>
     public bool HasRoom(int revisionBytes) => revisionBytes <= options.StreamBytesMax
         || (revisionBytes < options.RevisionBytesMax && _largeBytes < UnreadRevisionsMax * options.RevisionBytesMax);

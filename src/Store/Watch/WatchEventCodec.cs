@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Store.History;
 
 namespace Keelson.Store.Watch;
 
@@ -12,6 +13,13 @@ internal static class WatchEventCodec
     public const int TypeField = 1;
     public const int KeyValueField = 2;
     public const int PreviousField = 3;
+
+    /// <summary>
+    /// A creation has no previous value, even if the same transaction deleted the key before (etcd 3.5,
+    /// api/v3rpc/watch.go: IsCreateEvent).
+    /// </summary>
+    public static bool IsCreation(HistoryFrame frame, in KeyValueView keyValue) =>
+        !frame.IsTombstone && keyValue.CreateRevision == frame.Revision.Revision;
 
     public static int Size(bool isDelete, int keyValueBytes, int previousBytes) =>
         ProtoSize.Message(EventsField, MessageSize(isDelete, keyValueBytes, previousBytes));

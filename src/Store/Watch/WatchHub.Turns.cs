@@ -82,15 +82,32 @@ internal sealed partial class WatchHub
         return IsTurnDue;
     }
 
+    /// <summary>Ends a watch whose large revision cannot be read, before its stream's next item is taken.</summary>
+    /// <param name="reason">Empty after a compaction.</param>
+    public void End(WatchItem.LargeRevision item, string reason)
+    {
+        if (item.Watcher.State != WatcherState.Canceled)
+        {
+            // Clients list at this revision, so it must exist.
+            long readable = Math.Max(_compactRevision, Math.Min(item.Revision.Value + 1, Acknowledged.Value));
+            End(item.Watcher, new Revision(readable), reason);
+        }
+    }
+
     private void Serve(Watcher watcher)
     {
-        if (watcher.Next >= _compactRevision)
+        if (watcher.Next == _next)
+        {
+            PromoteIfCaughtUp(watcher);
+        }
+        else if (watcher.Next >= _compactRevision)
         {
             ScanFrom(watcher);
-            return;
         }
-
-        End(watcher, new Revision(_compactRevision), reason: "");
+        else
+        {
+            End(watcher, new Revision(_compactRevision), reason: "");
+        }
     }
 
     private void End(Watcher watcher, Revision watchableFrom, string reason)
@@ -258,9 +275,7 @@ internal sealed partial class WatchHub
         _matched.Clear();
         _index.Match(keyValue.Key, _matched);
         ReadOnlySpan<byte> previous = default;
-        // A creation has no previous value, even if the same transaction deleted the key before (etcd 3.5,
-        // api/v3rpc/watch.go: IsCreateEvent).
-        bool isLookedUp = !frame.IsTombstone && keyValue.CreateRevision == frame.Revision.Revision;
+        bool isLookedUp = WatchEventCodec.IsCreation(frame, keyValue);
         bool isFull = false;
         foreach (WatchGroup group in _matched)
         {
@@ -271,7 +286,7 @@ internal sealed partial class WatchHub
             }
 
             int revisionBytes = group.Found.BytesOf(frame.Revision.Main);
-            if (!HasRoom(group, revisionBytes))
+            if (!HasRoom(revisionBytes))
             {
                 group.Found.DropLastRevision();
                 _scanBytes -= revisionBytes;
@@ -292,11 +307,8 @@ internal sealed partial class WatchHub
         return isFull || _scanBytes >= _options.RevisionBytesMax / ScanDivisor;
     }
 
-    /// <summary>When many groups share a huge revision, the starter's goes first, and others get later turns.</summary>
-    private bool HasRoom(WatchGroup group, int revisionBytes) => _backlog.HasRoom(revisionBytes)
-        && (_scanBytes < _options.RevisionBytesMax || revisionBytes <= _options.CrowdedBytesMax || HasStarter(group));
-
-    private bool HasStarter(WatchGroup group) => _joined.Count > 0 && ReferenceEquals(_joined[0].Group, group);
+    private bool HasRoom(int revisionBytes) => _backlog.HasRoom(revisionBytes)
+        && (_scanBytes < _options.RevisionBytesMax || revisionBytes <= _options.CrowdedBytesMax);
 
     private void AddTo(WatchGroup group, HistoryFrame frame, ReadOnlySpan<byte> previous)
     {
@@ -346,28 +358,28 @@ internal sealed partial class WatchHub
             first = end;
         }
 
-        return found.DroppedRevision is not { } dropped || TryEnd(watcher, dropped);
-    }
-
-    /// <summary>
-    /// Ends a watch at a revision that did not fit. False if it may fit later: in a turn of its own, or once its client
-    /// has read an earlier large one.
-    /// </summary>
-    private bool TryEnd(Watcher watcher, long dropped)
-    {
-        watcher.Next = dropped;
-        if (!HasStarter(watcher.Group) || !watcher.Stream.TakesEvents)
+        if (found.DroppedRevision is { } dropped)
         {
+            QueueLarge(watcher, dropped);
             return false;
         }
 
-        End(
-            watcher,
-            new Revision(dropped + 1),
-            FormattableString.Invariant($"revision {dropped} has more events than fit into memory ")
-            + FormattableString.Invariant($"(at most {_options.RevisionBytesMax >> 20} MiB): ")
-            + "list the keys again, and delete large ranges in parts");
         return true;
+    }
+
+    /// <summary>
+    /// Leaves a revision that did not fit to the consumer. The watch lags until that has read it, so that nothing
+    /// follows a revision which turns out to be compacted.
+    /// </summary>
+    private void QueueLarge(Watcher watcher, long revision)
+    {
+        watcher.Next = revision;
+        if (watcher.Stream.TakesEvents)
+        {
+            Queue(watcher.Stream, new WatchItem.LargeRevision(watcher, Acknowledged, new Revision(revision)));
+            watcher.Next++;
+            watcher.IsBusy = true;
+        }
     }
 
     /// <summary>

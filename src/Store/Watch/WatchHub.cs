@@ -17,8 +17,8 @@ namespace Keelson.Store.Watch;
 /// <para>
 /// A client that does not read costs the byte limit of its stream and a cursor per watch. Beyond the limit, its watches
 /// lag behind, but they lose nothing. A watch whose next revision was compacted ends with
-/// <see cref="WatchItem.Compacted"/>, even if its stream was full for long. So does one whose next revision exceeds
-/// <see cref="WatchOptions.RevisionBytesMax"/>, since that is the one end from which all clients recover by a new list.
+/// <see cref="WatchItem.Compacted"/>, even if its stream was full for long. A revision that exceeds
+/// <see cref="WatchOptions.RevisionBytesMax"/> is only named in the queue, and its consumer reads it from the history.
 /// </para>
 /// <para>
 /// A live <see cref="Watcher"/> has everything queued that was published. A lagging one is in the list of its stream,

@@ -47,6 +47,13 @@ internal abstract record WatchItem(long WatchId, Revision HeaderRevision)
         public override int Bytes => OverheadBytes + Encoded.Length;
     }
 
+    /// <summary>
+    /// Stands for the events of one revision. The consumer reads them with <see cref="RevisionEvents"/>, or ends the
+    /// watch, before it takes the next item.
+    /// </summary>
+    internal sealed record LargeRevision(Watcher Watcher, Revision HeaderRevision, Revision Revision)
+        : WatchItem(Watcher.Id, HeaderRevision);
+
     /// <summary>The watch has received every event up to the header's revision.</summary>
     internal sealed record Progress(long WatchId, Revision HeaderRevision) : WatchItem(WatchId, HeaderRevision);
 

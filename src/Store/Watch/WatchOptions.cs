@@ -6,8 +6,7 @@ internal sealed record WatchOptions
     public const long RevisionBytesDefault = 1L << 30;
 
     /// <summary>
-    /// The most bytes of events that a watch gets for one revision. They are queued whole, and one deletion may have
-    /// millions.
+    /// The most bytes of one revision's events that are queued for a watch. One deletion may have millions.
     /// </summary>
     public long RevisionBytesMax { get; init; } = RevisionBytesDefault;
 

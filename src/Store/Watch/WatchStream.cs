@@ -40,7 +40,7 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
         _items.Enqueue(item);
         Bytes += item.Bytes;
         backlog.Bytes += item.Bytes;
-        if (backlog.HoldIfLarge(item))
+        if (item is WatchItem.LargeRevision || backlog.HoldIfLarge(item))
         {
             _largeItems++;
         }
@@ -48,7 +48,7 @@ internal sealed class WatchStream(WatchStreamId id, WatchBacklog backlog)
 
     public bool TryTake([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out WatchItem? item)
     {
-        if (backlog.ReleaseIfLarge(_taken))
+        if (_taken is WatchItem.LargeRevision || backlog.ReleaseIfLarge(_taken))
         {
             _largeItems--;
         }

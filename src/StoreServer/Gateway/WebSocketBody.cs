@@ -16,6 +16,9 @@ internal sealed class WebSocketBody(WebSocket socket, Action closed, Cancellatio
 {
     private readonly ProtoBuffer _message = new();
 
+    /// <summary>While this is set, a flush sends a part of the message.</summary>
+    public bool IsWithinMessage { get; set; }
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;
@@ -76,7 +79,7 @@ internal sealed class WebSocketBody(WebSocket socket, Action closed, Cancellatio
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
-            await socket.SendAsync(_message.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, aborted);
+            await socket.SendAsync(_message.WrittenMemory, WebSocketMessageType.Text, !IsWithinMessage, aborted);
             _message.Clear();
         }
         catch (WebSocketException exception)

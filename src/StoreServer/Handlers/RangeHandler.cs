@@ -1,9 +1,9 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
-using Keelson.Etcd.Messages;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Store;
+using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Metrics;
@@ -15,7 +15,7 @@ namespace Keelson.StoreServer.Handlers;
 /// <summary>Reads keys from this member's published root. A serializable read does not wait for the leader.</summary>
 internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, ReadGates gates) : IUnaryHandler
 {
-    private readonly AdmittedReads _admitted = new(gates);
+    private readonly AdmittedReads _admitted = new(store, gates);
 
     public bool IsBrief => true;
 
@@ -50,7 +50,7 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         StoreError error = await store.Replica.ReadAsync(isBrief: isOneKey && call.OnlyAnswers);
         return error != StoreError.None
             ? ErrorStatus.Of(error)
-            : await ReadNow(call, Parse(call, request.Span), request, response);
+            : await ReadNow(call, Parse(store, call, request.Span), request, response);
     }
 
     private ValueTask<RpcStatus> ReadNow(
@@ -60,19 +60,10 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         IBufferWriter<byte> response)
     {
         long keys = CountKeys(range);
-        return !gates.IsWide(keys) && TryRead(call, range, ReadGates.NarrowBytesMax, response, out RpcStatus status)
+        return !gates.IsWide(keys) && TryRead(call, range, response, out RpcStatus status)
             ? new ValueTask<RpcStatus>(status)
-            : ReadWideAsync(call, keys, request, response);
+            : _admitted.ReadAsync(call, keys, new WideRange(store, call, request), response);
     }
-
-    private ValueTask<RpcStatus> ReadWideAsync(
-        RpcCall call, long keys, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) => _admitted.ReadAsync(
-        call,
-        keys,
-        () => Measure(request.Span),
-        () => TryRead(call, Parse(call, request.Span), gates.ResponseBytesMax, response, out RpcStatus status)
-            ? status
-            : null);
 
     /// <summary>Counts the keys of a list without a limit, since most such lists are short anyway.</summary>
     private long CountKeys(scoped in Store.Requests.RangeRequest range)
@@ -89,37 +80,19 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         }
     }
 
-    private Store.Requests.RangeRequest Parse(RpcCall call, ReadOnlySpan<byte> request)
+    private static Store.Requests.RangeRequest Parse(ServedStore store, RpcCall call, ReadOnlySpan<byte> request)
     {
         var range = Store.Requests.RangeRequest.Parse(request);
         range.Permit = store.PermitOf(call);
         return range;
     }
 
-    private (RpcStatus Status, ResponseSize Size) Measure(ReadOnlySpan<byte> request)
-    {
-        try
-        {
-            StoreError error =
-                store.Engine.Readers.Measure(Store.Requests.RangeRequest.Parse(request), out ResponseSize size);
-            return (ErrorStatus.Of(error), size);
-        }
-        catch (StoreException exception)
-        {
-            return (ErrorStatus.Of(exception.Error), ResponseSize.Nothing);
-        }
-    }
-
-    /// <summary>False if the response exceeds the given size; nothing was written then.</summary>
+    /// <summary>False if the response is large; nothing was written then.</summary>
     private bool TryRead(
-        RpcCall call,
-        scoped in Store.Requests.RangeRequest range,
-        int bytesMax,
-        IBufferWriter<byte> response,
-        out RpcStatus status)
+        RpcCall call, scoped in Store.Requests.RangeRequest range, IBufferWriter<byte> response, out RpcStatus status)
     {
         ProtoBuffer body = store.Buffers.Rent();
-        body.GiveUpAbove(bytesMax);
+        body.GiveUpAbove(ReadGates.NarrowBytesMax);
         try
         {
             StoreError error = store.Engine.Range(range, body, out Revision current);
@@ -129,15 +102,9 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
                 return false;
             }
 
-            if (error == StoreError.None && call is LocalCall && response is PooledBuffer { Length: 0 } own)
+            if (error == StoreError.None)
             {
-                // A caller in this process reads the fields in any order, so the values need no copy.
-                own.TakeOver(body);
-                ResponseWriter.Header(own, store.Header(current));
-            }
-            else if (error == StoreError.None)
-            {
-                ServedStore.Respond(response, store.Header(current), body.Written);
+                store.RespondToRead(call, response, current, body);
             }
 
             metrics.RangesServed(1);
@@ -152,5 +119,19 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
         }
 
         return true;
+    }
+
+    private sealed class WideRange(ServedStore store, RpcCall call, ReadOnlyMemory<byte> request) : IWideRead
+    {
+        public bool IsTxn => false;
+
+        public StoreError Measure(StoreEngine engine, out ResponseSize size) =>
+            engine.Readers.Measure(Store.Requests.RangeRequest.Parse(request.Span), out size);
+
+        public StoreError Read(StoreEngine engine, ProtoBuffer body, out Revision current)
+        {
+            store.Metrics.RangesServed(1);
+            return engine.Range(Parse(store, call, request.Span), body, out current);
+        }
     }
 }

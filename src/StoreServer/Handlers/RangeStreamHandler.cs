@@ -18,6 +18,9 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
     private static readonly RpcStatus OrderNotServed = new(
         StatusCode.Unimplemented, "etcdserver: range stream serves neither sort orders nor revision filters");
 
+    private static readonly RpcStatus SortedTooLarge = new(
+        StatusCode.ResourceExhausted, "the sorted stream is too large for this member's memory: use Range");
+
     private readonly RangeHandler _unary = new(store, metrics, gates);
 
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
@@ -72,14 +75,18 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
     }
 
     /// <summary>
-    /// A sort needs all keys at once, so the response is one chunk, with the limits of the unary call. etcd sorts each
+    /// A sort needs all keys at once, so the response is one chunk, which is built in memory. etcd sorts each
     /// chunk by itself, and then repeats some keys and skips others.
     /// </summary>
     private async ValueTask<RpcStatus> SendSortedAsync(RpcCall call, byte[] request, IMessageWriter responses)
     {
         var range = new ProtoBuffer();
         RpcStatus status = await _unary.HandleAsync(call, request, range);
-        if (status.IsOK)
+        if (status.IsOK && range.Length > gates.ResponseBytesMax)
+        {
+            status = store.Errors.Refuse(call, SortedTooLarge);
+        }
+        else if (status.IsOK)
         {
             RangeChunks.WriteWhole(responses.Begin(), range.Written);
         }

@@ -3,6 +3,7 @@ using Keelson.Base.Identity;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Store;
+using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Metrics;
@@ -18,7 +19,7 @@ namespace Keelson.StoreServer.Handlers;
 internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGates gates) : IUnaryHandler
 {
     private readonly AdmittedWrites _admitted = new(store, gates);
-    private readonly AdmittedReads _admittedReads = new(gates);
+    private readonly AdmittedReads _admittedReads = new(store, gates);
 
     public bool IsBrief => true;
 
@@ -52,45 +53,20 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         return error == StoreError.None ? await ReadNow(call, request, response) : ErrorStatus.Of(error);
     }
 
-    private ValueTask<RpcStatus> ReadNow(RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
-        !gates.IsWide(RequestedKeyCount.Of(new Store.Requests.TxnRequest(request.Span)))
-            && TryRead(Parse(call, request.Span), ReadGates.NarrowBytesMax, response, out RpcStatus status)
-            ? new ValueTask<RpcStatus>(status)
-            : ReadWideAsync(call, request, response);
-
-    private ValueTask<RpcStatus> ReadWideAsync(
-        RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) => _admittedReads.ReadAsync(
-        call,
-        RequestedKeyCount.Of(new Store.Requests.TxnRequest(request.Span)),
-        () => Measure(ref request),
-        () => TryRead(Parse(call, request.Span), gates.ResponseBytesMax, response, out RpcStatus status)
-            ? status
-            : null);
-
-    private (RpcStatus Status, ResponseSize Size) Measure(ref ReadOnlyMemory<byte> request)
+    private ValueTask<RpcStatus> ReadNow(RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
-        try
-        {
-            // What was compared to measure the response need not be compared again to write it.
-            request = store.Engine.Readers.CompareEarly(request);
-            ResponseSize size = store.Engine.Readers.Measure(new Store.Requests.TxnRequest(request.Span));
-            return (RpcStatus.OK, size);
-        }
-        catch (StoreException exception)
-        {
-            return (ErrorStatus.Of(exception.Error), ResponseSize.Nothing);
-        }
+        var txn = new Store.Requests.TxnRequest(request.Span) { Permit = store.PermitOf(call) };
+        long keys = RequestedKeyCount.Of(txn);
+        return !gates.IsWide(keys) && TryRead(txn, response, out RpcStatus status)
+            ? new ValueTask<RpcStatus>(status)
+            : _admittedReads.ReadAsync(call, keys, new WideTxn(store, call, request), response);
     }
 
-    private Store.Requests.TxnRequest Parse(RpcCall call, ReadOnlySpan<byte> request) =>
-        new(request) { Permit = store.PermitOf(call) };
-
-    /// <summary>False if the response exceeds the given size; nothing was written then.</summary>
-    private bool TryRead(
-        Store.Requests.TxnRequest txn, int bytesMax, IBufferWriter<byte> response, out RpcStatus status)
+    /// <summary>False if the response is large; nothing was written then.</summary>
+    private bool TryRead(Store.Requests.TxnRequest txn, IBufferWriter<byte> response, out RpcStatus status)
     {
         ProtoBuffer body = store.Buffers.Rent();
-        body.GiveUpAbove(bytesMax);
+        body.GiveUpAbove(ReadGates.NarrowBytesMax);
         try
         {
             StoreError error = store.Engine.Readers.Txn(txn, body, out Revision current, out int ranges);
@@ -116,5 +92,26 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         }
 
         return true;
+    }
+
+    private sealed class WideTxn(ServedStore store, RpcCall call, ReadOnlyMemory<byte> request) : IWideRead
+    {
+        public bool IsTxn => true;
+
+        public StoreError Measure(StoreEngine engine, out ResponseSize size)
+        {
+            // What was compared to measure the response need not be compared again to write it.
+            request = engine.Readers.CompareEarly(request);
+            size = engine.Readers.Measure(new Store.Requests.TxnRequest(request.Span));
+            return StoreError.None;
+        }
+
+        public StoreError Read(StoreEngine engine, ProtoBuffer body, out Revision current)
+        {
+            var txn = new Store.Requests.TxnRequest(request.Span) { Permit = store.PermitOf(call) };
+            StoreError error = engine.Readers.Txn(txn, body, out current, out int ranges);
+            store.Metrics.RangesServed(ranges);
+            return error;
+        }
     }
 }

@@ -5,7 +5,6 @@ using Keelson.Store.Host.Engine;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Handlers;
 
@@ -13,7 +12,7 @@ namespace Keelson.StoreServer.Handlers;
 /// Serves any number of watches on one stream. As with etcd, a client that closes its sending half continues to
 /// receive. The stream ends with the call, with a malformed request, or with the server.
 /// </summary>
-internal sealed class WatchHandler(ServedStore store, ReadGates gates, ILogger logger) : IStreamHandler
+internal sealed class WatchHandler(ServedStore store, ReadGates gates) : IStreamHandler
 {
     public async ValueTask<RpcStatus> HandleAsync(RpcCall call, IMessageReader requests, IMessageWriter responses)
     {
@@ -22,6 +21,7 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates, ILogger l
         {
             subscription = store.Engine.Watches.Open();
             subscription.IsBrief = call.OnlyAnswers;
+            subscription.ReadsLargeRevisions = true;
         }
         catch (StoreException exception)
         {
@@ -38,7 +38,7 @@ internal sealed class WatchHandler(ServedStore store, ReadGates gates, ILogger l
             {
                 Gates = gates,
                 Permits = permits,
-                Logger = logger,
+                LargeRevisions = new LargeRevisionSender(store, gates, subscription, call),
             };
             Task<RpcStatus> receiving = receiver.RunAsync(requests, ended.Token);
             Task<RpcStatus> sending = sender.RunAsync(responses, ended.Token);

@@ -3,13 +3,10 @@ using Keelson.Etcd.Messages;
 using Keelson.Rpc;
 using Keelson.Store;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Mvcc;
 using Keelson.Store.Watch;
 using Keelson.StoreServer.Access;
-using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Handlers;
 
@@ -20,7 +17,7 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
 
     public required WatchPermits Permits { get; init; }
 
-    public required ILogger Logger { get; init; }
+    public required LargeRevisionSender LargeRevisions { get; init; }
 
     public async Task<RpcStatus> RunAsync(IMessageWriter responses, CancellationToken cancellationToken)
     {
@@ -37,7 +34,18 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
                         return WatchPermits.Revoked;
                     }
 
-                    using (Gates.IsFull ? await EnterAsync(item, cancellationToken) : null)
+                    if (item is WatchItem.LargeRevision large)
+                    {
+                        if (!await LargeRevisions.SendAsync(large, responses, cancellationToken))
+                        {
+                            return RpcStatus.Canceled;
+                        }
+
+                        continue;
+                    }
+
+                    // Other slow clients may be using the memory.
+                    using (Gates.IsFull ? await Gates.EnterPatientlyAsync(item.Bytes, cancellationToken) : null)
                     {
                         Write(item, responses.Begin());
                     }
@@ -57,22 +65,10 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
         {
             return RpcStatus.Canceled;
         }
-    }
-
-    /// <summary>
-    /// Other slow clients may be using the memory. Events then wait, since a watch cannot be rejected.
-    /// </summary>
-    private async ValueTask<IDisposable?> EnterAsync(WatchItem item, CancellationToken cancellationToken)
-    {
-        var size = new ResponseSize(item.Bytes, IsExact: true);
-        while (true)
+        catch (StoreException)
         {
-            if (await Gates.EnterWideAsync(size, cancellationToken) is { } turn)
-            {
-                return turn;
-            }
-
-            await Task.Delay(RetryDelays.UntilReady, cancellationToken);
+            // A large revision broke off. With this status, clients resume their watches before it.
+            return ErrorStatus.Of(StoreError.Stopped);
         }
     }
 
@@ -96,11 +92,8 @@ internal sealed class WatchSender(ServedStore store, WatchSubscription subscript
             response.Write(events.Encoded.Span);
             store.Metrics.EventsSent(events.Count);
         }
-        else if (item is WatchItem.Compacted { Reason: not "" } tooLarge)
-        {
-            // etcd's Go client shows no reason beside a compact revision (client/v3, watch.go: WatchResponse.Err).
-            Logger.WatchOverflowed(tooLarge.Reason);
-        }
+
+        store.Errors.LogIfTooLarge(item);
     }
 
     /// <summary>Everything but the events (etcd 3.5, v3rpc/watch.go).</summary>

@@ -272,5 +272,9 @@ internal static partial class LogMessages
     public static partial void DiskIsLow(this ILogger logger, string directory, long bytesBeyondReserve);
 
     [LoggerMessage(140, LogLevel.Warning, "ended a watch as compacted")]
-    public static partial void WatchOverflowed(this ILogger logger, string reason);
+    public static partial void WatchOverflowed(this ILogger logger, string reason, long readableRevision);
+
+    [LoggerMessage(210, LogLevel.Warning, "refused a response that is too large")]
+    public static partial void RefusedResponse(
+        this ILogger logger, string method, string remote, long readableRevision, string? reason);
 }

@@ -193,8 +193,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
             context.Logger.RejectedVersion(
                 self, Hello.From.ToString(), Hello.Version, PeerFrameLayout.ProtocolVersion);
         }
-        else
+        else if (Hello.From != context.Options.Self)
         {
+            // A member that catches up calls itself for a while, if its old log has its predecessor at its address.
             context.Logger.RejectedStream(self, Hello.From.ToString(), Hello.To.ToString(), refusal.ToString());
         }
     }

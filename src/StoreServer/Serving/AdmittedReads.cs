@@ -1,35 +1,54 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
+using Keelson.Store;
 using Keelson.Store.Mvcc;
+using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
 /// Reads that may have large responses. Each is measured, waits for memory for its response, and then waits for a slot
-/// to run in.
+/// to run in. The largest are only outlined in that memory.
 /// </summary>
-internal sealed class AdmittedReads(ReadGates gates)
+internal sealed class AdmittedReads(ServedStore store, ReadGates gates)
 {
     /// <param name="keys">How many keys the read visits, as far as is known.</param>
-    /// <param name="measure">The size of the response, or why there will be none.</param>
-    /// <param name="read">Writes the response; null if that exceeds <see cref="ReadGates.ResponseBytesMax"/>.</param>
-    public async ValueTask<RpcStatus> ReadAsync(
-        RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure, Func<RpcStatus?> read)
+    public async ValueTask<RpcStatus> ReadAsync(RpcCall call, long keys, IWideRead read, IBufferWriter<byte> response)
     {
         // Not on the thread of the connection, whose other calls would wait.
         await Task.Yield();
         // A client that has given up retries, so this read would be wasted.
         call.CancellationToken.ThrowIfCancellationRequested();
-        (RpcStatus status, ResponseSize size) = await MeasureAsync(call, keys, measure);
+        try
+        {
+            return await TryReadAsync(call, keys, read, response) ?? store.Errors.Refuse(call, TooLarge());
+        }
+        catch (StoreException exception)
+        {
+            return ErrorStatus.Of(exception.Error);
+        }
+        catch (OutOfMemoryException)
+        {
+            // A small heap may have no room for one large array, which harms nothing else.
+            return store.Errors.Refuse(call, TooLarge());
+        }
+    }
+
+    /// <summary>Null if the response is too large for the memory.</summary>
+    private async ValueTask<RpcStatus?> TryReadAsync(
+        RpcCall call, long keys, IWideRead read, IBufferWriter<byte> response)
+    {
+        (RpcStatus status, ResponseSize size) = await MeasureAsync(call, keys, read);
         if (!status.IsOK)
         {
             return status;
         }
 
-        if (size.IsExact && size.Bytes > gates.ResponseBytesMax)
+        if (size.IsTooLarge)
         {
-            return size.IsTooLarge ? RpcStatus.MessageTooLarge(size.Bytes) : TooLarge();
+            return store.Errors.Refuse(call, RpcStatus.MessageTooLarge(size.Bytes));
         }
 
         using IDisposable? memory = await gates.EnterWideAsync(size, call.CancellationToken);
@@ -37,36 +56,60 @@ internal sealed class AdmittedReads(ReadGates gates)
             ? null
             : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
         call.CancellationToken.ThrowIfCancellationRequested();
-        return turn is null ? EtcdErrors.TooManyRequests : Read(read);
+        if (turn is null)
+        {
+            return EtcdErrors.TooManyRequests;
+        }
+
+        if (size.Bytes < gates.OutlinedBytesMin && ReadWhole(call, read, response) is { } whole)
+        {
+            return whole;
+        }
+
+        using var outlined = new OutlinedResponse(store, gates, response) { IsTxn = read.IsTxn };
+        StoreError error = read.Read(outlined.Engine, outlined.Outline, out Revision current);
+        turn.Dispose();
+        return error == StoreError.None
+            ? await outlined.SendAsync(call, store.Header(current), memory!)
+            : ErrorStatus.Of(error);
     }
 
-    private RpcStatus Read(Func<RpcStatus?> read)
+    /// <summary>Null, with nothing written, if the read needs more memory than was measured.</summary>
+    private RpcStatus? ReadWhole(RpcCall call, IWideRead read, IBufferWriter<byte> response)
     {
+        ProtoBuffer body = store.Buffers.Rent();
+        body.GiveUpAbove(gates.ResponseBytesMax);
         try
         {
-            return read() ?? TooLarge();
+            StoreError error = read.Read(store.Engine, body, out Revision current);
+            if (body.IsOverflown)
+            {
+                return null;
+            }
+
+            if (error == StoreError.None)
+            {
+                store.RespondToRead(call, response, current, body);
+            }
+
+            return ErrorStatus.Of(error);
         }
-        catch (MessageTooLargeException exception)
+        finally
         {
-            return RpcStatus.MessageTooLarge(exception.Bytes);
-        }
-        catch (OutOfMemoryException)
-        {
-            // A small heap may have no room for one large array, which harms nothing else.
-            return TooLarge();
+            store.Buffers.Return(body);
         }
     }
 
     private RpcStatus TooLarge() => new(
         StatusCode.ResourceExhausted,
-        "the range is too large for this member's memory, which allows responses of up to "
-        + FormattableString.Invariant($"{gates.ResponseBytesMax >> 20} MiB, and less if they are sorted: ")
-        + "read it in pages, with a limit");
+        "the range is too large for this member's memory or for one message: read it in pages, with a limit, "
+        + $"at one revision such as {store.Engine.State.Revision}");
 
-    private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(
-        RpcCall call, long keys, Func<(RpcStatus Status, ResponseSize Size)> measure)
+    private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(RpcCall call, long keys, IWideRead read)
     {
         using IDisposable? turn = await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
-        return turn is null ? (EtcdErrors.TooManyRequests, ResponseSize.Nothing) : measure();
+        return turn is null
+            ? (EtcdErrors.TooManyRequests, ResponseSize.Nothing)
+            : (ErrorStatus.Of(read.Measure(store.Engine, out ResponseSize size)), size);
     }
 }

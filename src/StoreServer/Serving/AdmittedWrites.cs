@@ -1,6 +1,7 @@
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Replication;
 
@@ -33,18 +34,39 @@ internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
             ResponseSize size = Measure(kind, request.Span);
             if (size.IsTooLarge)
             {
-                return RpcStatus.MessageTooLarge(size.Bytes);
+                return store.Errors.Refuse(call, RpcStatus.MessageTooLarge(size.Bytes));
             }
 
             using IDisposable? turn = await gates.EnterWideAsync(size, call.CancellationToken);
-            return turn is null
-                ? EtcdErrors.TooManyRequests
-                : await store.ProposeSmallAsync(call, kind, request, response);
+            if (turn is null)
+            {
+                return EtcdErrors.TooManyRequests;
+            }
+
+            return size.Bytes < gates.OutlinedBytesMin || store.IsTooLarge(request)
+                ? await store.ProposeSmallAsync(call, kind, request, response)
+                : await ProposeOutlinedAsync(call, kind, request, response, turn);
         }
         catch (StoreException exception)
         {
             return ErrorStatus.Of(exception.Error);
         }
+    }
+
+    private async ValueTask<RpcStatus> ProposeOutlinedAsync(
+        RpcCall call, RequestKind kind, ReadOnlyMemory<byte> request, IBufferWriter<byte> response, IDisposable turn)
+    {
+        using var outlined = new OutlinedResponse(store, gates, response) { IsTxn = kind == RequestKind.Txn };
+        RequestOutcome outcome = await store.ProposeAsync(kind, request, outlined.Outline, call);
+        if (outcome.Error is not (StoreError.None or StoreError.AnswerTooLarge))
+        {
+            return ErrorStatus.Of(outcome.Error, kind, store.Replica);
+        }
+
+        // The outcome may have come on the apply thread.
+        await Task.Yield();
+        return await outlined.SendAsync(call, store.Header(outcome.Revision, outcome.Term), turn)
+            ?? store.Errors.Refuse(call, ErrorStatus.Of(StoreError.AnswerTooLarge));
     }
 
     private ResponseSize Measure(RequestKind kind, ReadOnlySpan<byte> request)

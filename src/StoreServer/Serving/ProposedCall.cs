@@ -106,6 +106,11 @@ internal sealed class ProposedCall : IValueTaskSource<RpcStatus>
             return RpcStatus.OK;
         }
 
+        if (outcome.Error == StoreError.AnswerTooLarge)
+        {
+            return _store.Errors.Refuse(_call!, ErrorStatus.Of(outcome.Error));
+        }
+
         if (outcome.Error is StoreError.TimedOut or StoreError.Canceled)
         {
             // The request may still be applied, and write into the old buffer.

@@ -6,6 +6,7 @@ using Keelson.Store;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
+using Keelson.Store.Watch;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
@@ -50,6 +51,22 @@ internal sealed class ReadErrors(MemberEngine member, MemberId self, long timeou
         }
 
         return null;
+    }
+
+    /// <summary>Logs that a response is too large, since a client may retry for ever and tell nobody.</summary>
+    public RpcStatus Refuse(RpcCall call, RpcStatus tooLarge)
+    {
+        logger.RefusedResponse(call.Method, call.Peer, member.Engine.State.Revision.Value, tooLarge.Message);
+        return tooLarge;
+    }
+
+    /// <summary>etcd's Go client shows no reason beside a compact revision (watch.go: WatchResponse.Err).</summary>
+    public void LogIfTooLarge(WatchItem item)
+    {
+        if (item is WatchItem.Compacted { Reason: not "" } tooLarge)
+        {
+            logger.WatchOverflowed(tooLarge.Reason, tooLarge.CompactRevision.Value);
+        }
     }
 
     /// <summary>Raises the alarm, unless the cluster has one.</summary>

@@ -1,4 +1,7 @@
 using System.Diagnostics.Metrics;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using Keelson.Base.Codec;
 using Keelson.Rpc.Server;
 using Keelson.Store.Mvcc;
 
@@ -45,6 +48,13 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// </summary>
     public int ResponseBytesMax => (int)Math.Min(Array.MaxLength, 2 * responses.Capacity / CopiesOfResponse);
 
+    /// <summary>A message that needs only one buffer may take that half by itself. Buffers are powers of two.</summary>
+    public long WholeBytesMax => Math.Min(Array.MaxLength, 1L << BitOperations.Log2((ulong)(2 * responses.Capacity)));
+
+    /// <summary>A response of this size is an <see cref="OutlinedResponse"/>.</summary>
+    public long OutlinedBytesMin { get; set; } =
+        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16, NarrowBytesMax, 64 << 20);
+
     /// <summary>Long reads that wait for a processor.</summary>
     public int LongWaiting => _long.Waiting;
 
@@ -87,6 +97,42 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// </summary>
     public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>
         keys > NarrowKeysMax ? _long.EnterAsync(client, cancellation) : new ValueTask<IDisposable?>(NoTurn.Instance);
+
+    /// <summary>Admits a watch's events however many wait, since those cannot be refused.</summary>
+    public async ValueTask<IDisposable> EnterPatientlyAsync(long bytes, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            if (await EnterWideAsync(new ResponseSize(bytes, IsExact: true), cancellation) is { } turn)
+            {
+                return turn;
+            }
+
+            await Task.Delay(RetryDelays.UntilReady, cancellation);
+        }
+    }
+
+    /// <summary>Reads each part of a long response in a slot of its own, on the thread pool.</summary>
+    public async IAsyncEnumerable<ProtoBuffer> InTurnsAsync(
+        IEnumerable<ProtoBuffer> parts, string client, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using IEnumerator<ProtoBuffer> reading = parts.GetEnumerator();
+        while (true)
+        {
+            await Task.Yield();
+            cancellation.ThrowIfCancellationRequested();
+            // A response that has begun cannot be refused, so it goes on without a slot if too many wait.
+            using (await _long.EnterAsync(client, cancellation))
+            {
+                if (!reading.MoveNext())
+                {
+                    yield break;
+                }
+            }
+
+            yield return reading.Current;
+        }
+    }
 
     /// <summary>A slot for a full scan of the revision history; null when too many wait already.</summary>
     public ValueTask<IDisposable?> EnterWholeAsync(CancellationToken cancellation) =>

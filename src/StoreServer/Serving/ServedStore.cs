@@ -354,6 +354,21 @@ internal sealed class ServedStore
         response.Write(body);
     }
 
+    /// <summary>Like <see cref="Respond"/>, but it may leave the body empty.</summary>
+    public void RespondToRead(RpcCall call, IBufferWriter<byte> response, Revision current, ProtoBuffer body)
+    {
+        if (call is LocalCall && response is PooledBuffer { Length: 0 } own)
+        {
+            // A caller in this process reads the fields in any order, so the values need no copy.
+            own.TakeOver(body);
+            ResponseWriter.Header(own, Header(current));
+        }
+        else
+        {
+            Respond(response, Header(current), body.Written);
+        }
+    }
+
     /// <summary>The process around an unattended store limits its own writes: see <see cref="IStoreSpace"/>.</summary>
     private bool HasSpace(RpcCall? call, RequestKind kind, ReadOnlySpan<byte> request) => Options.IsUnattended
         ? call is LocalCall { Permit: AccessPermit.Owner } || Usage.Level == SpaceLevel.Available

@@ -1,3 +1,4 @@
+using Keelson.Base.Seams;
 using Keelson.StoreServer.Repairs;
 using Keelson.Tools.Processes;
 
@@ -36,7 +37,15 @@ internal static class MemberNotes
             throw new IOException($"{store} has lost writes: expected a member's directory, such as the one above");
         }
 
-        RejoinRequest.Write(store);
+        try
+        {
+            RejoinRequest.Write(store);
+        }
+        catch (DiskException exception) when (exception.Error == DiskError.InUse)
+        {
+            throw new IOException($"{exception.Message}: stop the member first", exception);
+        }
+
         await Console.Out.WriteLineAsync(
             "At its next start, the member sets its data aside and joins anew. Writes that the cluster may lack are "
             + $"kept in {Path.Combine(store, LostWrites.NoteName)}-*.\n"

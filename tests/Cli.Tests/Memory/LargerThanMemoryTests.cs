@@ -57,7 +57,12 @@ internal sealed class LargerThanMemoryTests
         await CheckReadsAsync(store);
         await WriteAsync(store, 10);
         await CheckWatchAsync(store, _compacted);
-        await AskForTooMuchAsync(store);
+        // More data would not fit into one gRPC message.
+        if (factor == "1")
+        {
+            await ReadEverythingAtOnceAsync(store);
+        }
+
         Assert.Multiple(() =>
         {
             Assert.That(limit.KillsCount, Is.Zero);
@@ -73,16 +78,28 @@ internal sealed class LargerThanMemoryTests
         Assert.That(await verify.WaitForExitAsync(), Is.Zero, verify.Text);
     }
 
-    private async Task AskForTooMuchAsync(LimitedStore store)
+    private async Task ReadEverythingAtOnceAsync(LimitedStore store)
     {
         var all = new RangeCommand(KeyBounds.All) { SortOrder = RangeRequest.Types.SortOrder.Descend };
-        Assert.That((await store.Client.RangeAsync(all, default)).Status.Message, Does.Contain("in pages"), store.Text);
+        CheckAll([.. (await store.ReadAsync(all)).Values.Reverse()], _revision);
 
-        await store.Client.DeleteRangeAsync(new DeleteRangeCommand(KeyBounds.All), default);
+        var command = new DeleteRangeCommand(KeyBounds.All) { ReturnPrevious = true };
+        CheckAll((await store.Client.DeleteRangeAsync(command, default)).Value!.Previous, _revision);
         var deletion = new WatchCommand(KeyBounds.All) { Start = new Revision(++_revision), ReturnPrevious = true };
         WatchReply last = await store.Client.WatchAsync(deletion, default)
             .FirstAsync(static reply => reply.End is not null || reply.Events.Count > 0);
-        Assert.That(last.CompactRevision.Value, Is.EqualTo(_revision + 1), store.Text);
+        Assert.That(last.End, Is.Null, store.Text);
+        CheckAll([.. last.Events.Select(static each => each.Previous).OfType<StoredValue>()], _revision - 1);
+        store.Measure();
+    }
+
+    private void CheckAll(IReadOnlyList<StoredValue> values, long revision)
+    {
+        Assert.That(values, Has.Count.EqualTo(_keys.Count));
+        for (int place = 0; place < values.Count; place++)
+        {
+            CheckValue(values[place], _keys.InOrder(place), revision);
+        }
     }
 
     private async Task WriteAsync(LimitedStore store, int groups)

@@ -15,7 +15,7 @@ public sealed class LargeRevisionTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Test]
-    public void Revision_ThatDoesNotFit_EndsOnlyItsWatch_AfterTheEarlierOnes([Values] bool isLive)
+    public void Revision_ThatDoesNotFit_IsReadByItsConsumer([Values] bool isLive)
     {
         WatchClient client = _world.Open(1);
         _world.Append(Puts(1), Puts(TooMany), Puts(1));
@@ -30,11 +30,38 @@ public sealed class LargeRevisionTests : IDisposable
         _world.Publish();
         _world.Drain();
 
-        Assert.That(all.Events.Select(static item => (item.Count, item.Covered.Value)), Is.EqualTo([(1, 2L)]));
-        Assert.That(all.Compacted?.CompactRevision.Value, Is.EqualTo(4));
-        Assert.That(all.Compacted?.Reason, Does.StartWith("revision 3 has more events"));
-        AssertComplete(one, later);
-        Assert.That(_world.Hub.Counts, Is.EqualTo((2, 0)));
+        AssertComplete(all, one, later);
+        Assert.That(client.LargeRevisions, Is.EqualTo(1));
+        Assert.That(_world.Hub.Counts, Is.EqualTo((3, 0)));
+    }
+
+    [TestCase(0, ExpectedResult = 2)]
+    [TestCase(2, ExpectedResult = 3)]
+    public long? Revision_ThatItsConsumerRefuses_EndsTheWatchAtOneThatExists(int laterWrites)
+    {
+        WatchClient client = _world.Open(1);
+        client.RefusesLarge = true;
+        WatchRecord watch = client.Watch("k", "l");
+        _world.Write([Puts(TooMany), .. Enumerable.Repeat(Puts(1), laterWrites)]);
+        _world.Drain();
+        Assert.That(watch.Changes, Is.Empty);
+        return watch.Compacted?.CompactRevision.Value;
+    }
+
+    [Test]
+    public void Revision_CompactedWhileQueued_IsOvertakenByNothing()
+    {
+        WatchClient client = _world.Open(1);
+        WatchRecord watch = client.Watch("k", "l");
+        _world.Write(Puts(TooMany));
+        _world.Hub.Advance();
+        _world.Hub.RequestProgress(client.Id);
+        _world.Write(Puts(1));
+        _world.CompactAt(3);
+        _world.Drain();
+        Assert.That(watch.Compacted?.CompactRevision.Value, Is.EqualTo(3));
+        Assert.That(watch.Changes, Is.Empty);
+        Assert.That(client.ManualProgress, Is.Empty);
     }
 
     [Test]
@@ -68,18 +95,19 @@ public sealed class LargeRevisionTests : IDisposable
         WatchRecord again = other.Watch("k", "l", start: 2);
         _world.Drain();
 
-        Assert.That(large.Compacted, Is.Not.Null);
-        AssertComplete(ordinary, again);
+        Assert.That(other.LargeRevisions, Is.EqualTo(1));
+        AssertComplete(large, ordinary, again);
     }
 
     [Test]
-    public void Revision_SpreadOverManyRanges_ComesInTurns()
+    public void Revision_SpreadOverManyRanges_IsQueuedOnlyForSome()
     {
         WatchRecord[] watches =
             [.. Enumerable.Range(0, 20).Select(part => _world.Open(part).Watch($"k{part:d2}", $"k{part + 1:d2}"))];
         _world.Write(Puts(TooMany));
         Assert.That(_world.Hub.Counts.Waiting, Is.InRange(5, 15));
         _world.Drain();
+        Assert.That(_world.Hub.Counts, Is.EqualTo((20, 0)));
         AssertComplete(watches);
     }
 

@@ -8,6 +8,10 @@ namespace Keelson.Store.Tests.Watch;
 /// <summary>The client of one stream. It records its requests and the items of each watch.</summary>
 internal sealed class WatchClient(WatchWorld world, WatchStreamId id)
 {
+    public bool RefusesLarge { get; set; }
+
+    public int LargeRevisions { get; private set; }
+
     public WatchStreamId Id { get; } = id;
 
     /// <summary>The running watches by id.</summary>
@@ -68,6 +72,13 @@ internal sealed class WatchClient(WatchWorld world, WatchStreamId id)
     {
         switch (item)
         {
+            case WatchItem.LargeRevision large when RefusesLarge || large.Revision.Value < world.Compact:
+                world.Hub.End(large, RefusesLarge ? "too large" : "");
+                break;
+            case WatchItem.LargeRevision large:
+                LargeRevisions++;
+                Receive(world.Read(large));
+                break;
             case WatchItem.Refused refused:
                 Refusals.Add(refused.Reason);
                 break;

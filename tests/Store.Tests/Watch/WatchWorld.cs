@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
 using Keelson.Simulation;
@@ -142,6 +143,20 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
                 more |= client.Take(int.MaxValue) > 0;
             }
         }
+    }
+
+    /// <summary>Does what a consumer does with a revision that is only named in its queue.</summary>
+    public WatchItem.Events Read(WatchItem.LargeRevision item)
+    {
+        using EpochPin pin = Epochs.Enter();
+        var events = new RevisionEvents(History, this, item);
+        List<byte> all = [];
+        for (var part = new ProtoBuffer(); events.Read(part); part.Clear())
+        {
+            all.AddRange(part.Written);
+        }
+
+        return new(item.WatchId, item.HeaderRevision, item.Revision) { Encoded = all.ToArray(), Count = events.Count };
     }
 
     /// <summary>Whether previous values cannot be read.</summary>

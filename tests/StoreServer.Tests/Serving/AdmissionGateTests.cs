@@ -117,11 +117,10 @@ internal sealed class AdmissionGateTests
     [Test]
     public void LargeRead_WhoseClientHasGivenUp_IsNotMade()
     {
-        var reads = new AdmittedReads(new ReadGates(AnswerMemory.Within(0)));
+        var reads = new AdmittedReads(store: null!, new ReadGates(AnswerMemory.Within(0)));
         var call = new LocalCall("/etcdserverpb.KV/Range", new CancellationToken(canceled: true));
         Assert.That(
-            async () => await reads.ReadAsync(
-                call, 1, () => throw new InvalidOperationException(), () => throw new InvalidOperationException()),
+            async () => await reads.ReadAsync(call, 1, read: null!, response: null!),
             Throws.InstanceOf<OperationCanceledException>());
     }
 }

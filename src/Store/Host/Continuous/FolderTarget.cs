@@ -125,8 +125,8 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
             return (WindowsCalls.FreeBytes(path), long.MaxValue);
         }
 
-        var disk = new DriveInfo(path);
-        return (disk.AvailableFreeSpace, disk.TotalSize);
+        var disk = DiskSpace.Of(path);
+        return (disk.FreeBytes, disk.TotalBytes);
     }
 
     private static void Create(string path)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
+using Keelson.Base.Tasks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Disk;
@@ -99,16 +100,14 @@ internal static partial class LinuxCalls
     /// <remarks>System.IO.DriveInfo returns the same, but loading its assembly takes milliseconds.</remarks>
     public static long FreeBytes(SafeFileHandle directory)
     {
-        // struct statvfs on 64-bit Linux begins with f_bsize, f_frsize, f_blocks, f_bfree and f_bavail. Some network
-        // file systems have no limit and say so with the largest number.
+        // struct statvfs on 64-bit Linux begins with f_bsize, f_frsize, f_blocks, f_bfree and f_bavail.
         Span<ulong> status = stackalloc ulong[32];
         if (StatusOfVolume(directory, ref status[0]) != 0)
         {
             return -1;
         }
 
-        ulong blockBytes = Math.Max(1, status[1]);
-        return (long)(Math.Min(status[4], long.MaxValue / blockBytes) * blockBytes);
+        return DiskSpace.Reported(free: status[4], total: status[2], unitBytes: Math.Max(1, status[1])).FreeBytes;
     }
 
     [LibraryImport(Library, EntryPoint = "fstatvfs", SetLastError = true)]

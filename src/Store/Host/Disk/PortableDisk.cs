@@ -1,4 +1,5 @@
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Disk;
@@ -28,7 +29,7 @@ internal sealed class PortableDisk : IOwnedDisk
 
     public long FreeBytes => PortableErrors.Attempt("measure", _directory, () => OperatingSystem.IsWindows()
         ? WindowsCalls.FreeBytes(_directory)
-        : new DriveInfo(_directory).AvailableFreeSpace);
+        : DiskSpace.Of(_directory).FreeBytes);
 
     /// <summary>The system's cache would have to read the rest of a page before a smaller write.</summary>
     public int SectorBytes => RealDisk.SectorBytesMax;

@@ -106,7 +106,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         };
         _commitThread = _threads.CreateLoop("keelson commit", _commit.Step, Fail);
         segments.Connect(WakeMaintenance, _commitThread.Wake);
-        Watches = new WatchService(CreateWatchHub, parts.State, clock, options.WatchProgressInterval);
+        Watches = CreateWatches(clock);
         _watchThread = _threads.CreateLoop("keelson watch", Watches.Step, Fail);
         Watches.RunOn(_watchThread, _threads);
         _maintenance = CreateMaintenance(segments, clock);
@@ -424,6 +424,13 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         _expiryThread.StartAsleep();
         _responseThread.StartAsleep();
     }
+
+    private WatchService CreateWatches(IClock clock) =>
+        new(CreateWatchHub, _parts.State, clock, _options.WatchProgressInterval)
+        {
+            BeginRead = () => Snapshots.BeginHistoryRead(),
+            WholeRevisions = new WholeRevisions(_options.WatchRevisionBytesMax, Fail),
+        };
 
     private WatchHub CreateWatchHub(StoreState state) => new(
         _parts.History,

@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Watch;
@@ -64,6 +65,10 @@ internal sealed class WatchService
             }
         }
     }
+
+    public required Func<HistoryRead> BeginRead { get; init; }
+
+    public required WholeRevisions WholeRevisions { get; init; }
 
     /// <summary>Watches may still read history from this revision on.</summary>
     public Revision CompactRevision =>

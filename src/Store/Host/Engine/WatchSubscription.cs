@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Watch;
 
@@ -14,6 +15,9 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
 
     /// <summary>Whether the consumer only writes responses and never blocks: it may run on the hub's thread.</summary>
     public bool IsBrief { get; set; }
+
+    /// <summary>Whether the consumer takes <see cref="WatchItem.LargeRevision"/>; others get its events whole.</summary>
+    public bool ReadsLargeRevisions { get; set; }
 
     /// <summary>False while the consumer lags so far behind that it should not create more watches.</summary>
     public bool HasCapacity => service.Call(id, hub => hub.HasCapacity(id));
@@ -48,8 +52,36 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
     public bool TryTake([NotNullWhen(true)] out WatchItem? item)
     {
         item = null;
-        return !_ready.HasEnded && service.TryTake(id, out item);
+        while (item is null && !_ready.HasEnded && service.TryTake(id, out item))
+        {
+            if (item is WatchItem.LargeRevision large && !ReadsLargeRevisions)
+            {
+                item = service.WholeRevisions.Read(this, large);
+            }
+        }
+
+        return item is not null;
     }
+
+    /// <summary>Null if the revision was compacted while it was queued, which a later item then says.</summary>
+    public HistoryRead? BeginRead(WatchItem.LargeRevision item)
+    {
+        HistoryRead read = service.BeginRead();
+        if (item.Revision >= read.CompactRevision)
+        {
+            return read;
+        }
+
+        read.Dispose();
+        End(item, reason: "");
+        return null;
+    }
+
+    /// <summary>Ends the watch as compacted, the one end from which all clients recover by a new list.</summary>
+    public void EndAsTooLarge(WatchItem.LargeRevision item, string room) => End(
+        item,
+        $"revision {item.Revision} has more events than fit into {room}: "
+        + "list the keys again, and delete large ranges in parts");
 
     /// <summary>Completes when there may be items: true; false when the stream has ended.</summary>
     public ValueTask<bool> WaitAsync(CancellationToken cancellation) => _ready.WaitAsync(cancellation);
@@ -74,4 +106,10 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
             _ready.Set();
         }
     }
+
+    private void End(WatchItem.LargeRevision item, string reason) => service.Call(id, hub =>
+    {
+        hub.End(item, reason);
+        return true;
+    });
 }

@@ -23,6 +23,8 @@ internal sealed class StoreSnapshots(
     /// <summary>Is told which share of its backup <see cref="WriteAsync"/> has written.</summary>
     public Action<double>? Written { get; init; }
 
+    public HistoryRead BeginHistoryRead() => new(parts, readers, revisionPins, published);
+
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, to be listed in the backup.</param>
     /// <param name="adapt">Changes the backup's content other than the keys.</param>
