@@ -1,10 +1,11 @@
+using Keelson.Store;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cluster;
 
 /// <summary>Starts the member before the host's other services, and stops it after them.</summary>
-internal sealed class ClusterService(ClusterStoreOptions options, ILoggerFactory loggers)
+internal sealed class ClusterService(ClusterStoreOptions options, ILoggerFactory loggers, IServiceProvider services)
     : IHostedLifecycleService, IAsyncDisposable
 {
     private ClusterStore? _member;
@@ -15,8 +16,17 @@ internal sealed class ClusterService(ClusterStoreOptions options, ILoggerFactory
             "expected a host that has started; the store is not open yet. A service may take an IKeelsonStore in its "
             + "constructor, and a ClusterStore when it runs");
 
-    public async Task StartingAsync(CancellationToken cancellationToken) => _member = await ClusterStore.StartAsync(
-        options.LoggerFactory is null ? options with { LoggerFactory = loggers } : options, cancellationToken);
+    public async Task StartingAsync(CancellationToken cancellationToken)
+    {
+        var section = new StoreSection(services);
+        ClusterStoreOptions complete = options with
+        {
+            Store = section.Complete(options.Store),
+            LoggerFactory = options.LoggerFactory ?? options.Store.LoggerFactory ?? loggers,
+        };
+        _member = await ClusterStore.StartAsync(complete, cancellationToken);
+        section.WarnOfUnused((IConfiguredStore)_member.Store);
+    }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => DisposeAsync().AsTask();
 

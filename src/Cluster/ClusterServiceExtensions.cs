@@ -40,7 +40,7 @@ public static class ClusterServiceExtensions
         var parsed = new ConnectionText(connectionString);
         if (parsed.Remote is { } remote)
         {
-            return services.AddKeelsonRemote(remote);
+            return services.AddKeelsonRemote(remote).AddHostedService<SettingsCheck>();
         }
 
         if (parsed.Cluster is { } cluster)
@@ -48,8 +48,7 @@ public static class ClusterServiceExtensions
             return services.AddKeelsonCluster(cluster);
         }
 
-        return services.AddKeelsonStore(
-            parsed.Directory, options => options with { HistoryRetention = parsed.HistoryRetention });
+        return services.AddKeelsonStore(parsed.Directory, parsed.ForEmbedded);
     }
 
     /// <summary>Adds a store that the program has opened, and closes after its host has stopped.</summary>
@@ -60,6 +59,6 @@ public static class ClusterServiceExtensions
             services.AddSingleton(member).AddHostedService<ReplicaSupervisor>();
         }
 
-        return services.AddSingleton(connection.Store);
+        return services.AddSingleton(connection.Store).AddHostedService<SettingsCheck>();
     }
 }

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store;
@@ -110,7 +111,10 @@ public sealed class ClusterStore : IAsyncDisposable
             }
 
             WarnOfUnknownMembers(node, options);
-            return new ClusterStore(node, options);
+            var started = new ClusterStore(node, options);
+            // If this fails, refused writes name the alarm, and the next start tries again.
+            await started.EndQuotaAlarmAsync(cancellationToken).IgnoreFailure();
+            return started;
         }
         catch (DiskException cause)
         {
@@ -188,6 +192,10 @@ public sealed class ClusterStore : IAsyncDisposable
         await _node.StopAsync(reason: "");
         await _node.DisposeAsync();
     }
+
+    /// <summary>Replicas of earlier releases raised it at 2 GiB. The quota and the disk's reserve need none.</summary>
+    private async Task EndQuotaAlarmAsync(CancellationToken cancellationToken) =>
+        await _store.DisarmAlarmAsync(StoreAlarm.NoSpace, cancellationToken);
 
     private static ILogger LoggerOf(ClusterStoreOptions options) =>
         options.LoggerFactory is { } loggers

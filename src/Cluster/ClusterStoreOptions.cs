@@ -56,6 +56,15 @@ public sealed record ClusterStoreOptions
     public TimeSpan? HistoryRetention { get; init; }
 
     /// <summary>
+    /// The size of data and revision history from which this member refuses to store more, for the program and for
+    /// <see cref="Clients"/>; null for no limit but the disk. Writes go on once there is less again.
+    /// </summary>
+    public long? QuotaBytes { get; init; }
+
+    /// <summary>The retention if nothing has chosen one.</summary>
+    internal TimeSpan? DefaultRetention { get; init; }
+
+    /// <summary>
     /// Sizes and limits, which should be the same on all members. A failure calls <see cref="StoreOptions.Failed"/>
     /// only if that is set.
     /// </summary>

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using Keelson.Base.Input;
 using Keelson.Remote;
+using Keelson.Store;
 using Keelson.StoreServer.Membership;
 
 namespace Keelson.Cluster;
@@ -9,10 +10,11 @@ namespace Keelson.Cluster;
 /// <summary>A connection string in the syntax of ADO.NET. No error repeats it whole: it may have a password.</summary>
 internal sealed class ConnectionText
 {
-    private const string Forever = "forever";
+    private static readonly TimeSpan DefaultRetention = TimeSpan.FromHours(1);
 
     private readonly DbConnectionStringBuilder _values;
     private readonly List<string> _known = [];
+    private readonly List<(StoreSetting Setting, string Text)> _settings = [];
 
     /// <exception cref="ArgumentException">The text describes no store.</exception>
     public ConnectionText(string? text)
@@ -26,12 +28,7 @@ internal sealed class ConnectionText
         {
             Directory = TakePath("Directory") ?? throw new ArgumentException(
                 "expected a connection string with Directory=./data or Endpoints=http://host:2379, found neither");
-            HistoryRetention = Take("HistoryRetention") switch
-            {
-                null => TimeSpan.FromHours(1),
-                var word when word.Equals(Forever, StringComparison.OrdinalIgnoreCase) => null,
-                var time => ParseTime("HistoryRetention", time),
-            };
+            TakeSettings();
             Cluster = Take("Replicas") is { } count ? ReadCluster(ParseNumber("Replicas", count)) : null;
             if (Cluster is null && PeersFile.Read(Directory).Count > 0)
             {
@@ -46,7 +43,7 @@ internal sealed class ConnectionText
         {
             string found = Remote?.Password is null
                 ? string.Join(", ", _values.Keys.Cast<string>())
-                : "more. A password with a semicolon needs quotes";
+                : "another key. A password with a semicolon needs quotes";
             throw new ArgumentException(
                 $"expected only {string.Join(", ", _known)} in this connection string, found {found}");
         }
@@ -60,7 +57,43 @@ internal sealed class ConnectionText
 
     public string Directory { get; } = "";
 
-    public TimeSpan? HistoryRetention { get; }
+    /// <summary>Changes what the text sets.</summary>
+    public StoreOptions ForEmbedded(StoreOptions options) =>
+        Apply(options.HasChosenRetention ? options : options with { HistoryRetention = DefaultRetention });
+
+    private StoreOptions Apply(StoreOptions options) =>
+        _settings.Aggregate(options, static (each, next) => next.Setting.Set(each, next.Text));
+
+    private void TakeSettings()
+    {
+        foreach (StoreSetting setting in StoreSetting.All)
+        {
+            if (Take(setting.Name) is not { } text)
+            {
+                continue;
+            }
+
+            // A program's configuration takes 30 for days, as .NET does, which nobody expects here.
+            if (Parse(setting.Name, text, each => setting.Get(setting.Set(new StoreOptions(), each))) is TimeSpan)
+            {
+                ParseTime(setting.Name, text);
+            }
+
+            _settings.Add((setting, text));
+        }
+    }
+
+    private static T Parse<T>(string name, string text, Func<string, T> parse)
+    {
+        try
+        {
+            return parse(text);
+        }
+        catch (Exception exception) when (exception is FormatException or OverflowException)
+        {
+            throw new ArgumentException($"{name}: {exception.Message}, found \"{text}\"", exception);
+        }
+    }
 
     private static int ParseNumber(string name, string text) =>
         int.TryParse(text, CultureInfo.InvariantCulture, out int number)
@@ -81,7 +114,7 @@ internal sealed class ConnectionText
         var options = new RemoteStoreOptions
         {
             Endpoints = [.. endpoints.Select(static each => ParseAddress("Endpoints", each))],
-            User = Take("User"),
+            User = Take("User") ?? Take("Username") ?? Take("User ID"),
             Password = Take("Password"),
             Authority = TakePath("Authority"),
             Certificate = TakePath("Certificate"),
@@ -93,7 +126,9 @@ internal sealed class ConnectionText
     private ClusterStoreOptions ReadCluster(int count) => new()
     {
         Directory = Directory,
-        HistoryRetention = HistoryRetention,
+        Store = Apply(new StoreOptions()),
+        DefaultRetention = DefaultRetention,
+        QuotaBytes = Take("QuotaBytes") is { } quota ? Parse("QuotaBytes", quota, StoreSetting.Size) : null,
         Replicas = new ClusterReplicas(Take("Address") ?? "", count)
         {
             Ordinal = Take("Ordinal") is { } ordinal ? ParseNumber("Ordinal", ordinal) : null,

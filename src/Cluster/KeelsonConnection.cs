@@ -46,7 +46,7 @@ public sealed class KeelsonConnection : IAsyncDisposable
             return new KeelsonConnection(member.Store, member);
         }
 
-        var options = new StoreOptions { HistoryRetention = parsed.HistoryRetention, LoggerFactory = loggerFactory };
+        StoreOptions options = parsed.ForEmbedded(new StoreOptions { LoggerFactory = loggerFactory });
         var embedded = KeyValueStore.Open(parsed.Directory, options);
         return new KeelsonConnection(embedded, embedded);
     }

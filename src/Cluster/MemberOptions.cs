@@ -18,9 +18,12 @@ internal static class MemberOptions
     public static ClusterStoreOptions Complete(ClusterStoreOptions options)
     {
         options.Store.Check();
+        TimeSpan? retention = options.HistoryRetention
+            ?? (options.Store.HasChosenRetention ? options.Store.HistoryRetention : options.DefaultRetention);
         options = options with
         {
-            HistoryRetention = options.HistoryRetention ?? options.Store.HistoryRetention,
+            HistoryRetention = retention,
+            Store = retention is null ? options.Store : options.Store with { HistoryRetention = retention },
             LoggerFactory = options.LoggerFactory ?? options.Store.LoggerFactory,
         };
         bool hasMembers = options.Members.Count > 0 || options.Name.Length > 0 || options.IsJoining;
@@ -89,6 +92,9 @@ internal static class MemberOptions
                 : null,
             SurplusUrls = [.. options.Replicas?.SurplusAddresses.Select(Parse) ?? []],
             Engine = options.Store,
+            // A server's quota raises an alarm that outlasts its cause, and a program has nobody to disarm it.
+            QuotaBackendBytes = -1,
+            ReplicaQuotaBytes = options.QuotaBytes,
             RequestBytesMax = options.Store.RequestBytesMax,
             TxnOperationsMax = options.Store.TransactionOperationsMax,
             WatchProgressNotifyInterval = options.Store.WatchProgressInterval,
@@ -121,6 +127,17 @@ internal static class MemberOptions
                 $"{nameof(options.Certificates)}: expected files for {own}, found none", nameof(options));
         }
 
+        if (options.Certificates is not null && !new[] { own, listen, options.Clients }.Any(IsSecure))
+        {
+            throw new ArgumentException($"expected https, since certificates are given, found {own}", nameof(options));
+        }
+
+        if (options.QuotaBytes <= 0)
+        {
+            throw new ArgumentException(
+                $"{nameof(options.QuotaBytes)}: expected a positive size, found {options.QuotaBytes}", nameof(options));
+        }
+
         if (options.HistoryRetention is { TotalMilliseconds: < 1 } retention)
         {
             throw new ArgumentException(
@@ -141,6 +158,8 @@ internal static class MemberOptions
                 + $"{string.Join(", ", known.Select(TextOf))}. To change the addresses, begin anew from a backup");
         }
     }
+
+    private static bool IsSecure(Uri? address) => address?.Scheme == "https";
 
     private static TransportSecurity SecurityOf(ClusterCertificates? files) => files is null
         ? new TransportSecurity()

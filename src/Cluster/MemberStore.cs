@@ -7,8 +7,12 @@ namespace Keelson.Cluster;
 /// The store of a host's member. Services receive it when they are constructed, before the host starts the member: a
 /// worker takes it in its constructor, as data protection does.
 /// </summary>
-internal sealed class MemberStore(ClusterService service) : IKeelsonStore, IStoreHealth
+internal sealed class MemberStore(ClusterService service) : IKeelsonStore, IStoreHealth, IConfiguredStore
 {
+    public StoreOptions Options => ((IConfiguredStore)Store).Options;
+
+    public string Directory => ((IConfiguredStore)Store).Directory;
+
     public Revision Revision => Store.Revision;
 
     public Revision CompactRevision => Store.CompactRevision;

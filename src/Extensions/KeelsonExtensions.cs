@@ -14,8 +14,6 @@ namespace Keelson.Extensions;
 /// <summary>Plugs a store into what .NET programs have already. Each part takes the container's store.</summary>
 public static class KeelsonExtensions
 {
-    private const string SectionName = "Keelson";
-
     /// <summary>
     /// Adds a store as a singleton, which is available as <see cref="KeyValueStore"/> and <see cref="IKeelsonStore"/>.
     /// A host opens it when it starts, and compacts its revision history; without a host it is opened at its first use.
@@ -26,13 +24,7 @@ public static class KeelsonExtensions
         this IServiceCollection services, Action<KeelsonStoreOptions>? configure = null)
     {
         services.AddOptions<KeelsonStoreOptions>()
-            .Configure<IServiceProvider>(static (options, provider) =>
-            {
-                if (provider.GetService<IConfiguration>() is { } configuration)
-                {
-                    StoreOptionsBinder.Bind(options, configuration.GetSection(SectionName));
-                }
-            })
+            .Configure<IServiceProvider>(Bind)
             .Configure(configure ?? (static _ => { }))
             .Validate(
                 static options => options.InMemory || !string.IsNullOrWhiteSpace(options.Directory),
@@ -116,6 +108,18 @@ public static class KeelsonExtensions
     private static IKeelsonStore? FindOpened(IServiceCollection services) =>
         services.LastOrDefault(static each => each.ServiceType == typeof(KeyValueStore) && !each.IsKeyedService)
             ?.ImplementationInstance as IKeelsonStore;
+
+    private static void Bind(KeelsonStoreOptions options, IServiceProvider provider)
+    {
+        var section = new StoreSection(provider);
+        section.Read(StoreSection.DirectoryName, text => options.Directory = StoreSetting.PathOf(text));
+        section.Read(StoreSection.InMemoryName, text => options.InMemory = bool.Parse(text));
+        // The host applies this retention, also to a store that the program has opened.
+        section.Read(
+            nameof(options.HistoryRetention), text => options.HistoryRetention = StoreSetting.TimeOrNull(text));
+        section.Remove(nameof(options.HistoryRetention));
+        options.Store = section.Apply(options.Store);
+    }
 
     private static KeyValueStore Open(IServiceProvider provider)
     {

@@ -16,9 +16,15 @@ public sealed class KeelsonStoreOptions
 
     /// <summary>
     /// How long earlier revisions stay readable at least; null for ever. Afterwards the program's host compacts them,
-    /// which gives their space back.
+    /// which gives their space back. The default of an hour applies only to a store without a retention of its own.
     /// </summary>
-    public TimeSpan? HistoryRetention { get; set; } = TimeSpan.FromHours(1);
+    public TimeSpan? HistoryRetention
+    {
+        get;
+        set => (field, HasChosenRetention) = (value, true);
+    } = TimeSpan.FromHours(1);
+
+    internal bool HasChosenRetention { get; private set; }
 
     /// <summary>Sizes and limits.</summary>
     public StoreOptions Store { get; set; } = new();

@@ -14,10 +14,38 @@ internal sealed class StoreService(
     IKeelsonStore store,
     IOptions<KeelsonStoreOptions> options,
     ILogger<StoreService> logger,
+    IServiceProvider services,
     TimeProvider? time = null) : BackgroundService
 {
+    /// <summary>
+    /// A store that has a retention compacts by itself, and the default here must not cut that short.
+    /// </summary>
+    private bool Compacts => store is not IServerStore
+        && (options.Value.HasChosenRetention || store is not IConfiguredStore { Options.HasChosenRetention: true });
+
+    private TimeSpan? Retention => options.Value is { HasChosenRetention: false, Store.HasChosenRetention: true }
+        ? options.Value.Store.HistoryRetention
+        : options.Value.HistoryRetention;
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        StoreSection.RequireInEffect(options.Value.Store, store);
+        if (store is IConfiguredStore or IServerStore)
+        {
+            new StoreSection(services).WarnOfUnused(store as IConfiguredStore, Compacts);
+        }
+
+        if (Compacts && store is IConfiguredStore { Options.HasChosenRetention: true } own
+            && own.Options.HistoryRetention != Retention)
+        {
+            logger.TwoRetentions();
+        }
+
+        return base.StartAsync(cancellationToken);
+    }
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        options.Value.HistoryRetention is { } retention && store is not IServerStore
+        Compacts && Retention is { } retention
             ? new RetentionLoop(store, retention, time ?? TimeProvider.System, new StoreLogger(logger))
                 .RunAsync(stoppingToken)
             : Task.CompletedTask;

@@ -59,6 +59,7 @@ internal sealed class StoreXmlRepository(IKeelsonStore store, string prefix) : I
     /// <summary>Another instance may just have made or revoked a key.</summary>
     private IEnumerable<StoredElement> Read() =>
         LatestReads.Range(store, KeyRange.Prefix(prefix)).KeyValues
+            .Where(static found => !LockQueue.IsCandidate(found))
             .Select(static found => new StoredElement(found, XElement.Parse(found.Value.ToString())));
 
     private sealed class StoredElement(KeyValue stored, XElement element) : IDeletableElement

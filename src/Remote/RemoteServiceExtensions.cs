@@ -13,7 +13,21 @@ public static class RemoteServiceExtensions
     /// </summary>
     public static IServiceCollection AddKeelsonRemote(this IServiceCollection services, RemoteStoreOptions options) =>
         services
-            .AddSingleton(provider => new RemoteStore(
-                options with { LoggerFactory = options.LoggerFactory ?? provider.GetService<ILoggerFactory>() }))
+            .AddSingleton(provider => Open(provider, options))
             .AddSingleton<IKeelsonStore>(static provider => provider.GetRequiredService<RemoteStore>());
+
+    private static RemoteStore Open(IServiceProvider provider, RemoteStoreOptions options)
+    {
+        var store = new RemoteStore(
+            options with { LoggerFactory = options.LoggerFactory ?? provider.GetService<ILoggerFactory>() });
+        // The section may be meant for an embedded store beside this one.
+        if (provider.GetService<IServiceProviderIsService>()?.IsService(typeof(KeyValueStore)) != true)
+        {
+            var section = new StoreSection(provider);
+            StoreSection.RequireInEffect(section.Options, store);
+            section.WarnOfUnused(store: null);
+        }
+
+        return store;
+    }
 }

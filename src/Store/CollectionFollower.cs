@@ -39,8 +39,11 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
             while (await TryMoveAsync(batches, cancellation))
             {
                 follower.Apply(batches.Current);
-                yield return follower.TakeState(batches.Current.Revision);
-                CallerContext.Leave();
+                if (follower._changed.Count > 0)
+                {
+                    yield return follower.TakeState(batches.Current.Revision);
+                    CallerContext.Leave();
+                }
             }
         }
     }
@@ -126,13 +129,14 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     {
         Bytes name = collection.NameOf(found);
         (Revision, ulong) version = (found.ModRevision, Hash64.Compute(found.Value.Span));
-        if (_versions.GetValueOrDefault(name) == version)
+        if (_versions.GetValueOrDefault(name) == version || (!_versions.ContainsKey(name) && collection.IsLock(found)))
         {
             return;
         }
 
         Remove(name);
         _versions[name] = version;
+        _changed.Add(name);
         try
         {
             _items[name] = collection.Read(found);
@@ -148,8 +152,10 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     {
         _items.Remove(name);
         _unreadable.Remove(name);
-        _versions.Remove(name);
-        _changed.Add(name);
+        if (_versions.Remove(name))
+        {
+            _changed.Add(name);
+        }
     }
 
     private CollectionState<T> TakeState(Revision revision)

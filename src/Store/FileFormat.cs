@@ -18,7 +18,7 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
     public static FileFormat Log => new(1, 1);
 
     /// <summary>Version 3 is written only with a conditional request, 4 only with conditions on leases.</summary>
-    public static FileFormat Batch => new(2, 4);
+    public static FileFormat Batch => new(2, 5);
 
     public static FileFormat History => new(1, 1);
 

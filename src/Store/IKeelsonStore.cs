@@ -20,23 +20,17 @@ public interface IKeelsonStore
     KeyValue? Get(Bytes key);
 
     /// <inheritdoc cref="KeyValueStore.GetAsync"/>
-    async ValueTask<KeyValue?> GetAsync(Bytes key, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
-        return Get(key);
-    }
+    ValueTask<KeyValue?> GetAsync(Bytes key, CancellationToken cancellationToken = default) =>
+        LatestReads.ReadAsync(
+            this, key, static (store, key) => store.Get(key), new StoreCaller(cancellationToken));
 
     /// <inheritdoc cref="KeyValueStore.Range"/>
     RangeResult Range(RangeQuery query);
 
     /// <inheritdoc cref="KeyValueStore.RangeAsync"/>
-    async ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
-        return Range(query);
-    }
+    ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default) =>
+        LatestReads.ReadAsync(
+            this, query, static (store, query) => store.Range(query), new StoreCaller(cancellationToken));
 
     /// <inheritdoc cref="KeyValueStore.PutAsync"/>
     ValueTask<PutResult> PutAsync(
@@ -98,21 +92,15 @@ public interface IKeelsonStore
     TimeSpan? GetLeaseTimeToLive(LeaseId id);
 
     /// <inheritdoc cref="KeyValueStore.GetLeaseTimeToLiveAsync"/>
-    async ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
-        return GetLeaseTimeToLive(id);
-    }
+    ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        LatestReads.ReadAsync(
+            this, id, static (store, id) => store.GetLeaseTimeToLive(id), new StoreCaller(cancellationToken));
 
     /// <inheritdoc cref="KeyValueStore.ListLeases"/>
     IReadOnlyList<LeaseId> ListLeases();
 
     /// <inheritdoc cref="KeyValueStore.ListLeasesAsync"/>
-    async ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default)
-    {
-        CallerContext.Leave();
-        await LatestReads.SynchronizeAsync(this, new StoreCaller(cancellationToken));
-        return ListLeases();
-    }
+    ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
+        LatestReads.ReadAsync(
+            this, argument: 0, static (store, _) => store.ListLeases(), new StoreCaller(cancellationToken));
 }

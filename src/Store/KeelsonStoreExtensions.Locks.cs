@@ -173,7 +173,7 @@ public static partial class KeelsonStoreExtensions
             }
 
             held = queue.CreateRevision.Value != 0 && queue.IsFirst
-                ? new StoreLock(lease, queue.Key, queue.CreateRevision)
+                ? new StoreLock(store, lease, queue)
                 : null;
         }
         catch (Exception exception) when (IsLeaseLost(exception, lease) && !cancellationToken.IsCancellationRequested)

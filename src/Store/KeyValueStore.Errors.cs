@@ -1,4 +1,6 @@
 using Keelson.Base.Seams;
+using Keelson.Store.Host.Engine;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.Store;
 
@@ -67,8 +69,28 @@ public sealed partial class KeyValueStore : IStoreHealth
             error, $"{nameof(StoreOptions.RequestBytesMax)} is {_requestBytesMax}"),
         StoreError.TooManyOperations => StoreException.OfLimit(
             error, $"{nameof(StoreOptions.TransactionOperationsMax)} is {Engine.Limits.TxnOperationsMax}"),
+        StoreError.NoSpace => StoreException.OfLimit(error, ExplainNoSpace()),
         _ => new StoreException(error),
     };
+
+    private string ExplainNoSpace()
+    {
+        StoreEngine engine = _current();
+        if (engine.State.Alarms.HasFlag(AlarmFlags.NoSpace))
+        {
+            return "a server's quota has raised an alarm. "
+                + (IsReplicated ? "Restart this replica to end it" : $"Call {nameof(DisarmAlarmAsync)}");
+        }
+
+        if (_member?.ReachedQuotaBytes is { } quota)
+        {
+            return $"data and history take {engine.BytesInUse} bytes, and QuotaBytes is {quota}. "
+                + "Delete and compact, or raise the quota";
+        }
+
+        return (IsReplicated ? "this replica's disk, or that of most others," : "the disk")
+            + " has only the store's reserve left, at least 256 MiB. Make room, or delete and compact";
+    }
 
     /// <summary>The engine does not give the cause to callers that are waiting when it stops.</summary>
     private static bool IsStopped(Exception exception) => exception is StoreException { Error: StoreError.Stopped };

@@ -101,6 +101,7 @@ public sealed partial class KeyValueStore
     {
         ArgumentNullException.ThrowIfNull(query);
         _meter.CountRange();
+        CatchUpIfWanted();
         WarnOfPrefix(query.Keys);
         var request = new ProtoBuffer();
         RequestEncoder.Range(request, query);
@@ -148,7 +149,16 @@ public sealed partial class KeyValueStore
     {
         _meter.CountRange();
         Refuse(key.IsEmpty ? StoreError.EmptyKey : StoreError.None);
+        CatchUpIfWanted();
         return Engine;
+    }
+
+    private void CatchUpIfWanted()
+    {
+        if (IsReplicated)
+        {
+            LatestReads.Arrive(this);
+        }
     }
 
     private StoreError Read(
@@ -181,6 +191,7 @@ public sealed partial class KeyValueStore
 
     private T Read<T>(Func<StoreEngine, T> read)
     {
+        CatchUpIfWanted();
         try
         {
             return read(Engine);

@@ -1,8 +1,11 @@
+using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Engine;
+using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.Store;
 
@@ -40,7 +43,8 @@ public sealed partial class KeyValueStore
     /// <summary>
     /// Creates a store from a backup of etcd 3.5 to 3.7 or of a Keelson store. All revisions, versions and leases are
     /// as they were, and so are the users and roles of servers. Raised alarms are not restored. The directory appears
-    /// only when it is complete.
+    /// only when it is complete. The first lock in the new store makes its revision jump far ahead, so that no
+    /// <see cref="StoreLock.FencingToken"/> is given out twice.
     /// </summary>
     /// <param name="snapshotFile">The backup; or the directory of a continuous one, or of its timeline.</param>
     /// <param name="directory">The directory of the new store. It must be empty or not exist.</param>
@@ -84,4 +88,17 @@ public sealed partial class KeyValueStore
 
     /// <inheritdoc cref="StoreEngine.FindRevision"/>
     internal Revision FindRevision(TimeSpan age) => Engine.FindRevision(age);
+
+    /// <inheritdoc cref="RevisionJump"/>
+    private async ValueTask JumpIfRestoredAsync(StoreCaller caller)
+    {
+        // The revision is read first, so that it is from before the jump of another caller.
+        Revision current = Revision;
+        if (Read(static engine => engine.Readers.Settings(RevisionJump.Mark)).Count > 0)
+        {
+            var request = new ProtoBuffer();
+            RevisionJump.Write(request, current, TimeProvider.System.GetUtcNow());
+            await ProposeAsync(RequestKind.Jump, request, response: null, caller);
+        }
+    }
 }

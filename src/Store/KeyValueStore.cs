@@ -46,9 +46,10 @@ namespace Keelson.Store;
 /// await store.PutAsync("greeting", "hello");
 /// Console.WriteLine(store.Get("greeting")?.Value);
 /// </code></example>
-public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDisposable
+public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAsyncDisposable, IDisposable
 {
     private readonly string _directory;
+    private readonly StoreOptions _options;
     private readonly StoreLogger? _logger;
     private readonly Func<StoreEngine> _current;
     private readonly IStoreMember? _member;
@@ -65,6 +66,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private KeyValueStore(string directory, StoreOptions options, Func<StoreOptions, StoreEngine> open)
     {
         _directory = directory;
+        _options = options;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         if (options.ContinuousBackup is not null)
         {
@@ -93,6 +95,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     internal KeyValueStore(string directory, StoreOptions options, IStoreMember member)
     {
         _member = member;
+        _options = options;
         _directory = directory;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
         _current = () => member.Engine;
@@ -166,6 +169,12 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     private bool IsReadOnly { get; init; }
 
     /// <summary>Where the store is, for its logs.</summary>
+    internal bool IsDisposed => _isDisposed;
+
+    StoreOptions IConfiguredStore.Options => _options;
+
+    string IConfiguredStore.Directory => _directory;
+
     private string Location => _directory.Length == 0 ? "memory" : _directory;
 
     /// <exception cref="ObjectDisposedException">The store was closed.</exception>
@@ -267,6 +276,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
             return new TransactionResult(await SynchronizeAsync(caller), Succeeded: true, []);
         }
 
+        if (transaction.JoinsLock)
+        {
+            await JumpIfRestoredAsync(caller);
+        }
+
         var request = new ProtoBuffer();
         transaction.Write(request);
         WarnOfPrefix(transaction.FindLikelyPrefix());
@@ -292,7 +306,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
     /// An empty transaction only takes its place after all completed writes, which needs no entry in the log. See
     /// <see cref="LatestReads"/>.
     /// </summary>
-    private async ValueTask<Revision> SynchronizeAsync(StoreCaller caller)
+    internal async ValueTask<Revision> SynchronizeAsync(StoreCaller caller)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         caller.Cancellation.ThrowIfCancellationRequested();
@@ -489,7 +503,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IAsyncDisposable, IDi
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, StoreCaller caller)
     {
         // Authentication applies only to servers: whoever can open the directory may do everything.
-        (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected
+        (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected && kind != RequestKind.Jump
             ? (RequestKind.Conditional, ConditionalRequest.Of(kind, message.Span))
             : (kind, message);
         Refuse(bytes.Length > _requestBytesMax ? StoreError.RequestTooLarge : StoreError.None);

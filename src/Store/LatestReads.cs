@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 
@@ -7,55 +8,68 @@ namespace Keelson.Store;
 /// Linearizable reads for the helpers, from any implementation of <see cref="IKeelsonStore"/>, also one that was
 /// written before the interface had asynchronous reads.
 /// </summary>
+/// <remarks>
+/// A program's own store gets the one synchronous read and no other call. If it passes that on to a replica, the
+/// replica notices by <see cref="Arrive"/> that the latest state is wanted. The first such read blocks until the
+/// replica is current. Later ones know the replica behind the wrapper, and await it beforehand.
+/// </remarks>
 internal static class LatestReads
 {
-    private static readonly Transaction Empty = new();
+    private static readonly AsyncLocal<RunningRead?> Running = new();
+    private static readonly ConditionalWeakTable<IKeelsonStore, KeyValueStore> Replicas = [];
 
-    public static async ValueTask<KeyValue?> GetAsync(IKeelsonStore store, Bytes key, StoreCaller caller)
-    {
-        if (!caller.Waits && !IsMock(store))
-        {
-            return await store.GetAsync(key, caller.Cancellation);
-        }
+    public static ValueTask<KeyValue?> GetAsync(IKeelsonStore store, Bytes key, StoreCaller caller) =>
+        caller.Waits || IsMock(store)
+            ? ReadAsync(store, key, static (store, key) => store.Get(key), caller)
+            : store.GetAsync(key, caller.Cancellation);
 
-        await SynchronizeAsync(store, caller);
-        return store.Get(key);
-    }
-
-    public static async ValueTask<RangeResult> RangeAsync(IKeelsonStore store, RangeQuery query, StoreCaller caller)
-    {
-        if (!caller.Waits && !IsMock(store))
-        {
-            return await store.RangeAsync(query, caller.Cancellation);
-        }
-
-        await SynchronizeAsync(store, caller);
-        return store.Range(query);
-    }
+    public static ValueTask<RangeResult> RangeAsync(IKeelsonStore store, RangeQuery query, StoreCaller caller) =>
+        caller.Waits || IsMock(store)
+            ? ReadAsync(store, query, static (store, query) => store.Range(query), caller)
+            : store.RangeAsync(query, caller.Cancellation);
 
     public static RangeResult Range(IKeelsonStore store, RangeQuery query) =>
         CallerThread.Wait(RangeAsync(store, query, StoreCaller.Waiting));
 
-    /// <summary>
-    /// Waits until synchronous reads show every write that has completed anywhere. An empty transaction does that, and
-    /// a program's wrapper around a store passes it on like any other.
-    /// </summary>
+    /// <summary>Makes a synchronous read that shows every write that has completed anywhere.</summary>
     /// <exception cref="StoreException">TimedOut: a replicated store has no majority.</exception>
-    public static async ValueTask SynchronizeAsync(IKeelsonStore store, StoreCaller caller)
+    public static async ValueTask<T> ReadAsync<TArgument, T>(
+        IKeelsonStore store, TArgument argument, Func<IKeelsonStore, TArgument, T> read, StoreCaller caller)
     {
         caller.Cancellation.ThrowIfCancellationRequested();
         if (store is KeyValueStore { IsReplicated: false } or IServerStore)
         {
-            return;
+            return read(store, argument);
         }
 
+        var running = new RunningRead(store);
+        if (Replicas.TryGetValue(store, out KeyValueStore? replica) && !replica.IsDisposed)
+        {
+            await caller.LeaveAsync();
+            await replica.SynchronizeAsync(caller);
+            running.Current = replica;
+        }
+
+        Running.Value = running;
         try
         {
-            await StartAsync(store, caller);
+            return read(store, argument);
         }
-        catch (Exception exception) when (exception is NotSupportedException or NotImplementedException)
+        finally
         {
-            // The store of a program's tests may lack transactions. Such a store is not replicated.
+            // Tasks that the wrapper has started keep the value.
+            running.HasEnded = true;
+        }
+    }
+
+    /// <summary>Called by a replica before each of its local reads.</summary>
+    public static void Arrive(KeyValueStore replica)
+    {
+        if (Running.Value is { HasEnded: false } running && running.Current != replica)
+        {
+            Replicas.AddOrUpdate(running.Store, replica);
+            CallerThread.Wait(replica.SynchronizeAsync(StoreCaller.Waiting));
+            running.Current = replica;
         }
     }
 
@@ -66,6 +80,13 @@ internal static class LatestReads
     private static bool IsMock(IKeelsonStore store) =>
         store is not (KeyValueStore or IServerStore) && store.GetType().Assembly.IsDynamic;
 
-    private static ValueTask<TransactionResult> StartAsync(IKeelsonStore store, StoreCaller caller) =>
-        caller.Waits ? new(store.Transact(Empty)) : store.TransactAsync(Empty, caller.Cancellation);
+    private sealed class RunningRead(IKeelsonStore store)
+    {
+        public IKeelsonStore Store => store;
+
+        /// <summary>The replica that has caught up since this read began.</summary>
+        public KeyValueStore? Current { get; set; }
+
+        public bool HasEnded { get; set; }
+    }
 }

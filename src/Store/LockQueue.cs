@@ -14,6 +14,7 @@ internal sealed class LockQueue
     private readonly Bytes _name;
     private readonly HashSet<Bytes> _ahead = [];
     private Revision _read;
+    private bool _readsValues;
 
     public LockQueue(IKeelsonStore store, Bytes name, LeaseId lease)
     {
@@ -30,9 +31,25 @@ internal sealed class LockQueue
     /// <summary>Whether all earlier candidates have left. Meaningless while <c>CreateRevision</c> is 0.</summary>
     public bool IsFirst => _ahead.Count == 0;
 
-    /// <summary>The keys below a name, without those of locks whose names begin with this one and a slash.</summary>
+    /// <summary>The revision as of which the queue is known.</summary>
+    public Revision Revision => _read;
+
+    /// <summary>
+    /// Whether a key is named after its own lease, which tells a lock's key from data beside it. Clients write the ID
+    /// in hexadecimal, but Node's etcd3 in decimal (src/election.ts).
+    /// </summary>
+    public static bool IsCandidate(KeyValue found)
+    {
+        long lease = found.Lease.Value;
+        return lease != 0 && (EndsWith($"/{lease:x}") || EndsWith($"/-{-lease:x}") || EndsWith($"/{lease}"));
+
+        bool EndsWith(FormattableString name) =>
+            found.Key.Span.EndsWith(Encoding.ASCII.GetBytes(FormattableString.Invariant(name)));
+    }
+
+    /// <summary>A lock's keys, without those of locks whose names begin with this one and a slash.</summary>
     public static IEnumerable<KeyValue> Candidates(IEnumerable<KeyValue> found, Bytes name) =>
-        found.Where(each => !each.Key.Span[(name.Length + 1)..].Contains((byte)'/'));
+        found.Where(each => !each.Key.Span[(name.Length + 1)..].Contains((byte)'/') && IsCandidate(each));
 
     public static KeyValue? FindHolder(RangeResult below, Bytes name) =>
         Candidates(below.KeyValues, name).MinBy(static entry => entry.CreateRevision);
@@ -63,7 +80,7 @@ internal sealed class LockQueue
         await foreach (WatchBatch batch in _store.WatchAsync(
             Below(_name), from: _read.Next(), cancellation: cancellationToken))
         {
-            foreach (WatchChange change in batch.Changes.Where(static change => change.IsDelete))
+            foreach (WatchChange change in batch.Changes.Where(static change => !IsCandidate(change.KeyValue)))
             {
                 _ahead.Remove(change.KeyValue.Key);
                 if (change.KeyValue.Key == Key)
@@ -83,9 +100,17 @@ internal sealed class LockQueue
     /// <summary>Reads the queue in a transaction: other reads of a replicated store may be behind.</summary>
     private async ValueTask ReadAsync(Operation[] before, CancellationToken cancellationToken)
     {
-        Operation read = Operation.Get(new RangeQuery { Keys = Below(_name), KeysOnly = true });
+        Operation read = Operation.Get(new RangeQuery { Keys = Below(_name), KeysOnly = !_readsValues });
         TransactionResult result = await _store.TransactAsync(
-            new Transaction { Then = [.. before, read] }, cancellationToken);
+            new Transaction { Then = [.. before, read], JoinsLock = before.Length > 0 }, cancellationToken);
+        if (!_readsValues && result.Results[^1].KeyValues.Any(each => each.Key == Key && each.Lease == default))
+        {
+            // A server that omits leases with the values would make every candidate look like data.
+            _readsValues = true;
+            await ReadAsync([], cancellationToken);
+            return;
+        }
+
         KeyValue[] candidates = [.. Candidates(result.Results[^1].KeyValues, _name)];
         CreateRevision = Array.Find(candidates, each => each.Key == Key)?.CreateRevision ?? default;
         _ahead.Clear();

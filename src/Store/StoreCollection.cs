@@ -155,7 +155,10 @@ public sealed class StoreCollection<T>
     {
         await foreach (KeyValue found in _store.EnumerateAsync(KeyRange.Prefix(_prefix), cancellationToken))
         {
-            yield return new(NameOf(found), Read(found));
+            if (!IsLock(found))
+            {
+                yield return new(NameOf(found), Read(found));
+            }
         }
     }
 
@@ -172,4 +175,23 @@ public sealed class StoreCollection<T>
     /// <param name="cancellationToken">Cancels the wait for the first list.</param>
     public ValueTask<LiveView<T>> OpenViewAsync(CancellationToken cancellationToken = default) =>
         LiveView<T>.OpenAsync(this, cancellationToken);
+
+    /// <summary>
+    /// Whether a key belongs to a lock whose name lies in this collection. Programs also name items after their leases,
+    /// to register their instances, so the value decides.
+    /// </summary>
+    internal bool IsLock(KeyValue found) => LockQueue.IsCandidate(found) && !IsItem(found);
+
+    private bool IsItem(KeyValue found)
+    {
+        try
+        {
+            Read(found);
+            return !found.Value.IsEmpty || !NameOf(found).Span.Contains((byte)'/');
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
 }

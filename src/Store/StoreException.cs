@@ -47,8 +47,7 @@ public sealed class StoreException : Exception
         StoreError.LeaseTtlTooLarge => "too long for a lease: keys that are to stay are put without one",
         StoreError.LeaseNotFound => "requested lease not found: it ended or was never granted",
         StoreError.LeaseExists => "lease already exists: choose another id, or 0 to have one chosen",
-        StoreError.NoSpace => "database space exceeded: the disk has only the store's reserve left, at least 256 MiB. "
-            + "Make room, or delete and compact; a raised alarm must be disarmed, too",
+        StoreError.NoSpace => "database space exceeded",
         StoreError.TooManyRequests => "too many requests are waiting: slow down and try again",
         StoreError.DuplicateKey => "duplicate key given in the transaction: one operation per key",
         StoreError.TooManyOperations => "too many conditions or operations in the transaction",

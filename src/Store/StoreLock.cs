@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Store;
 
@@ -6,12 +7,17 @@ namespace Keelson.Store;
 public sealed class StoreLock : IAsyncDisposable
 {
     private readonly RenewedLease _lease;
+    private readonly CancellationTokenSource _lost;
+    private readonly CancellationTokenSource _ended;
 
-    internal StoreLock(RenewedLease lease, Bytes key, Revision fencingToken)
+    internal StoreLock(IKeelsonStore store, RenewedLease lease, LockQueue queue)
     {
         _lease = lease;
-        Key = key;
-        FencingToken = fencingToken;
+        Key = queue.Key;
+        FencingToken = queue.CreateRevision;
+        _lost = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost);
+        _ended = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost);
+        _ = WatchAsync(store, queue.Revision);
     }
 
     /// <summary>The key that stands for this holder.</summary>
@@ -23,8 +29,11 @@ public sealed class StoreLock : IAsyncDisposable
     /// </summary>
     public Revision FencingToken { get; }
 
-    /// <summary>Is cancelled when the lock was lost before it was released. Whoever holds it must stop then.</summary>
-    public CancellationToken Lost => _lease.Lost;
+    /// <summary>
+    /// Is cancelled when the lock was lost before it was released: its lease has ended, or its key was deleted. Whoever
+    /// holds it must stop then.
+    /// </summary>
+    public CancellationToken Lost => _lost.Token;
 
     /// <summary>
     /// A condition for <see cref="Transaction.When"/> that is true while the lock is held. A write guarded by it cannot
@@ -33,5 +42,19 @@ public sealed class StoreLock : IAsyncDisposable
     public Condition StillHeld => Condition.Create(Key, Comparison.Equal, FencingToken);
 
     /// <summary>Releases the lock.</summary>
-    public ValueTask DisposeAsync() => _lease.DisposeAsync();
+    public ValueTask DisposeAsync()
+    {
+        _ended.Cancel();
+        return _lease.DisposeAsync();
+    }
+
+    private async Task WatchAsync(IKeelsonStore store, Revision held)
+    {
+        // The wait fails only when the lock has ended otherwise.
+        await new LockWatch(store, Key, FencingToken).WaitAsync(held, _ended.Token).IgnoreFailure();
+        if (!_ended.IsCancellationRequested)
+        {
+            _lost.Cancel();
+        }
+    }
 }

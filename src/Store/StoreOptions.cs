@@ -70,7 +70,17 @@ public sealed record StoreOptions
     /// How long earlier revisions stay readable at least; null for ever, in which case they take space until somebody
     /// calls <see cref="IKeelsonStore.CompactAsync"/>.
     /// </summary>
-    public TimeSpan? HistoryRetention { get; init; }
+    public TimeSpan? HistoryRetention
+    {
+        get;
+        init => (field, HasChosenRetention) = (value, true);
+    }
+
+    /// <summary>Tells "for ever" from no choice, for which a host has a default.</summary>
+    internal bool HasChosenRetention { get; private init; }
+
+    /// <summary>What <see cref="Within"/> was given; null for no limit.</summary>
+    internal long? MemoryBytes { get; private init; }
 
     /// <summary>
     /// The interval at which idle watches that requested it are told the current revision (etcd: 10 min, kubeadm: 5 s).
@@ -157,6 +167,7 @@ public sealed record StoreOptions
     /// </summary>
     public StoreOptions Within(long memoryBytes) => this with
     {
+        MemoryBytes = memoryBytes,
         TreeCacheBytesMax = Math.Min(TreeCacheBytesMax, Math.Max(1, memoryBytes / 8)),
         ValueCacheBytesMax = Math.Min(ValueCacheBytesMax, Math.Max(1, memoryBytes / 64)),
         TailBytesMax = Math.Min(TailBytesMax, Math.Max(1, memoryBytes / 64)),

@@ -13,15 +13,19 @@ public static class StoreServiceCollectionExtensions
     /// <param name="services">The services to which the store is added.</param>
     /// <param name="directory">The directory, as for <see cref="KeyValueStore.Open(string, StoreOptions)"/>.</param>
     /// <param name="configure">
-    /// Changes the options, for example <c>options => options with { TransactionOperationsMax = 256 }</c>.
+    /// Changes the options, after the configuration section <c>Keelson</c> did. For example:
+    /// <c>options => options with { TransactionOperationsMax = 256 }</c>.
     /// </param>
     public static IServiceCollection AddKeelsonStore(
         this IServiceCollection services, string directory, Func<StoreOptions, StoreOptions>? configure = null)
     {
         services.AddSingleton(provider =>
         {
-            var options = new StoreOptions { LoggerFactory = provider.GetService<ILoggerFactory>() };
-            return KeyValueStore.Open(directory, (configure?.Invoke(options) ?? options).SurvivingFailure());
+            var section = new StoreSection(provider);
+            StoreOptions options = section.Options with { LoggerFactory = provider.GetService<ILoggerFactory>() };
+            var store = KeyValueStore.Open(directory, (configure?.Invoke(options) ?? options).SurvivingFailure());
+            section.WarnOfUnused(store);
+            return store;
         });
         return services.AddSingleton<IKeelsonStore>(static provider => provider.GetRequiredService<KeyValueStore>());
     }

@@ -202,7 +202,7 @@ public sealed partial class StoreNode
         Rebuilt = _disk.NoteRepair,
         // The process around an unattended store limits its own writes.
         AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
-            || _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits),
+            || (ReachedQuotaBytes is null && _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits)),
         Tuning = _options.IsInMemory ? _options.Tuning.ForMemory()
             : (_options.IsUnattended ? _options.Tuning.ForUnattended() : _options.Tuning).ForMember(),
     }).Within(MemoryBytes);

@@ -121,6 +121,11 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     string? IStoreMember.Loss =>
         _disk.Losses is [.., var loss] ? $"{loss.Summary}; {loss.Advise(hasObjects: false)}" : null;
 
+    long? IStoreMember.ReachedQuotaBytes => ReachedQuotaBytes;
+
+    private long? ReachedQuotaBytes =>
+        _options.ReplicaQuotaBytes is { } quota && Engine.BytesInUse >= quota ? quota : null;
+
     long IStoreMember.TimeoutMilliseconds => _options.RequestTimeoutMilliseconds;
 
     private Func<string, IOwnedDisk> OpenDisk =>

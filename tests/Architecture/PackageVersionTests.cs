@@ -1,18 +1,21 @@
-using System.Text.RegularExpressions;
+using System.Text.Json.Nodes;
 
 namespace Keelson.Architecture;
 
-/// <summary>Goal: no package makes its users resolve a version that has a known advisory.</summary>
-public sealed partial class PackageVersionTests
+/// <summary>
+/// Goal: the libraries ask for the lowest safe version of Microsoft's packages. NuGet picks the lowest that is allowed,
+/// and refuses a program that names a lower one.
+/// </summary>
+public sealed class PackageVersionTests
 {
-    /// <summary>CVE-2026-40372 covers 10.0.0 to 10.0.6, and NuGet picks the lowest version that is allowed.</summary>
-    [Test]
-    public void DataProtection_IsAboveItsAdvisory()
+    [TestCase("Store", "Microsoft.Extensions.Logging.Abstractions", ExpectedResult = "10.0.0")]
+    [TestCase("Client", "Microsoft.Extensions.Logging.Abstractions", ExpectedResult = "10.0.0")]
+    [TestCase("Operators", "Microsoft.Extensions.Hosting.Abstractions", ExpectedResult = "10.0.0")]
+    [TestCase("Extensions", "Microsoft.AspNetCore.DataProtection", ExpectedResult = "10.0.10")]
+    [TestCase("Extensions", "System.Security.Cryptography.Xml", ExpectedResult = "10.0.10")]
+    public string? Library_Resolves(string library, string package)
     {
-        string version = DataProtection().Match(Repository.ReadText("Directory.Packages.props")).Groups[1].Value;
-        Assert.That(Version.Parse(version), Is.GreaterThan(new Version(10, 0, 6)));
+        JsonNode locked = JsonNode.Parse(Repository.ReadText($"src/{library}/packages.lock.json"))!;
+        return (string?)locked["dependencies"]!["net10.0"]![package]!["resolved"];
     }
-
-    [GeneratedRegex(@"""Microsoft\.AspNetCore\.DataProtection"" Version=""([^""]+)""")]
-    private static partial Regex DataProtection();
 }

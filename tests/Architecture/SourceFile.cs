@@ -54,7 +54,8 @@ internal sealed class SourceFile
     private bool IsEmbeddingApi => Folder.Length == 0
         && Project == "Keelson.Store"
         && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"
-            or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "CallerContext"
+            or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "LockWatch"
+            or "StoreSection" or "CallerContext"
             or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
             or "CollectionFollower" or "LiveView" or "IServerStore";
 

@@ -39,6 +39,8 @@ public sealed class ConnectionTests : IDisposable
     [TestCase(null, "with Directory=./data or Endpoints=")]
     [TestCase("Directory=~/d", "~ is not expanded")]
     [TestCase("Endpoints=https://a.invalid;Authority=%APPDATA%/ca.crt", "%APPDATA% is not expanded")]
+    [TestCase("Directory=d;MemoryBytes=much", "MemoryBytes: expected")]
+    [TestCase("Endpoints=http://a.invalid;User ID=a", "both User and Password")]
     [TestCase("Directory=d;Replica=3", "found replica")]
     [TestCase("Directory=d;HistoryRetention=60", "a duration such as")]
     [TestCase("Directory=d;Replicas=3;Address=http://web.invalid:2380", "such as http://web-{n}")]

@@ -50,6 +50,20 @@ public sealed class EarlierProgramTests
         }
     }
 
+    [Test]
+    public async Task ReadingHelpers_OnAProgramsOwnStore_CallOnlyItsReads()
+    {
+        await using var store = KeyValueStore.OpenInMemory();
+        await store.PutAsync("config/k", "v");
+        List<string> calls = [];
+        IKeelsonStore own = Plugins.HookedStore.Create(store, calls.Add);
+
+        await own.EnumerateAsync(KeyRange.All).CountAsync();
+        await own.GetOrCreateAsync("config/k", static _ => new("new"));
+        await own.GetLockHolderAsync("lock");
+        Assert.That(calls, Is.EqualTo(["Range", "Get", "Range"]));
+    }
+
     /// <summary>The mock refuses every asynchronous method, as one does that was set up before they existed.</summary>
     [Test]
     public async Task Helpers_OnAMockWithOnlySynchronousReads_UseThose()

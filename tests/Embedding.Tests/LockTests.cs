@@ -92,6 +92,15 @@ public sealed class LockTests : StoreFixture
     }
 
     [Test]
+    public async Task Lock_WhoseDeletionIsCompacted_StillTellsItsHolder()
+    {
+        await using StoreLock held = await Store.AcquireLockAsync("job");
+        await Store.DeleteAsync(KeyRange.All);
+        await Store.CompactAsync((await Store.PutAsync("later", "")).Revision);
+        await WaitUntilAsync(() => held.Lost.IsCancellationRequested);
+    }
+
+    [Test]
     public async Task RunAsLeader_AfterALoss_LeadsAgain()
     {
         int terms = 0;

@@ -46,7 +46,11 @@ internal sealed class TestNode : IAsyncDisposable
     public static Task<TestNode> StartLoggedAsync(ILogger log, params string[] flags) =>
         StartInAsync(Directory.CreateTempSubdirectory("keelson-node-").FullName, log, flags);
 
-    private static async Task<TestNode> StartInAsync(string directory, ILogger log, string[] flags)
+    public static Task<TestNode> StartAsync(Store.StoreOptions engine) =>
+        StartInAsync(Directory.CreateTempSubdirectory("keelson-node-").FullName, NullLogger.Instance, [], engine);
+
+    private static async Task<TestNode> StartInAsync(
+        string directory, ILogger log, string[] flags, Store.StoreOptions? engine = null)
     {
         OptionsReading reading = OptionsReader.Read(
             [
@@ -56,7 +60,8 @@ internal sealed class TestNode : IAsyncDisposable
             new Dictionary<string, string>(),
             static _ => "");
         Assert.That(reading, Is.InstanceOf<OptionsReading.Serve>());
-        StoreNode? node = await StoreNode.StartAsync(((OptionsReading.Serve)reading).Options, log);
+        StoreServerOptions options = ((OptionsReading.Serve)reading).Options;
+        StoreNode? node = await StoreNode.StartAsync(options with { Engine = engine ?? options.Engine }, log);
         Assert.That(node, Is.Not.Null);
         return new TestNode(directory, node!);
     }

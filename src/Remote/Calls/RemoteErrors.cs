@@ -48,6 +48,11 @@ internal static class RemoteErrors
         bool needsDetail = error is StoreError.TimedOut or StoreError.PermissionDenied or StoreError.Unknown
             or StoreError.RequestTooLarge or StoreError.AnswerTooLarge or StoreError.NoSpace;
         string detail = $"{server.Address.Authority}: {server.Describe(status)}";
+        if (error == StoreError.NoSpace)
+        {
+            detail += ". Its quota or its disk is full: delete and compact, then run `etcdctl alarm disarm`";
+        }
+
         return new StoreException(error, needsDetail ? new IOException(detail, status.DebugException) : null);
     }
 

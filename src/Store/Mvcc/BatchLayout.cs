@@ -14,6 +14,9 @@ internal static class BatchLayout
     /// <summary>The version of a batch with conditions about leases, which older programs must refuse too.</summary>
     public const byte LeaseConditionalVersion = 4;
 
+    /// <summary>The version of a batch in which the revision jumps.</summary>
+    public const byte JumpVersion = 5;
+
     public const int VersionOffset = 0;
     public const int RequestCountOffset = 4;
     public const int ClusterTimeOffset = 8;

@@ -70,10 +70,13 @@ internal sealed class BatchWriter(int bytesMax = BatchLayout.BatchBytesMax)
         BinaryPrimitives.WriteInt64LittleEndian(batch[BatchLayout.ClusterTimeOffset..], clusterTimeMilliseconds);
 
     /// <summary>The oldest batch version that supports this request.</summary>
-    private static byte VersionOf(RequestKind kind, ReadOnlySpan<byte> request) =>
-        kind != RequestKind.Conditional ? BatchLayout.Version
-        : LeaseConditions.AreIn(request) ? BatchLayout.LeaseConditionalVersion
-        : BatchLayout.ConditionalVersion;
+    private static byte VersionOf(RequestKind kind, ReadOnlySpan<byte> request) => kind switch
+    {
+        RequestKind.Jump => BatchLayout.JumpVersion,
+        RequestKind.Conditional when LeaseConditions.AreIn(request) => BatchLayout.LeaseConditionalVersion,
+        RequestKind.Conditional => BatchLayout.ConditionalVersion,
+        _ => BatchLayout.Version,
+    };
 
     private void Reserve(int count)
     {

@@ -305,7 +305,12 @@ internal sealed class RangeReader(
             count++;
             if ((!limitsFirst || _sorter.Count < needed) && RangeFilter.Passes(request, entry))
             {
-                _sorter.Add(entry, _versions);
+                Span<byte> key = _sorter.Add(entry, _versions.KeyLength);
+                if (_sorter.KeepsKeys)
+                {
+                    _versions.CopyKey(key);
+                }
+
                 _sorter.Prune(needed);
                 output.GiveUpIfAbove(_sorter.Bytes);
             }

@@ -23,7 +23,9 @@ internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
     private bool _isDescending;
     private int _added;
 
-    /// <summary>False if the keys come from the history later. An item's offset is then its place in key order.</summary>
+    /// <summary>
+    /// False if the keys come from the history later. An item's offset is then its place in key order.
+    /// </summary>
     public bool KeepsKeys { get; set; }
 
     public int Count => _items.Count;
@@ -46,16 +48,18 @@ internal sealed class RangeSorter(HistoryStore history, ReadScope scope)
         _keptKeys.Release();
     }
 
-    /// <summary>Adds the result at which a walk stands.</summary>
-    public void Add(VersionEntry entry, VersionReader walk)
+    /// <summary>Adds a result and returns the space for its key, which is empty unless keys are kept.</summary>
+    public Span<byte> Add(VersionEntry entry, int keyLength)
     {
-        int length = walk.KeyLength;
-        _items.Add(new Item(entry, KeepsKeys ? _keys.Length : _added++, length));
-        if (KeepsKeys)
+        _items.Add(new Item(entry, KeepsKeys ? _keys.Length : _added++, keyLength));
+        if (!KeepsKeys)
         {
-            walk.CopyKey(_keys.GetSpan(length)[..length]);
-            _keys.Advance(length);
+            return default;
         }
+
+        Span<byte> key = _keys.GetSpan(keyLength)[..keyLength];
+        _keys.Advance(keyLength);
+        return key;
     }
 
     public int KeyLengthAt(int index) => _items[index].KeyLength;

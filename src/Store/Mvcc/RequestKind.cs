@@ -17,4 +17,7 @@ internal enum RequestKind
     /// Wraps another kind, which is applied only if its conditions hold; only in batches of version 3 or later.
     /// </summary>
     Conditional = 10,
+
+    /// <summary>See <see cref="RevisionJump"/>; only in batches of version 5 or later, and never wrapped.</summary>
+    Jump = 11,
 }

@@ -221,7 +221,7 @@ internal sealed class StateMachine
     /// authentication is enabled.
     /// </summary>
     private static bool NeedsUser(RequestKind kind) =>
-        kind is not (RequestKind.Settings or RequestKind.Alarm);
+        kind is not (RequestKind.Settings or RequestKind.Alarm or RequestKind.Jump);
 
     private StoreError Execute(RequestKind kind, ReadOnlySpan<byte> request, ProtoBuffer? response)
     {
@@ -246,6 +246,7 @@ internal sealed class StateMachine
                 ? _alarms.Apply(alarm, response)
                 : StoreError.Malformed,
             RequestKind.Settings => _settings.Apply(request),
+            RequestKind.Jump => RevisionJump.Apply(request, _state, _settings),
             _ => StoreError.Malformed,
         };
     }

@@ -16,7 +16,9 @@ internal sealed class LargeRevisionSender(
     ServedStore store, ReadGates gates, WatchSubscription subscription, RpcCall call)
 {
     /// <summary>False when the call is over.</summary>
-    /// <exception cref="Store.StoreException">The store has stopped, or the client has read nothing for minutes.</exception>
+    /// <exception cref="Store.StoreException">
+    /// The store has stopped, or the client has read nothing for minutes.
+    /// </exception>
     public async Task<bool> SendAsync(
         WatchItem.LargeRevision item, IMessageWriter responses, CancellationToken cancellation)
     {

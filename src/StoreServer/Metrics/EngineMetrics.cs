@@ -26,7 +26,7 @@ internal sealed class EngineMetrics : IStoreObserver
     private readonly Histogram<double> _trimSliceMilliseconds;
     private readonly Counter<long> _slowApplies;
     private readonly Histogram<double>?[] _applySeconds =
-        new Histogram<double>?[2 * ((int)RequestKind.Conditional + 1)];
+        new Histogram<double>?[2 * ((int)RequestKind.Jump + 1)];
     private long _lastTrimmed;
 
     /// <param name="slowApply">What takes longer is logged (etcd's --warning-apply-duration); zero for nothing.</param>

@@ -287,6 +287,9 @@ public sealed record StoreServerOptions
     /// <summary>An embedding program's sizes of caches and files.</summary>
     internal Store.StoreOptions? Engine { get; init; }
 
+    /// <summary>A quota that also limits the writes of the process around the member, and raises no alarm.</summary>
+    internal long? ReplicaQuotaBytes { get; init; }
+
     /// <summary>The program turns these into options of the <see cref="Engine"/>, since only it can reach S3.</summary>
     internal BackupSettings Backup { get; init; } = new();
 

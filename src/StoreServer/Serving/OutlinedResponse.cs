@@ -11,8 +11,8 @@ using Keelson.StoreServer.Replication;
 namespace Keelson.StoreServer.Serving;
 
 /// <summary>
-/// A response that is too large to be built in memory. The request writes only its <see cref="Outline"/>, and the values
-/// are read while the response is sent.
+/// A response that is too large to be built in memory. The request writes only its <see cref="Outline"/>, and the
+/// values are read while the response is sent.
 /// </summary>
 internal sealed class OutlinedResponse : IDisposable
 {

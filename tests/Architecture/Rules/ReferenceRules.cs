@@ -46,6 +46,7 @@ internal static class ReferenceRules
     // Abstractions only: the program that embeds the store chooses the implementations.
     private static readonly string[] Abstractions =
     [
+        "Microsoft.Extensions.Configuration.Abstractions",
         "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
     ];
 

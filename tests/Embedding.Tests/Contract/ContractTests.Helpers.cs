@@ -13,6 +13,39 @@ namespace Keelson.Embedding.Tests.Contract;
 public sealed partial class ContractTests
 {
     [Test]
+    public async Task Lock_WhoseKeyIsGone_TellsItsHolder([Values] bool isOverwritten)
+    {
+        await using StoreLock held = await _one.AcquireLockAsync("gone", new() { TimeToLive = TimeSpan.FromHours(1) });
+        if (isOverwritten)
+        {
+            await _one.PutAsync(held.Key, "data");
+        }
+        else
+        {
+            await _one.DeleteAsync(KeyRange.Single(held.Key));
+        }
+
+        Assert.That(() => held.Lost.IsCancellationRequested, Is.True.After(30_000, 5));
+    }
+
+    [Test]
+    public async Task Lock_NamedLikeData_NeitherWaitsForItNorShowsInIt()
+    {
+        StoreCollection<string> orders = _one.GetCollection<string>("orders/");
+        await using RenewedLease lease = await _one.GrantRenewedLeaseAsync(TimeSpan.FromMinutes(1));
+        await orders.PutAsync("7/total", "12");
+        await orders.PutAsync("7/1", "leased", new() { Lease = lease.Id });
+        await orders.PutAsync($"{lease.Id.Value:x}", "an instance", new() { Lease = lease.Id });
+
+        await using StoreLock? held = await _one.TryAcquireLockAsync(orders.KeyOf("7"));
+        Assert.That(held, Is.Not.Null);
+        Assert.That(await _one.TryAcquireLockAsync(orders.KeyOf("7")), Is.Null);
+        Assert.That(await orders.EnumerateAsync().CountAsync(), Is.EqualTo(3));
+        CollectionState<string> state = await orders.WatchAsync().FirstAsync();
+        Assert.That((state.Items.Count, state.Unreadable.Count), Is.EqualTo((3, 0)));
+    }
+
+    [Test]
     public async Task Collection_ChangedByTwoPrograms_LosesNoChange()
     {
         await Task.WhenAll(Enumerable.Range(0, 20).Select(count => (count % 2 == 0 ? _one : _other)

@@ -30,7 +30,11 @@ public sealed class WatchServiceTests : IDisposable
                 _engine.History, new NoPreviousValues(), options, at.Revision, new Revision(at.CompactRevision)),
             state,
             new ManualClock(),
-            TimeSpan.FromMinutes(1));
+            TimeSpan.FromMinutes(1))
+        {
+            BeginRead = static () => throw new NotSupportedException("no revision is large here"),
+            WholeRevisions = new WholeRevisions(options.RevisionBytesMax, static _ => { }),
+        };
         _service.RunOn(_loop, EngineThreads.Instance);
     }
 

@@ -4,6 +4,26 @@ namespace Keelson.Store.Tests.Mvcc;
 
 public sealed class BatchTests
 {
+    /// <summary>A put of the key "a" on a condition about lease 7: the newest version that 0.5.0 writes.</summary>
+    private const string Version4 = "0400000001000000000000000000000000000000000000000000000000000000"
+        + "0A000000110000002208000000000000000710011A030A0161";
+
+    [Test]
+    public void Version4_IsStillReadAndWritten_UntilABatchHasAJump()
+    {
+        var reader = new BatchReader(Convert.FromHexString(Version4));
+        reader.RequireKnown(default);
+        Assert.That(reader.Next());
+        var writer = new BatchWriter();
+        writer.Add(reader.Kind, reader.Request);
+        writer.Finish(0);
+        Assert.That(Convert.ToHexString(writer.Payload), Is.EqualTo(Version4));
+
+        writer.Add(RequestKind.Jump, [8, 100]);
+        writer.Finish(0);
+        Assert.That(writer.Payload[BatchLayout.VersionOffset], Is.EqualTo(5));
+    }
+
     [FsCheck.NUnit.Property]
     public bool Reader_AnyRequests_ComeBackInOrder(byte[][] requests, long time, ulong incarnation, long number)
     {

@@ -33,7 +33,7 @@ public sealed class RangeSorterTests
         sorter.Begin(Keelson.Store.Requests.SortTarget.Value, isDescending: false);
         foreach (HistoryChange change in changes)
         {
-            sorter.Add(new VersionEntry(change.Revision, 0, 1, default, 0, Tombstone: false), 1)[0] = 1;
+            sorter.Add(new VersionEntry(change.Revision, 0, 1, default, 0, Tombstone: false), 1);
         }
 
         disk.Faults = static call => call.Kind == DiskCallKind.Read

@@ -32,4 +32,13 @@ internal static partial class StoreLog
 
     [LoggerMessage(8, LogLevel.Warning, "Continuous backup of the store in {Directory}: {Trouble}")]
     public static partial void BackupWarns(this ILogger logger, string directory, string trouble);
+
+    [LoggerMessage(
+        9,
+        LogLevel.Warning,
+        "These settings of the section Keelson are unknown, or the program has chosen otherwise: {Names}")]
+    public static partial void UnusedSettings(this ILogger logger, string names);
+
+    [LoggerMessage(10, LogLevel.Warning, "The store and its host differ in HistoryRetention: the shorter applies")]
+    public static partial void TwoRetentions(this ILogger logger);
 }

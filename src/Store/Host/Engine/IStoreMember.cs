@@ -15,6 +15,9 @@ internal interface IStoreMember
     /// <summary>Names writes that the cluster has lost, and what to do; null once a person has seen to it.</summary>
     string? Loss => null;
 
+    /// <summary>The quota, while the store has no room within it; otherwise null.</summary>
+    long? ReachedQuotaBytes => null;
+
     /// <summary>The timeout of a write, which cannot complete without a majority.</summary>
     long TimeoutMilliseconds { get; }
 

@@ -16,7 +16,9 @@ internal sealed class WatchSubscription(WatchService service, WatchStreamId id) 
     /// <summary>Whether the consumer only writes responses and never blocks: it may run on the hub's thread.</summary>
     public bool IsBrief { get; set; }
 
-    /// <summary>Whether the consumer takes <see cref="WatchItem.LargeRevision"/>; others get its events whole.</summary>
+    /// <summary>
+    /// Whether the consumer takes <see cref="WatchItem.LargeRevision"/>; others get its events whole.
+    /// </summary>
     public bool ReadsLargeRevisions { get; set; }
 
     /// <summary>False while the consumer lags so far behind that it should not create more watches.</summary>

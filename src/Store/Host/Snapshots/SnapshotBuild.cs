@@ -85,6 +85,12 @@ internal sealed class SnapshotBuild : IDisposable
         var settings = new ProtoBuffer();
         UserTransfer.Write(settings, _snapshot.ReadUsers());
         settings.Write(_options.Settings.Span);
+        // Only a program's own store gives out locks that make the revision jump.
+        if (_options.Settings.IsEmpty)
+        {
+            SettingsApplier.Write(settings, RevisionJump.Mark, [1]);
+        }
+
         StoreError error = new SettingsApplier(_state).Apply(settings.Written);
         Invariant.Require(error == StoreError.None);
         settings.Release();

@@ -1,0 +1,96 @@
+using Keelson.Base.Identity;
+using Keelson.Embedding.Tests.Cluster;
+using Keelson.Store;
+using Keelson.Wire;
+
+namespace Keelson.Embedding.Tests;
+
+/// <summary>Goal: no restore makes a fencing token go back, and the jump of the revision harms nothing else.</summary>
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class FencingTests : IDisposable
+{
+    private readonly string _root = Directory.CreateTempSubdirectory("keelson-test-").FullName;
+
+    public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    [Test]
+    public async Task Tokens_AfterTwoRestoresOfOneBackup_KeepRising()
+    {
+        List<long> tokens = [await BackUpAsync()];
+        foreach (string name in new[] { "first", "second" })
+        {
+            await KeyValueStore.RestoreAsync(In("backup"), In(name));
+            for (int run = 0; run < 2; run++)
+            {
+                await using var store = KeyValueStore.Open(In(name));
+                tokens.Add(await TakeTokenAsync(store));
+            }
+
+            Assert.That(tokens[^1], Is.EqualTo(tokens[^2] + 2), "only the first lock jumps");
+        }
+
+        Assert.That(tokens, Is.Ordered.And.Unique);
+    }
+
+    [Test]
+    public async Task Jump_KeepsHistoryWatchesAndBackups()
+    {
+        await BackUpAsync();
+        Assert.That((await KeyValueStore.RestoreAsync(In("backup"), In("store"))).Revision.Value, Is.EqualTo(2));
+        HistoryHash hash;
+        await using (var store = KeyValueStore.Open(In("store"), new() { ContinuousBackup = new(In("moments")) }))
+        {
+            Assert.That(() => store.BackupStatus!.Lag, Is.EqualTo(TimeSpan.Zero).After(60_000, 20));
+            await using IAsyncEnumerator<WatchBatch> live = store
+                .WatchAsync("key", new Revision(2), new() { ReturnPrevious = true }).GetAsyncEnumerator();
+            await live.MoveNextAsync();
+            await TakeTokenAsync(store);
+            await store.PutAsync("key", "new");
+            await live.MoveNextAsync();
+            Assert.That($"{live.Current.Changes[0].Previous!.Value}", Is.EqualTo("old"));
+            Assert.That(store.Range(new RangeQuery { Keys = KeyRange.All, Revision = 50 }).Count, Is.EqualTo(1));
+            hash = await store.HashAsync();
+        }
+
+        await KeyValueStore.RestoreAsync(In("moments"), In("last"));
+        await using var last = KeyValueStore.Open(In("last"));
+        Assert.That(await last.HashAsync(), Is.EqualTo(hash));
+        await KeyValueStore.RestoreAsync(In("moments"), In("skipped"), new() { AtRevision = 50 });
+        await using var skipped = KeyValueStore.Open(In("skipped"));
+        Assert.That($"{skipped.Get("key")!.Value}", Is.EqualTo("old"));
+    }
+
+    [Test]
+    [RetryOnTakenPort]
+    [Category("Long")]
+    public async Task Tokens_OfReplicasThatBeginFromABackup_KeepRising()
+    {
+        long before = await BackUpAsync();
+        await using var replicas = new TestReplicas();
+        await KeyValueStore.RestoreAsync(In("backup"), replicas.DirectoryOf(0));
+        await replicas.StartAsync(2);
+        long first = await TakeTokenAsync(replicas[1].Store);
+        await replicas.StartAsync(3, 2);
+        Assert.That(first, Is.GreaterThan(before));
+        Assert.That(await TakeTokenAsync(replicas[2].Store), Is.EqualTo(first + 2));
+    }
+
+    private static async Task<long> TakeTokenAsync(IKeelsonStore store)
+    {
+        await using StoreLock held = await store.AcquireLockAsync("lock");
+        return held.FencingToken.Value;
+    }
+
+    /// <summary>Returns a token that the backup does not know.</summary>
+    private async Task<long> BackUpAsync()
+    {
+        await using var store = KeyValueStore.OpenInMemory();
+        await store.PutAsync("key", "old");
+        await using FileStream backup = File.Create(In("backup"));
+        await store.SnapshotAsync(backup);
+        await TakeTokenAsync(store);
+        return await TakeTokenAsync(store);
+    }
+
+    private string In(string name) => Path.Combine(_root, name);
+}
