@@ -206,7 +206,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     public void MendPeerFiles() => _network.MendFiles();
 
     /// <summary>
-    /// After a crash the state is that of a checkpoint until there is a leader, and may lack members.
+    /// After a crash the state is that of a checkpoint until there is a leader, and may lack members and moves.
     /// </summary>
     private Member[] ListKnownMembers(MemberRoster roster)
     {
@@ -220,7 +220,14 @@ internal sealed class ClusterMember : IAsyncDisposable
             from peer in _network.ListPeers().Prepend(new Peer(Identity.Member, _options.InitialAdvertisePeerUrls))
             where roster.Find(peer.Id) is null && !roster.WasRemoved(peer.Id)
             select PeerUrls.ToMember(peer);
-        return [.. recorded, .. unrecorded];
+        return [.. recorded.Select(WithKnownUrls), .. unrecorded];
+    }
+
+    private Member WithKnownUrls(Member member)
+    {
+        IEnumerable<string> known =
+            from peer in _network.ListPeers() where peer.Id.Value == member.ID from url in peer.Urls select $"{url}";
+        return new Member(member) { PeerURLs = { known.Except(member.PeerURLs) } };
     }
 
     /// <summary>Null while the member is being repaired.</summary>

@@ -133,10 +133,14 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             foreach (Peer other in others.Where(other => !_roster.IsGone(other.Id)))
             {
                 _unknownPeers[other.Id] = other;
+                // After a crash the state may be older than the member's move. The first URL is the newest.
                 if (_options.IsUnattended)
                 {
-                    // After a crash the state may be older than the member's move.
                     _suggested.TryAdd(other.Id, [.. other.Urls.Take(SuggestedUrlsMax)]);
+                }
+                else if (other.Urls is [var newest, ..] && !IsRecorded(other.Id, newest))
+                {
+                    _suggested.TryAdd(other.Id, [newest]);
                 }
             }
 
@@ -385,8 +389,10 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     private EndpointUrl[] SuggestedFor(MemberId member) => _suggested.GetValueOrDefault(member, []);
 
     /// <summary>Whether the state has caught up with the newest suggestion, or the member is gone.</summary>
-    private bool IsSettled(MemberId member) =>
-        _roster.IsGone(member) || _roster.Find(member)?.PeerURLs.Contains($"{_suggested[member][0]}") == true;
+    private bool IsSettled(MemberId member) => _roster.IsGone(member) || IsRecorded(member, _suggested[member][0]);
+
+    private bool IsRecorded(MemberId member, EndpointUrl url) =>
+        _roster.Find(member)?.PeerURLs.Contains($"{url}") == true;
 
     private void Connect()
     {

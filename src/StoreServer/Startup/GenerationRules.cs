@@ -23,7 +23,7 @@ internal static class GenerationRules
             HasLeader = Array.Exists(ours, static report => report.HasLeader),
         };
         PeerReply? real = Array.Find(
-            strangers, other => IsFalseStart(own, other.Report, other.Urls) || HasLostRace(own, other.Report));
+            strangers, other => IsFalseStart(own, other.Report, other.Urls, facts) || HasLostRace(own, other.Report));
         if (real is not null)
         {
             return new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, real)) { Witness = real };
@@ -33,7 +33,8 @@ internal static class GenerationRules
         PeerReply[] working =
         [
             .. strangers.Where(other => other.Report.HasLeader && !strangers.Any(each =>
-                each.Report.SharesGeneration(other.Report) && IsFalseStart(each.Report, own, facts.AdvertisedUrls))),
+                each.Report.SharesGeneration(other.Report)
+                && IsFalseStart(each.Report, own, facts.AdvertisedUrls, facts))),
         ];
         if (Array.Find(working, other => Supersedes(other, own, facts)) is { } later)
         {
@@ -67,16 +68,28 @@ internal static class GenerationRules
     /// them, and has a member that the founders never met. Whoever changes the founded cluster's members has chosen it.
     /// </summary>
     /// <param name="realUrls">Where the other cluster's member is.</param>
-    private static bool IsFalseStart(MemberReport founded, MemberReport real, IEnumerable<string> realUrls)
+    private static bool IsFalseStart(
+        MemberReport founded, MemberReport real, IEnumerable<string> realUrls, MemberFacts facts)
     {
-        // The cluster's ID is a hash of its founders. A founder that came late has no list of them.
-        bool isAsFounded = founded.Generation.Kind == GenerationKind.Founded
-            && NodeIdentity.ClusterOf([.. founded.Members.Select(static each => new MemberId(each.ID))])
-                == founded.Cluster;
         bool hasMet = founded.FindAt(realUrls) is { } there && founded.HasRun(there.ID);
-        return isAsFounded && !hasMet && real.HasEntries && (real.HasLeader || founded.IsYoung)
+        return IsAsFounded(founded, facts.Options.InitialClusterToken) && !hasMet
+            && real.HasEntries && (real.HasLeader || founded.IsYoung)
             && founded.Members.Any(member => founded.HasRun(member.ID) && real.FindAt(member.PeerURLs) is { } former
                 && real.HasRun(former.ID) && (former.Name == member.Name || former.Name.Length == 0));
+    }
+
+    /// <summary>
+    /// Whether no person has changed a cluster's members. Its ID is a hash of the founders' IDs, which are hashes of
+    /// their URLs. A founder that was replaced automatically has another ID, but the same URLs.
+    /// </summary>
+    private static bool IsAsFounded(MemberReport cluster, string token)
+    {
+        return cluster is { Generation.Kind: GenerationKind.Founded, Dismissed.Count: 0 }
+            && (Match(static each => new MemberId(each.ID))
+                || Match(each => NodeIdentity.MemberOf(each.PeerURLs, token)));
+
+        bool Match(Func<Member, MemberId> idOf) =>
+            NodeIdentity.ClusterOf([.. cluster.Members.Select(idOf)]) == cluster.Cluster;
     }
 
     /// <summary>Whether this member was elected just as the other founders agreed on another generation.</summary>

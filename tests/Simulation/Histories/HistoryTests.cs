@@ -30,6 +30,11 @@ public sealed class HistoryTests
         Steps = [HistoryStep.Grow, HistoryStep.Introduce, HistoryStep.SetDiskBack],
     });
 
+    /// <summary>A late founder; a move that is only in the survivor's log; a founder that was replaced.</summary>
+    [Test]
+    public void Run_FalseStartsThatOnceLasted_End([Values(212147062UL, 212148883UL, 212149343UL)] ulong seed) =>
+        RequireKept(new HistoryRun(seed));
+
     [Test]
     public void Run_TheSameSeedTwice_DoesTheSame()
     {

@@ -142,6 +142,10 @@ internal sealed class StartRulesTests
         yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
         yield return Case(
             "founded, came late", StartCase.FalseStart, FactsOf(mistaken with { Founders = [] }), Hears(survivor));
+        MemberReport replaced = mistaken with { Members = [Started(1), Listed(2), new Member(Started(3)) { ID = 99 }] };
+        yield return Case("founded, one replaced", StartCase.FalseStart, FactsOf(replaced), Hears(survivor));
+        yield return Case(
+            "founded, one removed", StartCase.Intact, FactsOf(replaced with { Dismissed = [Id(3)] }), Hears(survivor));
         yield return Case(
             "founded long ago", StartCase.Intact, FactsOf(mistaken with { IsYoung = false }), Hears(survivor));
         yield return Case(
