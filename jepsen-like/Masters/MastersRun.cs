@@ -21,12 +21,13 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     private static readonly TimeSpan FaultsPerRound = TimeSpan.FromSeconds(110);
 
     private readonly OutageRunner _outages = new(testbed, clock, options.Seed);
-    private readonly ObjectWorkload _objects = new(options, testbed.Masters, clock);
+    private readonly ChaosTotals _totals = new();
     private readonly WorkloadUser _workloads = new(testbed.Masters, options);
     private readonly RuntimeObserver _runtimes = new(testbed.Runtimes, clock);
     private readonly FaultRunner _masterFaults = new(testbed.Servers, testbed.Network, clock);
     private readonly FaultRunner _nodeFaults = new(testbed.Servers, testbed.Network, clock) { Power = testbed };
     private readonly List<string> _unsettled = [];
+    private int _rounds;
 
     /// <summary>
     /// Master faults last up to ten seconds, so that some outlast the leases. Node faults run concurrently, and one in
@@ -52,7 +53,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     public async Task<bool> RunAsync(RunRecord run, CancellationToken stopping)
     {
         run.Begin(Sandbox.Folder);
-        await run.TryAsync(async () => run.Add(Check(await RecordAsync(stopping))), stopping);
+        await run.TryAsync(async () => run.Add(await RecordAsync(stopping)), stopping);
         run.End(stopping.IsCancellationRequested);
 
         if (testbed.Runtimes.Count > 0 && _unsettled.Count == 0)
@@ -63,58 +64,88 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         return run.Chaos is [{ Violations: [] }];
     }
 
-    private ChaosRecord Check(RunHistory history)
-    {
-        clock.Log($"checking {history.Calls.Count:N0} calls");
-        Findings findings = ControlPlaneChecker.Judge(history);
-        double slowest = history.Recoveries.DefaultIfEmpty().Max().TotalSeconds;
-        findings.Cover(Guarantee.OnePerOrdinal, null, (history.Containers.Count, 2, "containers"));
-        findings.Cover(Guarantee.Converges, null, (history.Recoveries.Count, 1, $"times, within {slowest:0} s"));
-        IEnumerable<FaultRecord> faults =
-            from span in history.Faults
-            orderby span.Began
-            group span by (span.Kind, span.Began) into fault
-            let names = fault.Select(static span => span.Server).ToArray()
-            let masters = testbed.Masters.Count(master => names.Contains(master.Name))
-            let aim = masters switch { 0 => "node", 1 => "master", _ => "majority" }
-            let end = fault.First().Ended.TotalSeconds
-            select new FaultRecord($"{fault.Key.Kind}", aim, names, fault.Key.Began.TotalSeconds)
-            {
-                To = end,
-                Until = end,
-            };
-        return ChaosRecord.Of("keelson", findings, [.. faults], history.Leaders);
-    }
+    private FaultRecord[] ListFaults() =>
+    [
+        .. from span in _masterFaults.Spans.Concat(_nodeFaults.Spans).Concat(_outages.Spans)
+           orderby span.Began
+           group span by (span.Kind, span.Began) into fault
+           let names = fault.Select(static span => span.Server).ToArray()
+           let masters = testbed.Masters.Count(master => names.Contains(master.Name))
+           let aim = masters switch { 0 => "node", 1 => "master", _ => "majority" }
+           let end = fault.First().Ended.TotalSeconds
+           select new FaultRecord($"{fault.Key.Kind}", aim, names, fault.Key.Began.TotalSeconds)
+           {
+               To = end,
+               Until = end,
+           },
+    ];
 
-    private async Task<RunHistory> RecordAsync(CancellationToken stopping)
+    private async Task<ChaosRecord> RecordAsync(CancellationToken stopping)
     {
-        using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         using var watching = new CancellationTokenSource();
         await _workloads.CreateAsync();
         Task<List<LeaderSample>> leaders = new Leadership(testbed.Masters).FollowAsync(clock, watching.Token);
         Task polling = _runtimes.RunAsync(watching.Token);
-        (Task calls, Task watches) = await _objects.StartAsync(calling.Token, watching.Token);
         var recovery = new RecoveryCheck(testbed, clock, FindUnsettledAsync);
-        await RecordFailureAsync(() => RunRoundsAsync(recovery, stopping));
+        TimeSpan end = clock.Now + options.Duration;
+        for (int stretch = 0; stretch == 0 || (GoesOn(end, stopping) && _unsettled.Count == 0); stretch++)
+        {
+            try
+            {
+                await RecordFailureAsync(() => RunStretchAsync(stretch, recovery, end, stopping));
+            }
+            catch (OperationCanceledException) when (stretch > 0 && stopping.IsCancellationRequested)
+            {
+                // Ctrl+C came between two stretches. The earlier ones are still reported.
+            }
+        }
+
+        await watching.CancelAsync();
+        await Task.WhenAll(leaders, polling);
+        // Containers outlive stretches, and are few.
+        var rest = new RunHistory
+        {
+            Containers = [.. _runtimes.Spans.Where(static span => span.Pod.Split('-')[0] == WorkloadUser.SetName)],
+            Unsettled = _unsettled,
+            Ended = clock.Now,
+        };
+        Findings findings = ControlPlaneChecker.Judge(rest);
+        double slowest = recovery.Times.DefaultIfEmpty().Max().TotalSeconds;
+        findings.Cover(Guarantee.OnePerOrdinal, null, (rest.Containers.Count, 2, "containers"));
+        findings.Cover(Guarantee.Converges, null, (recovery.Times.Count, 1, $"times, within {slowest:0} s"));
+        _totals.Add(findings, ListFaults());
+        return _totals.ToRecord("keelson", await leaders);
+    }
+
+    /// <summary>Its calls are checked and then forgotten, so that memory does not grow with the run.</summary>
+    private async Task RunStretchAsync(int number, RecoveryCheck recovery, TimeSpan end, CancellationToken stopping)
+    {
+        using var calling = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var watching = new CancellationTokenSource();
+        ChaosOptions seeded = options with { Seed = options.Seed + (options.Clients * number) };
+        var objects = new ObjectWorkload(seeded, testbed.Masters, clock, stretch: number);
+        (Task calls, Task watches) = await objects.StartAsync(calling.Token, watching.Token);
+        do
+        {
+            await RecordFailureAsync(() => RunRoundAsync(recovery, end, stopping));
+        }
+        while (GoesOn(end, stopping) && _unsettled.Count == 0 && objects.CallCount < options.CallsPerStretch);
+
         await calling.CancelAsync();
         await calls;
         if (_unsettled.Count == 0)
         {
-            await RecordFailureAsync(() => _objects.WaitForFinalWriteAsync(CancellationToken.None));
+            await RecordFailureAsync(() => objects.WaitForFinalWriteAsync(CancellationToken.None));
         }
 
         await watching.CancelAsync();
-        await Task.WhenAll(leaders, polling, watches);
-        return _objects.Record() with
-        {
-            Containers = [.. _runtimes.Spans.Where(static span => span.Pod.Split('-')[0] == WorkloadUser.SetName)],
-            Faults = [.. _masterFaults.Spans, .. _nodeFaults.Spans, .. _outages.Spans],
-            Leaders = await leaders,
-            Unsettled = _unsettled,
-            Recoveries = recovery.Times,
-            Ended = clock.Now,
-        };
+        await watches;
+        clock.Log($"checking {objects.CallCount:N0} calls");
+        _totals.Add(objects.Check(), ListFaults());
     }
+
+    private bool GoesOn(TimeSpan end, CancellationToken stopping) =>
+        clock.Now < end && !stopping.IsCancellationRequested;
 
     /// <summary>
     /// A server that exits or never recovers is an anomaly. The rest of the history is still checked.
@@ -131,21 +162,16 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         }
     }
 
-    private async Task RunRoundsAsync(RecoveryCheck recovery, CancellationToken stopping)
+    private async Task RunRoundAsync(RecoveryCheck recovery, TimeSpan end, CancellationToken stopping)
     {
-        TimeSpan end = clock.Now + options.Duration;
-        bool GoesOn() => clock.Now < end && !stopping.IsCancellationRequested;
-        for (int round = 0; GoesOn(); round++)
+        var length = TimeSpan.FromTicks(Math.Clamp((end - clock.Now).Ticks, 0, FaultsPerRound.Ticks));
+        ChaosOptions next = options with { Seed = options.Seed + (2 * _rounds++), Duration = length };
+        await WhileWorkloadsChangeAsync(RunFaultsAsync(next, stopping));
+        await recovery.RunAsync();
+        foreach (FaultKind kind in _outages.Choose(options.Faults).TakeWhile(_ => GoesOn(end, stopping)))
         {
-            TimeSpan length = end - clock.Now < FaultsPerRound ? end - clock.Now : FaultsPerRound;
-            ChaosOptions next = options with { Seed = options.Seed + (2 * round), Duration = length };
-            await WhileWorkloadsChangeAsync(RunFaultsAsync(next, stopping));
+            await WhileWorkloadsChangeAsync(_outages.RunAsync(kind));
             await recovery.RunAsync();
-            foreach (FaultKind kind in _outages.Choose(options.Faults).TakeWhile(_ => GoesOn()))
-            {
-                await WhileWorkloadsChangeAsync(_outages.RunAsync(kind));
-                await recovery.RunAsync();
-            }
         }
     }
 

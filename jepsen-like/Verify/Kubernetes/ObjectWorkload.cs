@@ -117,8 +117,12 @@ internal sealed class ObjectWorkload : IChaosWorkload
 
     private async Task<bool> DeleteAsync(string label, CancellationToken timeout)
     {
-        await _masters[0].Api.DeleteCollectionAsync(
-            ConfigMap.Definition, _caller.NamespaceName, new() { LabelSelector = label }, null, timeout);
+        foreach (string space in new[] { _caller.NamespaceName, _inserter.NamespaceName }.Distinct())
+        {
+            await _masters[0].Api.DeleteCollectionAsync(
+                ConfigMap.Definition, space, new() { LabelSelector = label }, null, timeout);
+        }
+
         return true;
     }
 

@@ -1,6 +1,4 @@
 using Keelson.Chaos.Checking;
-using Keelson.Chaos.Faults;
-using Keelson.Chaos.Reporting;
 
 namespace Keelson.Chaos.Kubernetes;
 
@@ -26,15 +24,8 @@ internal sealed record RunHistory
     /// <summary>The containers of the StatefulSet's pods.</summary>
     public IReadOnlyList<ContainerSpan> Containers { get; init; } = [];
 
-    public IReadOnlyList<FaultSpan> Faults { get; init; } = [];
-
-    public IReadOnlyList<LeaderSample> Leaders { get; init; } = [];
-
     /// <summary>What was still wrong when the time to recover was over.</summary>
     public IReadOnlyList<string> Unsettled { get; init; } = [];
-
-    /// <summary>How long the cluster took to be healthy again, each time.</summary>
-    public IReadOnlyList<TimeSpan> Recoveries { get; init; } = [];
 
     public TimeSpan Ended { get; init; }
 }
