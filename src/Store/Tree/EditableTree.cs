@@ -112,8 +112,8 @@ internal sealed partial class EditableTree
     }
 
     /// <summary>
-    /// Like <see cref="InsertVersion"/>, at the position that <see cref="TryFindNewest"/> has just found. The new
-    /// version must be newer than all others of the key.
+    /// Adds a version at the position that <see cref="TryFindNewest"/> has just found, and clears the live bit of the
+    /// one before it. The new version must be newer than all others of the key.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void InsertFound(ReadOnlySpan<byte> key, ChangeRevision revision, ReadOnlySpan<byte> payload, bool live)
@@ -127,15 +127,6 @@ internal sealed partial class EditableTree
 
         using EpochPin pin = _pages.Epochs.Enter();
         InsertVersionAt(_found.Slot, _found.KeyOffset, entry);
-    }
-
-    /// <summary>Adds a version and clears the live bit of the next older one of its key.</summary>
-    public void InsertVersion(ReadOnlySpan<byte> key, ChangeRevision revision, ReadOnlySpan<byte> payload, bool live)
-    {
-        using EpochPin pin = _pages.Epochs.Enter();
-        TreeEntry entry = Check(key, revision, payload, live);
-        int slot = DescendForInsert(key, revision, out int keyOffset);
-        InsertVersionAt(slot, keyOffset, entry);
     }
 
     private void InsertVersionAt(int slot, int keyOffset, TreeEntry entry)

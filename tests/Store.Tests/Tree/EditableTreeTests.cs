@@ -174,25 +174,6 @@ public sealed class EditableTreeTests
         Assert.That(bench.Tree.Root.LiveCount, Is.EqualTo(3));
     }
 
-    [Test]
-    public void InsertVersion_BelowNewerOnesInOtherLeaves_ClearsTheNextOlder()
-    {
-        using var bench = new TreeBench(96);
-        byte[] key = [5];
-        for (int revision = 2; revision <= 200; revision += 2)
-        {
-            bench.Insert(key, new ChangeRevision(revision, 0), Payload);
-        }
-
-        for (int revision = 199; revision >= 3; revision -= 2)
-        {
-            bench.InsertVersion(key, new ChangeRevision(revision, 0), Payload);
-        }
-
-        bench.Check();
-        Assert.That(bench.Tree.Root.LiveCount, Is.EqualTo(1 + 99));
-    }
-
     [FsCheck.NUnit.Property(MaxTest = 60)]
     public void InsertAboveLive_OfIntervals_EqualsModel(ulong seed)
     {

@@ -53,7 +53,8 @@ internal sealed class TreeBench : IDisposable
     {
         ModelTree.Position? newest = Model.NewestOf(key);
         Assert.That(Finds(key, newest), Is.True, "the tree finds the newest version");
-        if (Model.IsNewest(key, revision) && revision.Main % 2 == 0)
+        Assert.That(Model.IsNewest(key, revision), Is.True, "the new version is the newest");
+        if (revision.Main % 2 == 0)
         {
             Tree.InsertFound(key, revision, payload, live);
         }

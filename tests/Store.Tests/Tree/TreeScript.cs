@@ -87,7 +87,7 @@ internal sealed class TreeScript
             return;
         }
 
-        if (Draw(2) == 0)
+        if (Draw(2) == 0 && _bench.Model.IsNewest(key, revision))
         {
             _bench.InsertVersion(key, revision, Payload(), Draw(5) != 0);
         }
