@@ -15,6 +15,10 @@ namespace Keelson.ApiServer.Handlers;
 /// <summary>Connects to the agents of nodes (kubernetes, pkg/kubelet/client/kubelet_client.go).</summary>
 internal sealed class NodeClient : IDisposable
 {
+    /// <summary>The fields of PodLogOptions that are meant for the node.</summary>
+    private static readonly string[] LogParameters =
+        ["follow", "previous", "timestamps", "sinceSeconds", "sinceTime", "tailLines", "limitBytes", "stream"];
+
     /// <summary>Enough for thousands of containers.</summary>
     private const int SummaryBytesMax = 8 << 20;
 
@@ -96,10 +100,11 @@ internal sealed class NodeClient : IDisposable
         string podPath = $"{pod.Metadata.Namespace}/{pod.Metadata.Name}";
         string container = call.Query("container") is { Length: > 0 } name ? name : pod.Spec.Containers![0].Name;
         IEnumerable<KeyValuePair<string, string?>> CopyQuery(string from, string to) =>
-            request.Query[from].Select(value => KeyValuePair.Create(to, value));
+            request.Parameters(from).Select(value => new KeyValuePair<string, string?>(to, value));
         string path = call.Info.Subresource switch
         {
-            "log" => $"/containerLogs/{podPath}/{container}{request.QueryString}",
+            "log" => $"/containerLogs/{podPath}/{container}"
+                + QueryString.Create(LogParameters.SelectMany(option => CopyQuery(option, option))),
             "portforward" => $"/portForward/{podPath}{QueryString.Create(CopyQuery("ports", "port"))}",
             var part => $"/{part}/{podPath}/{container}"
                 + QueryString.Create(ExecStreams.Of(request).ToParameters().Concat(CopyQuery("command", "command"))),

@@ -84,8 +84,8 @@ internal sealed class ReviewedConnection(IResourceHandler handler, IAttributesAd
     }
 
     /// <summary>The node refuses ports that are not numbers.</summary>
-    private static IEnumerable<int> PortsOf(HttpRequest request) => request.Query["ports"]
-        .SelectMany(static list => list?.Split(',') ?? [])
+    private static IEnumerable<int> PortsOf(HttpRequest request) => request.Parameters("ports")
+        .SelectMany(static list => list.Split(','))
         .Select(static text => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : 0);
 
     private static void Write(ApiDocument options, HttpRequest request, RequestInfo info)

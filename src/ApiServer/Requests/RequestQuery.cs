@@ -6,6 +6,7 @@ namespace Keelson.ApiServer.Requests;
 /// <summary>
 /// Query parameters, read as Kubernetes reads them (apimachinery, runtime/conversion.go). They are searched in the
 /// query's text: <see cref="HttpRequest.Query"/> takes a kilobyte, which a watch would hold for as long as it runs.
+/// It also ignores the case of names, which Kubernetes does not.
 /// </summary>
 internal static class RequestQuery
 {
@@ -16,8 +17,20 @@ internal static class RequestQuery
     public static bool HasParameter(this HttpRequest request, string name) => TryFind(request, name, out _);
 
     /// <summary>All values of a parameter that may be repeated.</summary>
-    public static string[] Parameters(this HttpRequest request, string name) =>
-        request.HasParameter(name) ? [.. request.Query[name].OfType<string>()] : [];
+    public static string[] Parameters(this HttpRequest request, string name)
+    {
+        List<string>? values = null;
+        var pairs = new QueryStringEnumerable(request.QueryString.Value);
+        foreach (QueryStringEnumerable.EncodedNameValuePair pair in pairs)
+        {
+            if (pair.DecodeName().Span.SequenceEqual(name))
+            {
+                (values ??= []).Add(pair.DecodeValue().ToString());
+            }
+        }
+
+        return values?.ToArray() ?? [];
+    }
 
     /// <summary>Anything but "false" and "0" counts as true: Python clients send "True".</summary>
     public static bool IsTrue(this HttpRequest request, string name) =>
@@ -29,7 +42,7 @@ internal static class RequestQuery
         var pairs = new QueryStringEnumerable(request.QueryString.Value);
         foreach (QueryStringEnumerable.EncodedNameValuePair pair in pairs)
         {
-            if (pair.DecodeName().Span.Equals(name, StringComparison.OrdinalIgnoreCase))
+            if (pair.DecodeName().Span.SequenceEqual(name))
             {
                 value = pair.DecodeValue();
                 return true;

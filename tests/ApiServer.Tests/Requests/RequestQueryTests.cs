@@ -8,6 +8,7 @@ public sealed class RequestQueryTests
 {
     [TestCase("", false)]
     [TestCase("?other=1", false)]
+    [TestCase("?Watch=1", false)]
     [TestCase("?watch=0", false)]
     [TestCase("?watch=false", false)]
     [TestCase("?watch=False", false)]
@@ -30,7 +31,7 @@ public sealed class RequestQueryTests
     [TestCase("?watch")]
     [TestCase("?watch=&watch=1")]
     [TestCase("?&&=1&watches=1&a=watch")]
-    [TestCase("?a=1&WATCH=a+b%3Dc=d")]
+    [TestCase("?a=1&watch=a+b%3Dc=d")]
     [TestCase("?%77atch=%zz%C3%A4&watch=2")]
     [TestCase("??watch=1")]
     public void Parameter_IsWhatAspNetParses(string query)
@@ -40,5 +41,13 @@ public sealed class RequestQueryTests
 
         Assert.That(request.HasParameter("watch"), Is.EqualTo(request.Query.ContainsKey("watch")));
         Assert.That(request.Parameter("watch"), Is.EqualTo(request.Query["watch"].FirstOrDefault() ?? ""));
+    }
+
+    [Test]
+    public void Parameters_InAnotherCase_AreOthers()
+    {
+        HttpRequest request = new DefaultHttpContext().Request;
+        request.QueryString = new QueryString("?Command=a&command=b&COMMAND=c&command=d");
+        Assert.That(request.Parameters("command"), Is.EqualTo(["b", "d"]));
     }
 }

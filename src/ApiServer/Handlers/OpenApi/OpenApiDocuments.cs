@@ -52,7 +52,7 @@ internal sealed class OpenApiDocuments(ServedGroups groups, ObjectStorage storag
 
         MediaRange form = MediaRange.Parse(http.Request.Headers.Accept.ToString()).FirstOrDefault(
             range => range.TakesJson || (path == V2Path && SwaggerProtobuf.Is(range.Type)));
-        string hash = http.Request.Query["hash"].ToString();
+        string hash = http.Request.Parameter("hash");
         return form.Type is null ? StatusErrors.NotAcceptable([MediaRange.Json])
             : version is not null ? await FindVersionAsync(version, hash, cancellation)
             : other is not null ? FindOther(other, hash)
