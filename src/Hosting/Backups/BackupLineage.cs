@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Backups;
@@ -49,4 +50,24 @@ internal sealed record BackupLineage(Guid? Cluster, long Start, long[] Made)
         this with { Start = Math.Min(Start, revision), Made = Array.FindAll(Made, made => made <= revision) };
 
     public IEnumerable<string> ToLines() => [$"{Cluster}", $"{Start}", .. Made.Select(static made => $"{made}")];
+
+    /// <summary>
+    /// Backups to a share go on while this disk is full, and without their record they would look like lost writes. So
+    /// if there is no room for a new file, the record is written over the old one, whose last block has some.
+    /// </summary>
+    public void Save(string directory, Action<string> warn) =>
+        HintFile.BackupLineage.TryWrite(directory, ToLines(), failure =>
+        {
+            try
+            {
+                using var file = new FileStream(HintFile.BackupLineage.PathIn(directory), FileMode.Open);
+                file.Write(Encoding.UTF8.GetBytes($"{string.Join('\n', ToLines())}\n"));
+                file.SetLength(file.Position);
+                file.Flush(flushToDisk: true);
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                warn(failure);
+            }
+        });
 }

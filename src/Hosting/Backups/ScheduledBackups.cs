@@ -175,7 +175,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         if (lineage is not null)
         {
             _lineage = lineage;
-            HintFile.BackupLineage.TryWrite(directory, lineage.ToLines(), context.Warnings.WriteLine);
+            lineage.Save(directory, context.Warnings.WriteLine);
         }
     }
 
