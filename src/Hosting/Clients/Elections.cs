@@ -32,6 +32,10 @@ internal static class Elections
         RetryPeriod = TimeSpan.FromSeconds(0.5),
     };
 
+    /// <summary>The machine of a candidate. Its name may have underscores too.</summary>
+    public static string MachineOf(string identity) =>
+        identity.LastIndexOf('_') is >= 0 and var end ? identity[..end] : identity;
+
     /// <summary>A client whose writes are accepted only while the elector is the leader.</summary>
     public static ApiClient Of(this ApiClient client, LeaderElector elector) =>
         new(new LeaderConnection(client.Connection, elector));

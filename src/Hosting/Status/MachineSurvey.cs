@@ -117,7 +117,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         LeaseSpec? spec = (await client.FindAsync<Lease>("kube-system", election.Lease, deadline))?.Spec;
         return new LeaseFacts(
             election.Work,
-            (spec?.HolderIdentity ?? "").Split('_')[0],
+            Elections.MachineOf(spec?.HolderIdentity ?? ""),
             (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
     }
 

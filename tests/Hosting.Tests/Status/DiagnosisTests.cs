@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Keelson.Hosting.Clients;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
 using Keelson.StoreServer.Repairs;
@@ -286,4 +287,8 @@ internal sealed class DiagnosisTests
 
     private static CertificateFacts Certificate(int daysLeft) =>
         new("a.crt", "renew") { NotBefore = Now.AddDays(daysLeft - 365), End = Now.AddDays(daysLeft) };
+
+    [Test]
+    public void Leader_IsNamedInFull([Values("m1", "my_box")] string name) =>
+        Assert.That(Elections.MachineOf(Elections.AmongMasters("lease", name).Identity), Is.EqualTo(name));
 }
