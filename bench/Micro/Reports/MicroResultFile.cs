@@ -10,7 +10,8 @@ namespace Keelson.Bench.Micro.Reports;
 /// </summary>
 internal static class MicroResultFile
 {
-    private const string Folder = "bench/results";
+    private static readonly string Folder =
+        Environment.GetEnvironmentVariable("RESULTS") is { Length: > 0 } given ? given : "bench/results";
 
     private static readonly JsonSerializerOptions Options = new()
     {
