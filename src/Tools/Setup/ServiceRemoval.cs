@@ -13,6 +13,16 @@ internal static class ServiceRemoval
     public static async Task<int> RunAsync(string? named, bool deletesData)
     {
         string directory = Choose(named);
+        if (named is not null && DataDirectories.FindInstalled() is null && Directory.Exists(directory)
+            && !OwnFiles.IsDataDirectory(directory))
+        {
+            // That is also what an earlier run with --delete-data leaves, so it is no failure.
+            await Console.Error.WriteLineAsync(
+                $"No service is installed, and no master or node has its data in {directory}, so nothing was "
+                + "changed. If data is left elsewhere, name that directory as --data-dir.");
+            return ExitCode.Success;
+        }
+
         Systemd.RequireControl();
         MachineFile? machine = MachineFile.Find(directory);
         bool hasData = Directory.Exists(directory)
@@ -41,7 +51,7 @@ internal static class ServiceRemoval
         return ExitCode.Success;
     }
 
-    /// <exception cref="IOException">The directory is not the service's, or is none of Keelson.</exception>
+    /// <exception cref="IOException">The directory is not the service's.</exception>
     private static string Choose(string? named)
     {
         string directory = named is null
@@ -51,14 +61,6 @@ internal static class ServiceRemoval
         if (installed is not null && installed != directory)
         {
             throw new IOException($"the installed service has {installed}, not {directory}: leave out --data-dir");
-        }
-
-        if (installed is null && named is not null && Directory.Exists(directory)
-            && !OwnFiles.IsDataDirectory(directory))
-        {
-            throw new IOException(
-                $"no master or node has its data in {directory}, so nothing was changed: name the directory that "
-                + "`keelson setup` had as --data-dir");
         }
 
         return directory;
