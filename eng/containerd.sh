@@ -1,8 +1,6 @@
 # Read by eng/run.sh: starts a containerd of its own, with its socket, images and network plugin apart from others on the
 # machine. Sets runtime to its socket and containerd to its process, or runtime to "none" after saying why.
 
-source eng/oci.sh
-
 home=$data/containerd
 socket=$home/containerd.sock
 
@@ -21,30 +19,6 @@ obstacle() {
     fi
 }
 
-# What a pod's network lives in: a program that waits. Built here, so that no registry is needed for it.
-import_pause() {
-    local work=$home/pause
-    ctr -a "$socket" -n k8s.io images ls -q | grep -qx localhost/pause:1 && return
-    rm -rf "$work" && mkdir -p "$work/root"
-    gcc -Os -s -static -x c -o "$work/root/pause" - <<'C'
-#include <signal.h>
-#include <stdlib.h>
-#include <sys/wait.h>
-#include <unistd.h>
-static void finish(int number) { (void)number; exit(0); }
-static void reap(int number) { (void)number; while (waitpid(-1, 0, WNOHANG) > 0) {} }
-int main(void) {
-    signal(SIGINT, finish);
-    signal(SIGTERM, finish);
-    signal(SIGCHLD, reap);
-    for (;;) pause();
-}
-C
-    tar -C "$work/root" --owner=0 --group=0 --mtime=@0 -cf "$work/layer" pause
-    write_image "$work/layer" localhost/pause:1 '{"Entrypoint":["/pause"]}' "$home/pause.tar"
-    ctr -a "$socket" -n k8s.io images import "$home/pause.tar" >/dev/null
-}
-
 configure() {
     local restricted=false
     # Some sandboxes forbid to protect a process from the kernel's out-of-memory killer: runc must not try.
@@ -56,7 +30,6 @@ state = "$home/state"
 [grpc]
   address = "$socket"
 [plugins."io.containerd.grpc.v1.cri"]
-  sandbox_image = "localhost/pause:1"
   restrict_oom_score_adj = $restricted
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "$home/plugins"
@@ -88,7 +61,7 @@ mkdir -p "$home/cni" "$home/plugins"
 why=$(obstacle)
 if [ -z "$why" ]; then
     configure
-    if ! start_containerd || ! import_pause; then
+    if ! start_containerd; then
         why="containerd did not start: see $home/log"
         [ -z "$containerd" ] || kill "$containerd" 2>/dev/null || true
         containerd=''

@@ -28,6 +28,9 @@ internal sealed record HostContext(TimeProvider Time)
     /// </summary>
     public Func<Task<bool>> IsMachineStopping { get; init; } = static () => Task.FromResult(false);
 
+    /// <summary>Whether a machine that is stopping will not come back as a node.</summary>
+    internal Func<bool> IsUninstalling { get; init; } = static () => false;
+
     /// <summary>Tells the owner how much longer than usual this stop may take.</summary>
     public Action<TimeSpan> ExtendStop { get; init; } = static _ => { };
 }

@@ -130,17 +130,18 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// </summary>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
-    public Task EndPodsAsync() => EndPodsAsync(NodeShutdown.GraceMax);
+    public Task EndPodsAsync() => EndPodsAsync(NodeShutdown.GraceMax, comesBack: false);
 
     /// <summary>
     /// Ends the pods of a machine that goes down: the node says so first, and Services stop using its pods.
     /// </summary>
     /// <param name="graceMax">Limits each pod's grace period.</param>
-    internal async Task ShutDownAsync(TimeSpan graceMax)
+    /// <param name="comesBack">Whether stopped containers and their logs stay, as after a power cut.</param>
+    internal async Task ShutDownAsync(TimeSpan graceMax, bool comesBack)
     {
         await StopWorkersAsync();
         await _reports!.ReportShutdownAsync();
-        await EndPodsAsync(graceMax);
+        await EndPodsAsync(graceMax, comesBack);
     }
 
     /// <summary>
@@ -148,7 +149,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// Volumes on the disk stay, as after a restart of the machine.
     /// </summary>
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
-    public void ReleasePods()
+    public void ReleasePods() => ReleasePods(keepsLogs: false);
+
+    private void ReleasePods(bool keepsLogs)
     {
         NodeSettings settings = _options.Settings;
         if (!settings.KeepsFiles)
@@ -159,18 +162,22 @@ public sealed class NodeAgentHost : IAsyncDisposable
         MountPoints.UnmountVolumes(settings.DataDirectory);
         foreach (string uid in PodFolder.All(settings.DataDirectory).Select(static folder => folder.Uid))
         {
-            new LogFiles(settings).Remove(uid);
+            if (!keepsLogs)
+            {
+                new LogFiles(settings).Remove(uid);
+            }
+
             _agent.Cgroups.RemoveUnlessSlice(uid);
         }
     }
 
-    private async Task EndPodsAsync(TimeSpan graceMax)
+    private async Task EndPodsAsync(TimeSpan graceMax, bool comesBack)
     {
         await StopWorkersAsync();
         Pod[] pods = [.. _workers.List().Select(static worker => worker.Pod)];
-        await new NodeShutdown(_agent, graceMax).RunAsync(pods);
+        await new NodeShutdown(_agent, graceMax) { KeepsContainers = comesBack }.RunAsync(pods);
         await _agent.Drivers.Unstagings.StopAllAsync();
-        ReleasePods();
+        ReleasePods(keepsLogs: comesBack);
         await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
     }
 

@@ -48,7 +48,10 @@ public static class NodePreflight
     {
         IReadOnlyList<RuntimeSandbox> sandboxes = await runtime.ListPodSandboxAsync("", cancellation);
         PodIdentity[] running =
-            [.. sandboxes.Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Pod)];
+        [
+            .. sandboxes.Where(static sandbox => sandbox is { IsReady: true, Pod.Uid: not TrialSandbox.Uid })
+                .Select(static sandbox => sandbox.Pod),
+        ];
         HashSet<string> own = [.. PodFolder.All(dataDirectory).Select(static folder => folder.Uid)];
         return running.Length == 0 || running.Any(pod => own.Contains(pod.Uid)) ? null : running[0];
     }

@@ -42,7 +42,7 @@ internal sealed class NodeRemoval(NodeSettings settings, TimeProvider time)
     /// <exception cref="RuntimeException">The runtime does not respond.</exception>
     public async Task EndPodsAsync(IContainerRuntime runtime, bool hasOthers)
     {
-        HashSet<string> own = [.. PodUids];
+        HashSet<string> own = [.. PodUids, TrialSandbox.Uid];
         await Task.WhenAll(
             from sandbox in await runtime.ListPodSandboxAsync("", CancellationToken.None)
             where !hasOthers || own.Contains(sandbox.Pod.Uid)

@@ -75,11 +75,13 @@ public sealed class TestContainerd : IAsyncDisposable
 
     /// <param name="programs">The folder with the containerd to start.</param>
     /// <param name="network">The path of a network namespace in which it runs, without any network plugin.</param>
-    public static async Task<TestContainerd> StartAsync(string programs = "/usr/bin", string? network = null)
+    /// <param name="sandboxImage">Any but the default is missing, so give it a network without a way out.</param>
+    public static async Task<TestContainerd> StartAsync(
+        string programs = "/usr/bin", string? network = null, string sandboxImage = Pause)
     {
         string folder = Directory.CreateTempSubdirectory("keelson-containers-").FullName;
         var daemon = new TestContainerd(folder, programs, network);
-        daemon.Configure();
+        daemon.Configure(sandboxImage);
         await daemon.RunAsync();
         daemon.Import(Pause, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
         daemon.Import(Image, "/bin/sh");
@@ -209,7 +211,7 @@ public sealed class TestContainerd : IAsyncDisposable
         return output;
     }
 
-    private void Configure()
+    private void Configure(string sandboxImage)
     {
         File.WriteAllText(Path.Combine(Folder, "config.toml"), $"""
             version = 2
@@ -218,7 +220,7 @@ public sealed class TestContainerd : IAsyncDisposable
             [grpc]
               address = "{Socket}"
             [plugins."io.containerd.grpc.v1.cri"]
-              sandbox_image = "{Pause}"
+              sandbox_image = "{sandboxImage}"
               restrict_oom_score_adj = true
               # The first `ip netns add` of another suite mounts over /run/netns, and no sandbox in there can then stop.
               netns_mounts_under_state_dir = true

@@ -21,6 +21,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Systemctl _systemd = new(context.Time);
+    private DateTimeOffset _stoppedAt;
 
     /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
     public async Task RunAsync(string nodeName, TimeSpan timeout)
@@ -29,6 +30,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
         await _systemd.RunAsync("enable", Unit);
         // Not "restart": without waiting for that, the old process would pass for the new one.
         await _systemd.RunAsync("stop", Unit);
+        _stoppedAt = context.Time.GetUtcNow();
         await _systemd.RunAsync("start", "--no-block", Unit);
         long started = context.Time.GetTimestamp();
         string shown = "";
@@ -105,6 +107,12 @@ internal sealed class ServiceStart(string directory, HostContext context)
                 ? await ApiClient.FromKubeconfig(kubeconfig).FindAsync<Node>("", name, timeout.Token)
                 : null;
             NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
+            // The former process' report says nothing about this one. The API's times are whole seconds.
+            if (ready?.LastHeartbeatTime <= _stoppedAt.AddSeconds(-1))
+            {
+                return "it has not reported since its start";
+            }
+
             return ready is { Status: "True" } ? null : ready?.Message ?? "it is not registered yet";
         }
         catch (OperationCanceledException)

@@ -28,6 +28,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly ComponentMetrics _metrics = new(new Meter("Keelson.Node"), NodeAgentHost.Version);
     private readonly CriRuntime _runtime;
     private readonly NetworkProber _prober;
+    private readonly SandboxCheck _sandboxes;
     private readonly Troubles _troubles;
     private readonly LastingFailures _failures;
     private readonly TroubleLog _logger;
@@ -50,6 +51,7 @@ internal sealed class MachineNode : IAsyncDisposable
             Metrics = new RuntimeMetrics(_metrics.Meter),
             SandboxLogins = registries.Count > 0 ? new RegistryHosts(registries).FindLogins : null,
         };
+        _sandboxes = new SandboxCheck(_runtime, _troubles, context);
         _prober = new NetworkProber(_runtime, context.Time);
     }
 
@@ -68,6 +70,7 @@ internal sealed class MachineNode : IAsyncDisposable
         try
         {
             IReadOnlyList<string> imported = await new NodeImages(options, node._runtime, context).PrepareAsync(stop);
+            await node._sandboxes.StartAsync();
             if (options.Network.Refusal is { } refusal)
             {
                 node._troubles.Report(NoNetwork, refusal);
@@ -121,13 +124,16 @@ internal sealed class MachineNode : IAsyncDisposable
         }
 
         _hasEnded = true;
+        await _sandboxes.DisposeAsync();
+        bool comesBack = false;
         if (_agent is not null)
         {
             bool isShutdown = _shutdownGrace > TimeSpan.Zero && await _context.IsMachineStopping();
+            comesBack = isShutdown && !_context.IsUninstalling();
             EndsPods |= isShutdown;
             if (EndsPods)
             {
-                await EndPodsAsync(_agent, isShutdown);
+                await EndPodsAsync(_agent, isShutdown, comesBack);
             }
 
             await _agent.DisposeAsync();
@@ -135,7 +141,8 @@ internal sealed class MachineNode : IAsyncDisposable
 
         if (_network is not null)
         {
-            if (EndsPods)
+            // Without its network plugin, containerd could never remove the sandboxes that stay.
+            if (EndsPods && !comesBack)
             {
                 await _network.RemoveAsync();
             }
@@ -207,14 +214,14 @@ internal sealed class MachineNode : IAsyncDisposable
             options.Network,
             clients.Client);
 
-    private async Task EndPodsAsync(NodeAgentHost agent, bool isShutdown)
+    private async Task EndPodsAsync(NodeAgentHost agent, bool isShutdown, bool comesBack)
     {
         try
         {
             _context.ExtendStop(NodeShutdown.DurationMax(isShutdown ? _shutdownGrace : NodeShutdown.GraceMax));
             if (isShutdown)
             {
-                await agent.ShutDownAsync(_shutdownGrace);
+                await agent.ShutDownAsync(_shutdownGrace, comesBack);
             }
             else
             {

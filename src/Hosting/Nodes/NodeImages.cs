@@ -28,6 +28,8 @@ internal sealed class NodeImages(MachineNodeOptions node, CriRuntime runtime, Ho
     {
         await WriteHostsAsync(cancellation);
         IReadOnlyList<string> names = await ImportAsync(cancellation);
+        runtime.Pause.ImportArchive = (name, stop) =>
+            names.Contains(name) ? ImportAgainAsync(stop) : Task.CompletedTask;
         context.LoggerOf("Node").LogWarnings(_errors);
         if (_errors.Count > 0 || File.Exists(HintFile.ImageErrors.PathIn(node.DataDirectory)))
         {
@@ -38,6 +40,13 @@ internal sealed class NodeImages(MachineNodeOptions node, CriRuntime runtime, Ho
         }
 
         return names;
+    }
+
+    private async Task ImportAgainAsync(CancellationToken cancellation)
+    {
+        _errors.Clear();
+        await ImportAsync(cancellation);
+        context.LoggerOf("Node").LogWarnings(_errors);
     }
 
     private async Task<IReadOnlyList<string>> ImportAsync(CancellationToken cancellation)

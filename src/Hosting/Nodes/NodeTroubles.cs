@@ -25,6 +25,12 @@ internal static class NodeTroubles
         [nameof(ServiceLogMessages.NoNameServer)] = new("DNS", NeedsRestart),
         [nameof(DnsLogMessages.NoResolvers)] = new("DNS", "correct the file, or name another with --resolv-conf"),
         [nameof(BalancerLogMessages.AddressesNotAnnounced)] = new("balancers", Retried),
+        [nameof(NodeLogMessages.SandboxFailed)] = new("pods", Retried)
+        {
+            HasSubject = false,
+            Patience = TimeSpan.FromSeconds(5),
+            SilenceMax = TimeSpan.FromMinutes(3),
+        },
         [nameof(NodeLogMessages.ManifestUnreadable)] = new("static pods", Retried),
         [nameof(NodeLogMessages.ImageCleanupFailed)] = new("images", Retried),
         [nameof(NodeLogMessages.CredentialProviderFailed)] = new("images", "correct that; the next pull runs it again"),

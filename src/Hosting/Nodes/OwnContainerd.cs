@@ -14,7 +14,7 @@ internal sealed record OwnContainerd(string DataDirectory)
     public const string StateFolder = "/run/keelson/containerd";
     public const string Socket = $"{StateFolder}/containerd.sock";
 
-    /// <summary>Pinned, because containerd's default changes with its version, and offline machines need it.</summary>
+    /// <summary>Pinned, because containerd's default changes with its version, and users' archives have it.</summary>
     public const string PauseImage = "registry.k8s.io/pause:3.10";
 
     private const string Mark = "# Written by `keelson setup`, which replaces it.";

@@ -28,6 +28,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     {
         _time = time;
         _process = new ContainerdProcess(socketPath, time);
+        Pause = new PauseImage(this, socketPath, time);
         _channel = GrpcChannel.ForAddress("http://localhost", new GrpcChannelOptions
         {
             HttpHandler = new SocketsHttpHandler { EnableMultipleHttp2Connections = true }
@@ -38,6 +39,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         _runtime = new RuntimeService.RuntimeServiceClient(_channel);
         _images = new ImageService.ImageServiceClient(_channel);
     }
+
+    internal PauseImage Pause { get; }
 
     internal RuntimeMetrics? Metrics { get; init; }
 
@@ -100,17 +103,18 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
-        if (SandboxLogins is not null)
+        string image = SandboxImageIn(
+            await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
+        try
         {
-            await PullSandboxImageAsync(SandboxLogins, cancellation);
+            return await RunSandboxAsync(config, image, cancellation);
         }
-
-        var request = new RunPodSandboxRequest
+        catch (RuntimeException exception) when (PauseImage.NameIn(exception.Message) is [_, ..] name && name != image)
         {
-            Config = SandboxMessages.Of(config),
-            RuntimeHandler = config.Handler,
-        };
-        return (await CallAsync(_runtime.RunPodSandboxAsync, request, cancellation)).PodSandboxId;
+            // The configuration of this containerd 2 could not be read, or has changed.
+            SandboxImage = name;
+            return await RunSandboxAsync(config, name, cancellation);
+        }
     }
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellation) =>
@@ -315,7 +319,11 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         return [.. response.Stats.Select(CriResponses.Of)];
     }
 
-    public void Dispose() => _channel.Dispose();
+    public void Dispose()
+    {
+        _channel.Dispose();
+        Pause.Dispose();
+    }
 
     private static void Select(Google.Protobuf.Collections.MapField<string, string> labels, string podUid)
     {
@@ -328,12 +336,29 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     private string SandboxImageIn(StatusResponse status) =>
         CriResponses.SandboxImageIn(status.Info) is [_, ..] reported ? reported : SandboxImage;
 
-    private async Task PullSandboxImageAsync(
-        Func<string, IReadOnlyList<RegistryLogin>> findLogins, CancellationToken cancellation)
+    private async Task<string> RunSandboxAsync(PodSandboxConfig config, string image, CancellationToken cancellation)
     {
-        string image = SandboxImageIn(
-            await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
-        foreach (RegistryLogin login in image.Length > 0 ? findLogins(image) : [])
+        await PullSandboxImageAsync(image, cancellation);
+        string? obstacle = await Pause.SupplyAsync(image, cancellation);
+        var request = new RunPodSandboxRequest
+        {
+            Config = SandboxMessages.Of(config),
+            RuntimeHandler = config.Handler,
+        };
+        try
+        {
+            return (await CallAsync(_runtime.RunPodSandboxAsync, request, cancellation)).PodSandboxId;
+        }
+        catch (RuntimeException exception) when (obstacle is not null)
+        {
+            throw new RuntimeException(
+                $"the built-in sandbox image was not imported ({obstacle}); {exception.Message}", exception);
+        }
+    }
+
+    private async Task PullSandboxImageAsync(string image, CancellationToken cancellation)
+    {
+        foreach (RegistryLogin login in image.Length > 0 && SandboxLogins is not null ? SandboxLogins(image) : [])
         {
             try
             {

@@ -10,6 +10,7 @@ namespace Keelson.NodeAgent.Files;
 /// pods/UID/claims/NAME                  an empty file for each persistent volume that the pod has
 /// pods/UID/parts/NAME-CONTAINER-INDEX   the bind mount for a volume mount with subPath
 /// pods/UID/containers/NAME-ATTEMPT      a container's termination message
+/// pods/UID/interrupted/ID               an empty file for a container whose work a shutdown has cut short
 /// pods/UID/hosts                        /etc/hosts of the containers
 /// pods/UID/users                        the first of the node's users that its user namespace has
 /// </code>
@@ -62,6 +63,8 @@ internal sealed class PodFolder(string data, string uid)
 
     public string MessageOf(string container, int attempt) =>
         EntryOf("containers", string.Create(CultureInfo.InvariantCulture, $"{container}-{attempt}"));
+
+    public string InterruptionOf(string containerId) => EntryOf("interrupted", containerId);
 
     /// <summary>Removes everything, but nothing that is only mounted there.</summary>
     public void Remove() => MountPoints.RemoveTree(Root);

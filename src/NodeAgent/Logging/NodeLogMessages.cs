@@ -91,4 +91,7 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4042, LogLevel.Information, "the node has a new certificate")]
     public static partial void CertificateRenewed(this ILogger logger, string node);
+
+    [LoggerMessage(4074, LogLevel.Warning, "the container runtime fails to start pods; retrying")]
+    public static partial void SandboxFailed(this ILogger logger, string pod, string reason);
 }

@@ -118,6 +118,5 @@ internal sealed class PlanDraft(PodSituation situation)
 
     /// <summary>The runtime may have lost containers that the status still lists.</summary>
     private int AttemptsOf(string name) =>
-        ContainerRules.StatusOf(Situation.Pod.Status, name) is { ContainerID.Length: > 0 } before
-            ? before.RestartCount + 1 : 0;
+        ContainerRules.NextAttempt(ContainerRules.StatusOf(Situation.Pod.Status, name));
 }

@@ -25,6 +25,10 @@ internal static class ContainerRules
     public static IEnumerable<ContainerStatus> StatusesIn(PodStatus status) => (status.InitContainerStatuses ?? [])
         .Concat(status.ContainerStatuses ?? []).Concat(status.EphemeralContainerStatuses ?? []);
 
+    /// <summary>For a container that the runtime lacks. A status without an ID has counted the loss already.</summary>
+    public static int NextAttempt(ContainerStatus? status) =>
+        status is { ContainerID.Length: > 0 } ? status.RestartCount + 1 : status?.RestartCount ?? 0;
+
     /// <summary>By its status, some container of the pod has been started.</summary>
     public static bool HasRun(Pod pod) => StatusesIn(pod.Status).Any(static status =>
         status.State is not { Running: null, Terminated: null } || status.LastState.Terminated is not null);

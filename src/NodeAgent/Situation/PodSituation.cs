@@ -66,11 +66,17 @@ internal sealed record PodSituation
 
     public bool HasFinished => Pod.Status.Phase is PodPhases.Succeeded or PodPhases.Failed;
 
-    /// <summary>A pod that must run only once has run, and the runtime has nothing of it any more.</summary>
-    public bool IsLost => Runtime.IsEmpty && ContainerRules.RunsOnce(Spec) && ContainerRules.HasRun(Pod);
+    /// <summary>A pod that must run only once has run, and the runtime has lost it.</summary>
+    public bool IsLost => ContainerRules.RunsOnce(Spec) && (Runtime.IsEmpty ? ContainerRules.HasRun(Pod) : IsCutShort);
 
     public bool IsTerminating =>
         IsDeleted || Pod.Metadata.DeletionTimestamp is not null || HasFinished || Termination is not null || IsLost;
+
+    /// <summary>The sandbox has ended after the first container's start, and before the last one's.</summary>
+    private bool IsCutShort => Runtime is { ReadySandbox: null, Containers.Count: > 0 }
+        && PodRestart.Pending(this).Length == 0
+        && (Spec.Containers ?? []).Exists(
+            container => Runtime.Latest(container.Name) is null or { State: ContainerRunState.Created });
 
     /// <summary>
     /// Converts a past wall clock time to monotonic time. The result is kept from when it was first seen, so that

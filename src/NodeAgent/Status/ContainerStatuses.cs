@@ -50,7 +50,7 @@ internal sealed class ContainerStatuses(
     {
         ContainerStatus? before = statuses?.Find(status => status.Name == container.Name);
         ContainerStatus status = now.Runtime.Latest(container.Name) is { } last
-            ? Of(container, last)
+            ? Of(container, last, before)
             : WithoutContainer(container, before);
         if (waiting.TryGetValue(container.Name, out ContainerStateWaiting? reason) && status.State.Running is null)
         {
@@ -73,7 +73,7 @@ internal sealed class ContainerStatuses(
         return status;
     }
 
-    private ContainerStatus Of(Container container, RuntimeContainer last)
+    private ContainerStatus Of(Container container, RuntimeContainer last, ContainerStatus? before)
     {
         ContainerStatus status = New(container);
         status.RestartCount = last.Attempt;
@@ -81,12 +81,25 @@ internal sealed class ContainerStatuses(
         status.ImageID = last.ImageRef;
         status.Image = last.Image.Length > 0 ? last.Image : container.Image;
         status.State = StateOf(last);
-        status.LastState = now.Runtime.Previous(container.Name) is { } previous ? StateOf(previous) : new();
+        status.LastState = now.Runtime.Previous(container.Name) is { } previous ? StateOf(previous)
+            : LastStateOfRemoved(container, last, before);
         status.Resources = (now.AppliedTo(container.Name)?.Resources ?? container.Resources).Clone();
         status.AllocatedResources = container.Resources.Requests is { } requests ? new(requests) : null;
         status.AllocatedResourcesStatus =
             now.ReportsNewFields && now.DeviceHealth?[container.Name].ToList() is [_, ..] devices ? devices : null;
         return status;
+    }
+
+    /// <summary>The runtime has no earlier attempt. If there was one, only the former status knows of it.</summary>
+    private ContainerState LastStateOfRemoved(Container container, RuntimeContainer last, ContainerStatus? before)
+    {
+        if (before is null || last.Attempt == 0 || before.LastState.Terminated?.ContainerID == IdOf(last))
+        {
+            return new();
+        }
+
+        ContainerStatus known = before.ContainerID == IdOf(last) ? before : WithoutContainer(container, before);
+        return known.LastState.Clone();
     }
 
     /// <summary>
@@ -101,13 +114,13 @@ internal sealed class ContainerStatuses(
 
         ContainerStatus status = New(container);
         status.State.Waiting = new() { Reason = HasInitContainers ? "PodInitializing" : "ContainerCreating" };
-        status.RestartCount = before?.RestartCount ?? 0;
+        status.RestartCount = now.Pod.Metadata.DeletionTimestamp is null && !hasEnded
+            ? ContainerRules.NextAttempt(before) : before?.RestartCount ?? 0;
         status.LastState = before?.LastState.Clone() ?? new();
         if (before?.State.Running is not null && status.LastState.Terminated is null)
         {
             status.LastState.Terminated = Lost(
                 "The container could not be located when the pod was deleted.  The container used to be Running");
-            status.RestartCount += now.Pod.Metadata.DeletionTimestamp is null ? 1 : 0;
         }
 
         return status;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Keelson.NodeAgent.Admission;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
@@ -25,6 +26,11 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
     /// <summary>The next agent finds the records of what a driver has not released by then.</summary>
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(15);
 
+    private readonly ConcurrentBag<string> _kept = [];
+
+    /// <summary>Whether the stopped containers stay in the runtime, which has their exits and restart counts.</summary>
+    public bool KeepsContainers { get; init; }
+
     /// <summary>The longest that pods and drivers can delay a shutdown.</summary>
     public static TimeSpan DurationMax(TimeSpan graceMax) => Ranks * (graceMax + (2 * ReleaseTimeout));
 
@@ -48,7 +54,10 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
         await Task.WhenAll(sandboxes.Where(sandbox => own.Contains(sandbox.Pod.Uid)).Select(async sandbox =>
         {
             await agent.Runtime.StopPodSandboxAsync(sandbox.Id, CancellationToken.None);
-            await agent.Runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);
+            if (!_kept.Contains(sandbox.Pod.Uid))
+            {
+                await agent.Runtime.RemovePodSandboxAsync(sandbox.Id, CancellationToken.None);
+            }
         }));
     }
 
@@ -73,6 +82,11 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
             Now = agent.Clock.Now,
             WallTime = agent.Time.GetUtcNow(),
         };
+        if (KeepsContainers && now.KeepsFiles && new Interruptions(agent.Settings, pod).TryNote(now.Runtime))
+        {
+            _kept.Add(pod.Metadata.Uid);
+        }
+
         var steps = new PodSteps(agent, static _ => { });
         var draft = new PlanDraft(now);
         TerminationPlan.Add(draft, now.Grace < graceMax ? now.Grace : graceMax);

@@ -262,6 +262,7 @@ internal sealed class PodWorker
     private async Task<PodSituation> ObserveAsync(CancellationToken cancellation)
     {
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
+        runtime = new Interruptions(_agent.Settings, Pod).ApplyTo(runtime);
         // The hosts file is written before any container is created.
         bool hasStaleMounts = _agent.Settings.KeepsFiles
             && runtime.Containers.Any(container => container.SandboxId == runtime.ReadySandbox?.Id)

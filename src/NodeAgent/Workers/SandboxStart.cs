@@ -3,10 +3,12 @@ using Keelson.Client;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
 using Keelson.NodeAgent.Values;
 using Keelson.Objects.NodeV1;
+using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Workers;
 
@@ -49,11 +51,18 @@ internal sealed class SandboxStart(
             CreateFolder(pod);
             using var late = new LateCancellation(agent.Time, cancellation);
             await agent.Runtime.RunPodSandboxAsync(config, late.Token);
+            agent.Logger.Recovered(nameof(NodeLogMessages.SandboxFailed));
         }
         catch (Exception exception) when (exception is RuntimeException or ConfigException or InvalidTextException)
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
             error = new StartError(Failed, exception.Message, agent.Clock.Now + StartError.RetryDelay);
+            // A pod with its own handler or kernel settings may fail where all others start.
+            if (exception is RuntimeException && string.IsNullOrEmpty(pod.Spec.RuntimeClassName)
+                && pod.Spec.SecurityContext?.Sysctls is null or [])
+            {
+                agent.Logger.SandboxFailed(PodIdentity.Of(pod).ToString(), exception.Message);
+            }
         }
 
         remember(state => state with { SandboxError = error });

@@ -1,4 +1,5 @@
 using Keelson.Hosting;
+using Keelson.Hosting.Installation;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Tools.Processes;
@@ -28,6 +29,7 @@ internal sealed class ProcessHost : IDisposable
         RequestRestart = StopSignals.Restart,
         IsRestarting = static () => StopSignals.IsRestarting,
         IsMachineStopping = Systemd.IsMachineStoppingAsync,
+        IsUninstalling = static () => Uninstallation.IsUnderway,
         ExtendStop = more => Logger.LogWarnings(Systemd.ExtendStop(more)),
     };
 

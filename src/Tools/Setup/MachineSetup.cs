@@ -57,6 +57,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
             await DropValidationAsync(folder, settled);
             await WaitForEncryptionAsync();
+            await CheckPodsAsync(ignoresFaults);
             return await ToolRunner.RunOnClusterAsync(DescribeAsync);
         }
 
@@ -75,6 +76,22 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
         {
             throw new IOException("nothing was installed. Fix the faults above, or add --ignore-checks");
+        }
+    }
+
+    private async Task CheckPodsAsync(bool ignoresFaults)
+    {
+        if (SandboxCheck.FindTrouble(_directory) is not { } trouble)
+        {
+            return;
+        }
+
+        await Console.Out.WriteLineAsync($"\n{Finding.Error(trouble.Topic, trouble.Text, trouble.Advice)}");
+        if (!ignoresFaults)
+        {
+            throw new IOException(
+                "the service runs, but no pod can start. Fix the fault above and repeat this command, or add "
+                + "--ignore-checks");
         }
     }
 

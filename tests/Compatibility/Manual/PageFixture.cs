@@ -56,16 +56,22 @@ internal abstract class PageFixture
         return _machines[^1];
     }
 
-    /// <summary>With the system's containerd, in which a node becomes ready but no pod starts.</summary>
+    /// <summary>With the system's containerd, which has no images.</summary>
     protected PageMachine BootWithRuntime()
     {
-        PageMachine machine = Boot();
+        PageMachine machine = Boot(runsPods: true);
         if (machine.Try("command -v containerd && command -v nft").ExitCode != 0)
         {
             Assert.Ignore("needs containerd and nft");
         }
 
-        machine.Run("systemctl start containerd");
+        // Some hosts forbid to protect a process from the out-of-memory killer.
+        machine.Write("config.toml", """
+            version = 2
+            [plugins."io.containerd.grpc.v1.cri"]
+            restrict_oom_score_adj = true
+            """);
+        machine.Run("mkdir -p /etc/containerd", "mv config.toml /etc/containerd", "systemctl start containerd");
         return machine;
     }
 

@@ -64,7 +64,6 @@ internal sealed class StatefulSetSampleTests : PageFixture
         string layer = machine.PathOf("layer.tar");
         RunningCommand.Run("bash", ["-c", PackLayer, "pack", dotnet, built, layer]).RequireSuccess();
         string images = Directory.CreateDirectory(machine.PathOf("images")).FullName;
-        TestImage.Write($"{images}/pause.tar", "registry.k8s.io/pause:3.10", "/bin/sleep", "1000000");
         TestImage.Write(
             $"{images}/notes.tar", "docker.io/library/notes:1", File.ReadAllBytes(layer),
             [$"{dotnet}/dotnet", $"{built}/{Sample}.dll", $"--contentRoot={built}"]);

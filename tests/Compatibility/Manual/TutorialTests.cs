@@ -46,7 +46,6 @@ internal sealed partial class TutorialTests : PageFixture
         }
 
         Directory.CreateDirectory($"{_files}/images");
-        TestImage.Write($"{_files}/images/pause.tar", "registry.k8s.io/pause:3.10", "/bin/sleep", "1000000");
         TestImage.Write($"{_files}/images/nginx.tar", "docker.io/library/nginx:1.28", "/bin/sh", "-c", NginxStandIn);
     }
 
@@ -114,7 +113,7 @@ internal sealed partial class TutorialTests : PageFixture
             kubectl run db --image nginx:1.28 --overrides '{"spec": {"nodeName": "m2",
               "volumes": [{"name": "v", "hostPath": {"path": "/var/tmp"}}],
               "containers": [{"name": "db", "image": "nginx:1.28", "volumeMounts": [{"name": "v", "mountPath": "/v"}],
-                "command": ["sh", "-c", "trap \"echo term >>/v/db; exit\" TERM; sleep 999 & wait"],
+                "command": ["sh", "-c", "trap \"echo term >>/v/db; echo bye; exit\" TERM; sleep 999 & wait"],
                 "lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "echo hook >>/v/db"]}}}}]}}'
             """,
             "kubectl wait pod/db --for condition=Ready --timeout 50s");
@@ -124,6 +123,10 @@ internal sealed partial class TutorialTests : PageFixture
         node.Run("systemctl start shutdown.target");
         Assert.That(node.Run("cat /var/tmp/db"), Is.EqualTo("hook\nterm\n"));
         Assert.That(master.Run("kubectl describe node m2"), Does.Contain("node is shutting down"));
+        node.Run("systemctl start keelson");
+        master.Await("kubectl get pod db | grep -E 'Running +1 '");
+        Assert.That(master.Run("kubectl logs db --previous"), Is.EqualTo("bye\n"));
+        node.Run("systemctl stop shutdown.target", "systemctl start shutdown.target");
 
         Assert.That(node.Run(commands[2]), Does.Contain("`keelson setup join` goes on from it"));
         node.Run("keelson setup join");
@@ -133,6 +136,22 @@ internal sealed partial class TutorialTests : PageFixture
         master.Run("systemctl stop keelson", "keelson leave --force");
         Assert.That(master.Try("keelson setup join").Errors, Does.Contain("the address of a master is missing"));
         Array.ForEach([node, master], machine => machine.Run(commands[2]));
+    }
+
+    [Test]
+    public void Machine_OnWhichNoPodCanStart_SaysWhy_UntilOneCan()
+    {
+        PageMachine machine = BootOffline();
+        machine.Run("mount --bind /bin/false /usr/sbin/runc");
+        foreach (string command in (string[])["keelson setup", "keelson status"])
+        {
+            ProcessResult result = machine.Try(command);
+            Assert.That(result.Output, Does.Match("no pod can start: .*runc"));
+            Assert.That(result.ExitCode, Is.EqualTo(1));
+        }
+
+        machine.Run("umount /usr/sbin/runc");
+        machine.Await("keelson status");
     }
 
     /// <summary>The machine is left as 0.3.0 leaves it: a copied program, and no record of its runtime.</summary>
@@ -199,7 +218,9 @@ internal sealed partial class TutorialTests : PageFixture
 
         machine.Run("keelson uninstall");
         Assert.That(machine.Try("keelson uninstall --delete-data --data-dir /var/lib").Errors, Does.Contain("nothing"));
-        Assert.That(machine.Run("keelson uninstall --delete-data"), Does.Contain($"in {Earlier}: notes."));
+        // A timeline from before the restore stays, if the disk had room for one.
+        Assert.That(machine.Run("keelson uninstall --delete-data"), Does.Match($"in {Earlier}: (backups, )?notes[.]"));
+        machine.Run($"keelson uninstall --delete-data --data-dir '{Earlier}'", "keelson uninstall");
     }
 
     private static string SetupOf(string command) => command.Split('#')[0];

@@ -74,6 +74,8 @@ internal sealed class VolumeNode(TestCluster cluster) : IAsyncDisposable
 
     public Task EndPodsAsync() => _host!.EndPodsAsync();
 
+    public Task ShutDownAsync() => _host!.ShutDownAsync(TimeSpan.FromMinutes(1), comesBack: true);
+
     public async Task StopAgentAsync()
     {
         if (_host is not null)

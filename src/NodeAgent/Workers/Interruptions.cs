@@ -1,0 +1,53 @@
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
+
+namespace Keelson.NodeAgent.Workers;
+
+/// <summary>
+/// Notes the containers that a shutdown stops. Many programs exit with 0 on SIGTERM, and after the boot their
+/// unfinished work must not pass for a success.
+/// </summary>
+internal sealed class Interruptions(NodeSettings settings, Pod pod)
+{
+    /// <summary>What a shell reports for a process that SIGTERM has ended.</summary>
+    private const int TerminatedExitCode = 143;
+
+    /// <summary>False if the notes could not be written, as on a full disk.</summary>
+    public bool TryNote(RuntimePod runtime)
+    {
+        try
+        {
+            foreach (RuntimeContainer container in runtime.Containers.Where(each => each.MayRun && MayFinish(each)))
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(NoteOf(container))!);
+                using FileStream note = File.Create(NoteOf(container));
+                note.Flush(flushToDisk: true);
+            }
+
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    public RuntimePod ApplyTo(RuntimePod runtime) => settings.KeepsFiles
+        ? runtime with { Containers = [.. runtime.Containers.Select(ApplyTo)] }
+        : runtime;
+
+    private RuntimeContainer ApplyTo(RuntimeContainer container) =>
+        !container.HasSucceeded || !File.Exists(NoteOf(container)) ? container : container with
+        {
+            ExitCode = TerminatedExitCode,
+            Reason = "NodeShutdown",
+            Message = "The container exited with 0 when the node's shutdown stopped it",
+        };
+
+    private bool MayFinish(RuntimeContainer attempt) => ContainerRules.AllOf(pod.Spec).Any(
+        container => container.Name == attempt.Name && ContainerRestarts.PolicyOf(pod.Spec, container) != "Always");
+
+    private string NoteOf(RuntimeContainer container) =>
+        new PodFolder(settings.DataDirectory, pod.Metadata.Uid).InterruptionOf(container.Id);
+}
