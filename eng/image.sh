@@ -8,6 +8,8 @@ source eng/oci.sh
 program=$1 version=$2 folder=$3
 # Images without a distribution commonly give their user this number.
 user=65532
+# Docker gives a new volume the owner of the folder that it covers. All but the first are usual with etcd's image.
+data_folders=(var/lib/keelson var/lib/etcd var/etcd etcd-data etcd data)
 work=$(mktemp -d)
 root=$work/root
 trap 'rm -rf "$work"' EXIT
@@ -69,6 +71,8 @@ add_program() {
     # etcd's image has its program here, and under that name ours is the store.
     mkdir -p "$root/usr/local/bin"
     ln -s /usr/bin/keelson "$root/usr/local/bin/etcd"
+    # Health checks that were written for that image call `etcdctl endpoint health`.
+    ln -s /usr/bin/keelson "$root/usr/local/bin/etcdctl"
     add_libraries_of "$program"
     # .NET loads OpenSSL at its first use.
     add_library libssl.so.3
@@ -110,8 +114,8 @@ add_system_files() {
 write_layer() {
     local same_each_time=(--numeric-owner --sort name --mtime @0)
     (cd "$root" && tar "${same_each_time[@]}" --owner 0 --group 0 -cf "$work/layer" -- *)
-    mkdir -m 700 "$root/var/lib/keelson"
-    tar -C "$root" "${same_each_time[@]}" --owner $user --group $user -rf "$work/layer" var/lib/keelson
+    (cd "$root" && mkdir -m 700 "${data_folders[@]}")
+    tar -C "$root" "${same_each_time[@]}" --owner $user --group $user -rf "$work/layer" "${data_folders[@]}"
 }
 
 say "packing the container image"
@@ -123,6 +127,8 @@ write_layer
 write_image "$work/layer" "localhost/keelson:$version" '{
     "User": "'$user:$user'",
     "Entrypoint": ["/usr/bin/keelson"],
+    "Cmd": ["/usr/local/bin/etcd"],
+    "ExposedPorts": {"2379/tcp": {}, "2380/tcp": {}},
     "WorkingDir": "/var/lib/keelson",
     "Env": ["PATH=/usr/local/bin:/usr/bin", "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"],
     "Labels": {"org.opencontainers.image.title": "Keelson", "org.opencontainers.image.version": "'"$version"'"}

@@ -26,8 +26,13 @@ internal static class Program
         // A failure to write progress or errors to stderr must not end the command.
         Console.SetError(
             new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });
+        (string program, args) = StoreCommand.SkipEntrypoint(StoreCommand.ReadProgramPath(), args);
+        if (HealthCommand.IsEtcdctl(program))
+        {
+            return await HealthCommand.RunAsEtcdctlAsync(args);
+        }
+
         // etcd's flags follow the syntax of Go's flag package, so the store's own parser reads them.
-        string program = StoreCommand.ReadProgramPath();
         if (StoreCommand.FindFlags(program, args) is { } flags)
         {
             int exitCode = await StoreCommand.RunAsync(flags);

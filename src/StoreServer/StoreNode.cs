@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Raft;
 using Keelson.Rpc.Health;
 using Keelson.Rpc.Metrics;
@@ -144,7 +145,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         }
         catch (Exception exception) when (IsExpected(exception) && !stopping.IsCancellationRequested)
         {
-            logger.CannotStart(exception.Message);
+            logger.CannotStart(DeniedAccess.Describe(exception));
         }
         catch (Exception exception) when (IsExpected(exception) || exception is OperationCanceledException)
         {

@@ -42,9 +42,15 @@ internal sealed class StoreCommandTests
     [TestCase("/usr/local/bin/keelson", "store --name a", ExpectedResult = "--name a")]
     [TestCase("/usr/local/bin/keelson", "store verify a", ExpectedResult = null)]
     [TestCase("/usr/local/bin/keelson", "--name a", ExpectedResult = null)]
+    [TestCase("/usr/bin/keelson", "/usr/local/bin/etcd --name a", ExpectedResult = "--name a")]
+    [TestCase("/usr/bin/keelson", "etcd", ExpectedResult = "")]
+    [TestCase("/usr/bin/keelson", "keelson store --name a", ExpectedResult = "--name a")]
+    [TestCase("/usr/bin/keelson", "etcd gateway start", ExpectedResult = null)]
+    [TestCase("etcd", "--data-dir=/var/lib/etcd", ExpectedResult = "--data-dir=/var/lib/etcd")]
     public string? Flags_OfEtcd_AreTakenUnderItsNameToo(string program, string arguments)
     {
         string[] words = arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        (program, words) = StoreCommand.SkipEntrypoint(program, words);
         return StoreCommand.FindFlags(program, words) is { } flags ? string.Join(' ', flags) : null;
     }
 
@@ -327,5 +333,43 @@ internal sealed class StoreCommandTests
             Assert.That(process.Text, Does.Match($"export ETCDCTL_ENDPOINTS=unix://{_directory}/store.sock\n"));
             Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
         });
+    }
+
+    [Test]
+    public async Task Health_NeedsEveryEndpoint_AndNoAlarm()
+    {
+        static async Task ExpectAsync(int code, string text, params string[] arguments)
+        {
+            using KeelsonProcess check = KeelsonProcess.Start([.. arguments, "--command-timeout=1m"]);
+            Assert.That(await check.WaitForExitAsync(), Is.EqualTo(code), check.Text);
+            Assert.That(check.Text, Does.Contain(text));
+        }
+
+        using KeelsonProcess store = KeelsonProcess.Start(ServeArguments);
+        using var ready = JsonDocument.Parse(await store.WaitForLineAsync("ready to serve client requests"));
+        string url = ready.RootElement.GetProperty("addresses")[0].GetString()!;
+        await ExpectAsync(0, $"{url} is healthy", "etcdctl", "--endpoints", url, "endpoint", "health");
+        await ExpectAsync(2, "etcd's own etcdctl", "etcdctl", "put", "endpoint", "health");
+        await ExpectAsync(1, "none is unhealthy", "store", "health", $"--endpoints={url},unix://{_directory}/none");
+
+        using var http = new HttpClient();
+        using var alarm = new StringContent("""{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}""");
+        (await http.PostAsync(new Uri($"{url}/v3/maintenance/alarm"), alarm)).Dispose();
+        await ExpectAsync(1, "the alarm NOSPACE", "store", "health", "--endpoints", url);
+    }
+
+    [TestCase("store", "--data-dir")]
+    [TestCase("up", "--api-port=0", "--data-dir")]
+    [TestCase("store", "verify")]
+    public async Task Directory_ThatIsClosed_NamesTheUserAndTheCure(params string[] arguments)
+    {
+        File.SetUnixFileMode(_directory, UnixFileMode.None);
+        string[] limits = Environment.IsPrivilegedProcess ? ["--bounding-set=-all", "--inh-caps=-all"] : ["--nnp"];
+        using KeelsonProcess process =
+            KeelsonProcess.StartWrapped("setpriv", [.. limits, .. KeelsonProcess.Program, .. arguments, _directory]);
+        int code = await process.WaitForExitAsync();
+        File.SetUnixFileMode(_directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        Assert.That(code, Is.EqualTo(1));
+        Assert.That(process.Text, Does.Match(@"runs as the user (\d+)\..*chown -R \1:.*runAsUser"));
     }
 }

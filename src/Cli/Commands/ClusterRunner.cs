@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;
@@ -43,7 +44,7 @@ internal static class ClusterRunner
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
             or CryptographicException or ApiException)
         {
-            await Console.Error.WriteLineAsync($"stopped: {exception.Message}");
+            await Console.Error.WriteLineAsync($"stopped: {DeniedAccess.Describe(exception)}");
             return ExitCode.Failure;
         }
     }

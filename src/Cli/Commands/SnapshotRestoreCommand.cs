@@ -20,7 +20,7 @@ internal static class SnapshotRestoreCommand
     private const string DataDirectorySuffix = ".etcd";
 
     private static readonly Argument<string> FileArgument =
-        new("file") { Description = "Snapshot file; or the folder or S3 URL of a continuous backup." };
+        new("file") { Description = "Snapshot file, - for standard input, or a continuous backup's folder or URL." };
 
     private static readonly MomentFlags Moment = new();
 
@@ -133,7 +133,10 @@ internal static class SnapshotRestoreCommand
         RestoreInput input = InputOf(flags);
         if (input.FindFolder(stop) is not { } folder)
         {
-            return await RestoreFileAsync(flags.GetRequiredValue(FileArgument));
+            string file = flags.GetRequiredValue(FileArgument);
+            return file == PipedSnapshot.Argument && !File.Exists(file)
+                ? await PipedSnapshot.RestoreAsync(directory, RestoreFileAsync, stop)
+                : await RestoreFileAsync(file);
         }
 
         if (member is not null && InitialMembers.Of(member).Count > 1

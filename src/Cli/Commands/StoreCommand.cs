@@ -28,6 +28,15 @@ internal static class StoreCommand
         : TakesAll(arguments) ? arguments[1..]
         : null;
 
+    /// <summary>
+    /// etcd's image has no entrypoint, so commands for it begin with a program. In ours, that becomes an argument.
+    /// </summary>
+    public static (string Program, string[] Arguments) SkipEntrypoint(string program, string[] arguments) =>
+        arguments is [var first, .. var rest] && !first.StartsWith('-') && !IsEtcd(program)
+        && (IsEtcd(first) || HealthCommand.IsEtcdctl(first) || Path.GetFileName(first) == "keelson")
+            ? (first, rest)
+            : (program, arguments);
+
     /// <summary>The path by which the program was started. The .NET runtime reports its assembly instead.</summary>
     public static string ReadProgramPath() => Environment.GetCommandLineArgs()[0] is var path
         && path.EndsWith(".dll", StringComparison.Ordinal)
@@ -70,7 +79,7 @@ internal static class StoreCommand
         };
         return new(Name, "Run the etcd-compatible store, or manage its data")
         {
-            snapshot, hash, verify, inspect, acknowledge, rejoin,
+            HealthCommand.Create(), snapshot, hash, verify, inspect, acknowledge, rejoin,
         };
     }
 

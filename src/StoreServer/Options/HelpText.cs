@@ -19,6 +19,7 @@ public static class HelpText
           keelson store --data-dir data/store
 
         Tools, each with --help:
+          keelson store health             Check that running servers serve reads and have no alarm.
           keelson store snapshot           Manage snapshots in etcd's format.
           keelson store verify             Check a stopped store for corruption.
           keelson store inspect            Show the files, sizes and revisions of a stopped store.

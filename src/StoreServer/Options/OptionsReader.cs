@@ -1,4 +1,5 @@
 using Keelson.Base.Input;
+using Keelson.Base.Tasks;
 
 namespace Keelson.StoreServer.Options;
 
@@ -64,7 +65,8 @@ public static class OptionsReader
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return new OptionsReading.Refuse([$"cannot read the configuration file: {exception.Message}"], false);
+            return new OptionsReading.Refuse(
+                [$"cannot read the configuration file: {DeniedAccess.Describe(exception)}"], false);
         }
 
         string?[] warnings = [ignored, .. file.Warnings, MissingModeWarning(file.Values)];

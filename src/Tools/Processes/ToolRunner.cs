@@ -23,7 +23,7 @@ internal static class ToolRunner
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException
             or StoreDamageException or DiskException or StoreException or OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"Error: {exception.Message}");
+            await Console.Error.WriteLineAsync($"Error: {DeniedAccess.Describe(exception)}");
             return ExitCode.Failure;
         }
     }

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Tools.Serving;
 
@@ -8,15 +9,11 @@ internal static class StartFailure
     /// <param name="addressAdvice">What to do if the server cannot listen where it should.</param>
     public static string Describe(Exception exception, string addressAdvice)
     {
-        string reason = $"did not start: {exception.Message.TrimEnd('.')}";
-        return exception.GetBaseException() switch
-        {
-            SocketException cause when exception is IOException or SocketException && IsOfListening(cause) =>
-                $"{reason}; {addressAdvice}",
-            _ when exception is UnauthorizedAccessException =>
-                $"{reason}; grant this user permission, or name another path",
-            _ => reason,
-        };
+        string reason = $"did not start: {DeniedAccess.Describe(exception).TrimEnd('.')}";
+        return exception is IOException or SocketException
+            && exception.GetBaseException() is SocketException cause && IsOfListening(cause)
+                ? $"{reason}; {addressAdvice}"
+                : reason;
     }
 
     /// <summary>A start also calls other servers, whose failures no other port cures.</summary>

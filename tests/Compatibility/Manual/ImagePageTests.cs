@@ -7,12 +7,17 @@ internal sealed class ImagePageTests : PageFixture
 {
     private const string Store = "docs/operations/store.md";
     private const string Heading = "In Kubernetes";
+    private const string Scale = "Scale the StatefulSet";
+    private const string Restore = "Restore the StatefulSet";
+    private const string Containers = "docs/operations/containers.md";
 
     [Test]
-    [Follows(Store, Heading)]
+    [Follows(Store, Heading, Scale, Restore)]
     public void Members_RunWithoutRoot_KeepTheirDataAcrossRestarts_AndOneIsReplaced()
     {
-        PageMachine machine = BootCluster();
+        PageMachine machine = BootWithImage();
+        machine.Run("keelson setup");
+        machine.Profile = ["export KUBECONFIG=/var/lib/keelson/admin.kubeconfig"];
         string[] commands = [.. ManualPage.Read(Store).Section(Heading).Commands];
         machine.Run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
         machine.Run(commands[..5]);
@@ -34,7 +39,44 @@ internal sealed class ImagePageTests : PageFixture
         machine.Run(commands[5..]);
         RequireData(machine, 2);
         Assert.That(machine.Run(ThirdId).Trim(), Is.Not.Empty.And.Not.EqualTo(former));
+        ScaleAndRestore(machine);
         machine.Run("keelson uninstall");
+    }
+
+    [Test]
+    [Follows(Containers)]
+    public void Image_InDocker_IsAStoreOrACluster()
+    {
+        PageMachine machine = BootWithImage();
+        if (!machine.Try("command -v dockerd", "docker compose version").Succeeded)
+        {
+            Assert.Ignore("needs Docker's engine and Compose");
+        }
+
+        ManualPage page = ManualPage.Read(Containers);
+        machine.Write("compose.yaml", page.Blocks("yaml").Single());
+        machine.Start("dockerd --iptables=false", "API listen on");
+        Assert.That(machine.Run(page.Commands), Does.Contain("is healthy").And.Contain(" Ready "));
+        machine.Run("etcdctl put ship beagle", "docker exec store etcdctl endpoint health");
+    }
+
+    private static void ScaleAndRestore(PageMachine machine)
+    {
+        string[] scale = [.. ManualPage.Read(Store).Section(Scale).Commands];
+        // Members are added and removed only when the others have been connected for a few seconds.
+        machine.History.AddRange([scale[0], scale[3]]);
+        machine.Await(scale[0]);
+        machine.Run(scale[1..3]);
+        RequireData(machine, 3);
+        machine.Await(scale[3]);
+        machine.Run(scale[4..]);
+
+        ManualPage restore = ManualPage.Read(Store).Section(Restore);
+        machine.Write("restore.yaml", restore.Blocks("yaml").Single());
+        machine.Run("etcdctl snapshot save backup.db", "etcdctl del ship");
+        machine.Run(restore.Commands);
+        machine.Profile = [machine.Profile[0]];
+        Array.ForEach([0, 1, 2], member => RequireData(machine, member));
     }
 
     private static string AddressOf(int member) =>
@@ -48,8 +90,8 @@ internal sealed class ImagePageTests : PageFixture
             Is.EqualTo("beagle\n"));
     }
 
-    /// <summary>A cluster of one machine, with the image and the manifest in its home directory.</summary>
-    private PageMachine BootCluster()
+    /// <summary>A machine with the image and the manifest in its home directory.</summary>
+    private PageMachine BootWithImage()
     {
         Assume.That(PeerPrograms.Keelson(), Has.Length.EqualTo(1), "the image needs the native program");
         if (!File.Exists("/usr/bin/busybox") || !File.Exists("/usr/bin/containerd"))
@@ -62,9 +104,6 @@ internal sealed class ImagePageTests : PageFixture
             $"{PeerPrograms.Root}/eng/image.sh",
             [PeerPrograms.Keelson()[0], "0.0.0", machine.PathOf("")],
             deadline: TimeSpan.FromMinutes(5)).RequireSuccess();
-        TestImage.Write(machine.PathOf("pause.tar"), "registry.k8s.io/pause:3.10", "/bin/sleep", "1000000");
-        machine.Run("mkdir -p /var/lib/keelson/images", "mv pause.tar /var/lib/keelson/images", "keelson setup");
-        machine.Profile = ["export KUBECONFIG=/var/lib/keelson/admin.kubeconfig"];
         return machine;
     }
 }
