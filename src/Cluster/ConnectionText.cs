@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Keelson.Base.Input;
+using Keelson.Base.Net;
 using Keelson.Remote;
 using Keelson.Store;
 using Keelson.StoreServer.Membership;
@@ -108,12 +109,18 @@ internal sealed class ConnectionText
             ? address
             : throw new ArgumentException($"{name}: expected an address such as http://host:2379, found \"{text}\"");
 
+    /// <summary>The store checks the text, which may have any of etcdctl's forms.</summary>
+    private static Uri ParseEndpoint(string text) =>
+        Uri.TryCreate(text, UriKind.RelativeOrAbsolute, out Uri? address)
+            ? address
+            : StoreDialer.Parse(text, isSecure: false) ?? ParseAddress("Endpoints", text);
+
     private RemoteStoreOptions ReadRemote()
     {
         string[] endpoints = Take("Endpoints")!.Split(',', StringSplitOptions.TrimEntries);
         var options = new RemoteStoreOptions
         {
-            Endpoints = [.. endpoints.Select(static each => ParseAddress("Endpoints", each))],
+            Endpoints = [.. endpoints.Select(ParseEndpoint)],
             User = Take("User") ?? Take("Username") ?? Take("User ID"),
             Password = Take("Password"),
             Authority = TakePath("Authority"),

@@ -1,3 +1,4 @@
+using Keelson.Base.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Remote;
@@ -7,6 +8,8 @@ public sealed record RemoteStoreOptions
 {
     /// <summary>
     /// The members of one cluster, such as <c>https://10.0.0.1:2379</c>. Calls go to one of them until it fails.
+    /// etcdctl's other forms work too: <c>host:2379</c> and <c>unix:///path</c>, which use TLS if certificates are
+    /// given, and <c>unixs:///path</c>.
     /// </summary>
     public required IReadOnlyList<Uri> Endpoints { get; init; }
 
@@ -40,21 +43,36 @@ public sealed record RemoteStoreOptions
     /// <summary>The endpoints, without the password that a record would show.</summary>
     public override string ToString() => string.Join(',', Endpoints);
 
+    /// <summary>An endpoint with the scheme that it stands for; null if it is none.</summary>
+    internal Uri? AddressOf(Uri? endpoint)
+    {
+        bool isSecure = (Authority ?? Certificate) is not null;
+        string text = endpoint?.OriginalString ?? "";
+        return StoreDialer.Parse(text, isSecure) switch
+        {
+            { Scheme: "unix" } socket when isSecure => new Uri($"unixs{socket.OriginalString["unix".Length..]}"),
+            { Scheme: "http" or "https" } server when text.Contains(':') => new Uri(server, "/"),
+            { Scheme: "unix" or "unixs" } socket => socket,
+            _ => null,
+        };
+    }
+
     /// <summary>Null if the options fit together.</summary>
     internal string? FindError()
     {
-        if (Endpoints.Any(static each => each is { IsAbsoluteUri: true, UserInfo: not "" }))
+        Uri?[] addresses = [.. Endpoints.Select(AddressOf)];
+        if (addresses.Any(static each => each is { UserInfo: not "" })
+            || Endpoints.Any(static each => each is { IsAbsoluteUri: true, UserInfo: not "" }))
         {
             return $"expected the user in {nameof(User)} and {nameof(Password)}, found it in an endpoint";
         }
 
-        if (Endpoints.Count == 0 || !Endpoints.All(static each =>
-            each is { IsAbsoluteUri: true, Scheme: "http" or "https", PathAndQuery: "/" }))
+        if (addresses.Length == 0 || addresses.Any(static each => each is null))
         {
             return $"{nameof(Endpoints)}: expected addresses such as http://10.0.0.1:2379, found \"{this}\"";
         }
 
-        if ((Authority ?? Certificate) is not null && Endpoints.Any(static each => each.Scheme == "http"))
+        if ((Authority ?? Certificate) is not null && addresses.Any(static each => each!.Scheme == "http"))
         {
             return $"{nameof(Endpoints)}: expected https, since certificates are given, found {this}";
         }

@@ -46,7 +46,7 @@ public sealed class ConnectionTests : IDisposable
     [TestCase("Directory=d;Replicas=3;Address=http://web.invalid:2380", "such as http://web-{n}")]
     [TestCase("Directory=d;Replicas=0;Address=http://web-{n}.invalid:2380", "expected 1 to 9 replicas")]
     [TestCase("Directory=d;Replicas=3;Address=http://127.0.0.1:700{n}", "set Ordinal")]
-    [TestCase("Endpoints=a.invalid:2379", "such as http://host:2379")]
+    [TestCase("Endpoints=ftp://a.invalid:2379", "such as http://10.0.0.1:2379")]
     [TestCase("Endpoints=http://a.invalid;Password=secret", "both User and Password")]
     [TestCase("Endpoints=http://a.invalid;Authority=ca.crt", "expected https")]
     [TestCase("Endpoints=http://root:secret@a.invalid", "found it in an endpoint")]

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Grpc.Core;
+using Keelson.Base.Net;
 using Keelson.Store;
 
 namespace Keelson.Remote.Calls;
@@ -47,7 +48,7 @@ internal static class RemoteErrors
         StoreError error = ErrorOf(status);
         bool needsDetail = error is StoreError.TimedOut or StoreError.PermissionDenied or StoreError.Unknown
             or StoreError.RequestTooLarge or StoreError.AnswerTooLarge or StoreError.NoSpace;
-        string detail = $"{server.Address.Authority}: {server.Describe(status)}";
+        string detail = $"{StoreDialer.NameOf(server.Address)}: {server.Describe(status)}";
         if (error == StoreError.NoSpace)
         {
             detail += ". Its quota or its disk is full: delete and compact, then run `etcdctl alarm disarm`";

@@ -35,8 +35,9 @@ internal static class RemoteMethods
 
     public static RemoteMethod Authenticate { get; } = Create("Auth", nameof(Authenticate));
 
-    /// <summary>A stream of one request and one response is the same on the wire as a unary call.</summary>
-    public static RemoteMethod LeaseKeepAlive { get; } = Create("Lease", nameof(LeaseKeepAlive));
+    /// <summary>Not a unary call: etcd's grpc-proxy drops the response once the requests have ended.</summary>
+    public static RemoteMethod LeaseKeepAlive { get; } =
+        Create("Lease", nameof(LeaseKeepAlive), MethodType.DuplexStreaming);
 
     public static RemoteMethod Watch { get; } = Create("Watch", nameof(Watch), MethodType.DuplexStreaming);
 

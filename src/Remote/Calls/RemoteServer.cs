@@ -2,6 +2,8 @@ using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
+using Keelson.Base.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -26,7 +28,7 @@ internal sealed class RemoteServer : IDisposable
         Address = address;
         _options = options;
         _logger = options.LoggerFactory?.CreateLogger("Keelson.Remote") ?? NullLogger.Instance;
-        _channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions
+        _channel = GrpcChannel.ForAddress(StoreDialer.ToHttp(address), new GrpcChannelOptions
         {
             HttpHandler = new ServerDialer(options).CreateHandler(address),
             DisposeHttpClient = true,
@@ -79,6 +81,39 @@ internal sealed class RemoteServer : IDisposable
         }
     }
 
+    /// <summary>Sends one request, and returns its response.</summary>
+    /// <exception cref="RpcException">The call failed.</exception>
+    public async ValueTask<byte[]> CallAsync(RemoteCall call, CallOptions settings)
+    {
+        if (call.Method.Type == MethodType.Unary)
+        {
+            using AsyncUnaryCall<byte[]> sent = Invoker.AsyncUnaryCall(call.Method, null, settings, call.Request);
+            return await sent.ResponseAsync;
+        }
+
+        AsyncDuplexStreamingCall<byte[], byte[]> stream = await OpenAsync(call.Method, call.Request, settings);
+        try
+        {
+            return await stream.ResponseStream.MoveNext(CancellationToken.None)
+                ? stream.ResponseStream.Current
+                : throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended without a response"));
+        }
+        finally
+        {
+            _ = EndAsync(stream);
+        }
+    }
+
+    /// <summary>Opens a stream, and sends its first request.</summary>
+    public async ValueTask<AsyncDuplexStreamingCall<byte[], byte[]>> OpenAsync(
+        RemoteMethod method, byte[] request, CallOptions settings)
+    {
+        AsyncDuplexStreamingCall<byte[], byte[]> call = Invoker.AsyncDuplexStreamingCall(method, null, settings);
+        // If this fails, the call has ended, and reading its response says why.
+        await call.RequestStream.WriteAsync(request, CancellationToken.None).IgnoreFailure();
+        return call;
+    }
+
     /// <summary>Makes the next call greet again, unless another has done so since these headers were taken.</summary>
     public void Forget(Metadata? headers) => Interlocked.CompareExchange(ref _headers, null, headers);
 
@@ -98,13 +133,25 @@ internal sealed class RemoteServer : IDisposable
         {
             // With TLS 1.3 a server refuses a client's certificate only after the handshake.
             return "the server has closed the connection, and may expect "
-                + (Address.Scheme == "http" ? "https" : "a Certificate and Key that it trusts");
+                + (StoreDialer.IsTls(Address) ? "a Certificate and Key that it trusts" : $"{Address.Scheme}s");
         }
 
         return cause?.GetBaseException().Message ?? (status.Detail.Length > 0 ? status.Detail : "no response");
     }
 
     public void Dispose() => _channel.Dispose();
+
+    /// <summary>A server counts a stream that is just dropped as a failed call. The deadline bounds the wait.</summary>
+    private static async Task EndAsync(AsyncDuplexStreamingCall<byte[], byte[]> stream)
+    {
+        using (stream)
+        {
+            // The caller has its result already.
+            await stream.RequestStream.CompleteAsync().IgnoreFailure();
+            // So this failure concerns nobody either.
+            await stream.ResponseStream.MoveNext(CancellationToken.None).IgnoreFailure();
+        }
+    }
 
     private async ValueTask<Metadata> AskAsync(DateTime deadline, CancellationToken cancellation)
     {

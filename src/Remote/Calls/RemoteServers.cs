@@ -23,7 +23,9 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
 
     private static readonly ExponentialBackoff Pauses = new(RetryDelays.WithinRequest, RetryDelays.UntilOthersAct);
 
-    private readonly RemoteServer[] _servers = [.. options.Endpoints.Select(each => new RemoteServer(each, options))];
+    private readonly RemoteServer[] _servers =
+        [.. options.Endpoints.Select(each => new RemoteServer(options.AddressOf(each)!, options))];
+
     private readonly SemaphoreSlim _places = new(CallsMax);
 
     /// <summary>Programs begin at different servers, which spreads their load.</summary>
@@ -92,9 +94,7 @@ internal sealed class RemoteServers(RemoteStoreOptions options) : IDisposable
                     headers = server.Headers ?? await server.GreetAsync(attempts.NextDeadline, cancellation);
                     DateTime deadline =
                         call.IsRepeatable && !mayTakeLong ? attempts.NextDeadline : attempts.LastDeadline;
-                    using AsyncUnaryCall<byte[]> sent = server.Invoker.AsyncUnaryCall(
-                        call.Method, null, new CallOptions(headers, deadline, cancellation), call.Request);
-                    return await sent.ResponseAsync;
+                    return await server.CallAsync(call, new CallOptions(headers, deadline, cancellation));
                 }
                 catch (RpcException exception)
                 {

@@ -108,19 +108,8 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
         }
         while (headers is null);
 
-        AsyncDuplexStreamingCall<byte[], byte[]> call = _server.Invoker.AsyncDuplexStreamingCall(
-            RemoteMethods.Watch, null, new CallOptions(headers, cancellationToken: cancellation));
-        try
-        {
-            await call.RequestStream.WriteAsync(EncodeRequest(), CancellationToken.None);
-        }
-        catch (Exception exception) when (
-            exception is RpcException or HttpRequestException or IOException or InvalidOperationException)
-        {
-            // The call has ended, and reading its response says why.
-        }
-
-        return call;
+        return await _server.OpenAsync(
+            RemoteMethods.Watch, EncodeRequest(), new CallOptions(headers, cancellationToken: cancellation));
     }
 
     private byte[] EncodeRequest()

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Base;
+using Keelson.Base.Net;
 
 namespace Keelson.Remote.Calls;
 
@@ -17,21 +18,25 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
 
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(5);
 
-    public SocketsHttpHandler CreateHandler(Uri address) => new()
+    /// <summary>
+    /// With a callback, the gRPC library lets each call connect, which then knows whether it reached the server.
+    /// </summary>
+    public SocketsHttpHandler CreateHandler(Uri address)
     {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        UseProxy = false,
-        // Each watch has a stream, and a server may limit the streams of a connection.
-        EnableMultipleHttp2Connections = true,
-        PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-        KeepAlivePingDelay = PingInterval,
-        KeepAlivePingTimeout = PingTimeout,
-        KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        InitialHttp2StreamWindowSize = 1 << 20,
-        // With a callback, the gRPC library lets each call connect, which then knows whether it reached the server.
-        ConnectCallback = (_, cancellation) => DialAsync(address, cancellation),
-    };
+        var dialer = new StoreDialer(address);
+        return new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            // Each watch has a stream, and a server may limit the streams of a connection.
+            EnableMultipleHttp2Connections = true,
+            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            KeepAlivePingDelay = PingInterval,
+            KeepAlivePingTimeout = PingTimeout,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
+            InitialHttp2StreamWindowSize = 1 << 20,
+        }.DialWith((_, cancellation) => DialAsync(dialer, address, cancellation));
+    }
 
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
     public SslClientAuthenticationOptions ReadTls()
@@ -76,20 +81,19 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
         return SslStreamCertificateContext.Create(pair, ReadCertificates(path), offline: true);
     }
 
-    private async ValueTask<Stream> DialAsync(Uri address, CancellationToken cancellation)
+    private async ValueTask<Stream> DialAsync(StoreDialer dialer, Uri address, CancellationToken cancellation)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(DialTimeout);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Stream? stream = null;
         try
         {
-            await socket.ConnectAsync(address.IdnHost, address.Port, timeout.Token);
-            var stream = new NetworkStream(socket, ownsSocket: true);
-            return address.Scheme == "https" ? await SecureAsync(stream, address.IdnHost, timeout.Token) : stream;
+            stream = await dialer.OpenAsync(timeout.Token);
+            return StoreDialer.IsTls(address) ? await SecureAsync(stream, address, timeout.Token) : stream;
         }
         catch (Exception exception)
         {
-            socket.Dispose();
+            await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
             if (exception is OperationCanceledException && !cancellation.IsCancellationRequested)
             {
                 throw new SocketException((int)SocketError.TimedOut);
@@ -100,10 +104,19 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
     }
 
     /// <summary>The handler uses a TLS stream as it is.</summary>
-    private async ValueTask<SslStream> SecureAsync(Stream stream, string host, CancellationToken cancellation)
+    private async ValueTask<SslStream> SecureAsync(Stream stream, Uri address, CancellationToken cancellation)
     {
         SslClientAuthenticationOptions tls = ReadTls();
-        tls.TargetHost = host;
+        tls.TargetHost = StoreDialer.ToHttp(address).IdnHost;
+        if (StoreDialer.IsUnix(address))
+        {
+            // Instead of localhost, the certificate may have what etcdctl expects: the file's name without a port.
+            string name = Path.GetFileName(StoreDialer.NameOf(address)).Split(':')[0];
+            tls.RemoteCertificateValidationCallback = (_, certificate, _, errors) => errors == SslPolicyErrors.None
+                || (errors == SslPolicyErrors.RemoteCertificateNameMismatch && certificate is X509Certificate2 shown
+                    && Uri.CheckHostName(name) != UriHostNameType.Unknown && shown.MatchesHostname(name));
+        }
+
         var secured = new SslStream(stream);
         try
         {

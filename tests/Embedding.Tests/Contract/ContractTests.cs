@@ -14,6 +14,8 @@ namespace Keelson.Embedding.Tests.Contract;
 [TestFixture("replicated", Category = "Long")]
 [TestFixture("remote", Category = "Long")]
 [TestFixture("etcd", Category = "System")]
+[TestFixture("etcd proxy", Category = "System")]
+[TestFixture("keelson proxy", Category = "Slow")]
 [Parallelizable(ParallelScope.Self)]
 public sealed partial class ContractTests(string kind)
 {
@@ -34,6 +36,13 @@ public sealed partial class ContractTests(string kind)
             _servers = new TestServers(kind, 3);
             await _servers.StartAsync();
             (_one, _other) = (Connect(_servers.Options.Endpoints[0]), Connect(_servers.Options.Endpoints[1]));
+        }
+        else if (kind.Split(' ') is [var program, "proxy"])
+        {
+            _servers = new TestServers(program, 1);
+            await _servers.StartAsync();
+            Uri proxy = _servers.StartProxy("grpc-proxy");
+            (_one, _other) = (Connect(proxy), Connect(proxy));
         }
         else
         {
@@ -203,6 +212,7 @@ public sealed partial class ContractTests(string kind)
         return opened;
     }
 
+    /// <summary>etcd's proxy does not split a watch's responses.</summary>
     private RemoteStore Connect(Uri server) =>
-        Own(new RemoteStore(new() { Endpoints = [server], ResponseBytesMax = 4 << 20 }));
+        Own(new RemoteStore(new() { Endpoints = [server], ResponseBytesMax = (kind == "etcd proxy" ? 16 : 4) << 20 }));
 }

@@ -102,24 +102,58 @@ public sealed class RemoteStoreTests(string program)
     }
 
     [Test]
+    public async Task Endpoint_InEachOfEtcdctlsForms_IsReached()
+    {
+        using var servers = new TestServers(program, 1);
+        (int port, string socket) = (servers.Options.Endpoints[0].Port, $"{servers.Root}/store.sock");
+        await servers.StartAsync($"--listen-client-urls=http://127.0.0.1:{port},unix://{socket}");
+        string relative = Path.GetRelativePath(".", socket);
+        string[] forms =
+        [
+            $"127.0.0.1:{port}", $"localhost:{port}", $"[::ffff:127.0.0.1]:{port}", $":{port}", $"0.0.0.0:{port}",
+            $"http://:{port}", $"http://127.0.0.1:{port}/v3", $"{servers.StartProxy("gateway")}",
+            $"unix://{socket}", $"unix:{socket}", $"unix:{relative}", $"unix://{relative}",
+        ];
+
+        foreach (string form in forms)
+        {
+            await using KeelsonConnection opened =
+                await KeelsonConnection.OpenAsync($"Endpoints={form};Timeout=00:01:00");
+            await opened.Store.PutAsync(form, "");
+        }
+
+        await using var store = new RemoteStore(servers.Options);
+        Assert.That((await store.RangeAsync(KeyRange.All)).Count, Is.EqualTo(forms.Length));
+    }
+
+    [Test]
     public async Task Tls_NeedsTheRightCertificatesOnBothSides()
     {
         using var servers = new TestServers(program, 1, "https");
         using var files = new MemberFiles($"{servers.Root}/pki");
         using var strangers = new MemberFiles($"{servers.Root}/other");
         (ClusterCertificates server, ClusterCertificates client) = (files.Issue("server"), files.Issue("client"));
+        // The certificate is for 127.0.0.1, and a socket's name stands for its host.
+        (Uri tcp, string socket) = (servers.Options.Endpoints[0], $"{servers.Root}/127.0.0.1:1");
+        File.CreateSymbolicLink($"{servers.Root}/stranger", socket);
         await servers.StartAsync(
             $"--cert-file={server.Certificate}", $"--key-file={server.Key}", $"--trusted-ca-file={server.Authority}",
-            "--client-cert-auth");
+            "--client-cert-auth", $"--listen-client-urls={tcp.OriginalString},unixs://{socket}");
         RemoteStoreOptions right =
             servers.Options with { Authority = client.Authority, Certificate = client.Certificate, Key = client.Key };
         await using var store = new RemoteStore(right);
         await store.PutAsync("k", "right");
+        foreach (string form in new[] { tcp.Authority, $"unix://{socket}", $"unixs://{socket}" })
+        {
+            await using var other = new RemoteStore(right with { Endpoints = [new(form, UriKind.RelativeOrAbsolute)] });
+            Assert.That(await other.GetAsync("k"), Is.Not.Null);
+        }
 
         foreach (RemoteStoreOptions wrong in new[]
         {
             right with { Certificate = null, Key = null },
             right with { Authority = strangers.Issue("stranger").Authority },
+            right with { Endpoints = [new($"unixs://{servers.Root}/stranger")] },
             right with { Endpoints = [new($"https://localhost:{right.Endpoints[0].Port}")] },
         })
         {

@@ -13,6 +13,7 @@ internal sealed class TestServers : IDisposable
     private readonly string[] _command;
     private readonly string[] _peers;
     private readonly ChildProcess?[] _processes;
+    private readonly List<ChildProcess> _proxies = [];
 
     public TestServers(string program, int count, string scheme = "http")
     {
@@ -45,12 +46,23 @@ internal sealed class TestServers : IDisposable
         _processes[index] = new ChildProcess(new ProcessStartInfo(
             _command[0],
             [
-                .. _command[1..], $"--name=m{index}", $"--data-dir={Root}/{index}", .. flags,
+                .. _command[1..], $"--name=m{index}", $"--data-dir={Root}/{index}",
                 $"--listen-client-urls={clients}", $"--advertise-client-urls={clients}",
                 $"--listen-peer-urls={_peers[index]}", $"--initial-advertise-peer-urls={_peers[index]}",
                 $"--initial-cluster={string.Join(',', _peers.Select(static (url, each) => $"m{each}={url}"))}",
+                .. flags,
             ]));
         await this[index].WaitForLineAsync("ready to serve client requests");
+    }
+
+    /// <summary>Starts a "gateway" or a "grpc-proxy" for the first server. Calls wait until it listens.</summary>
+    public Uri StartProxy(string kind)
+    {
+        string address = $"127.0.0.1:{LoopbackPort.FindFree()}";
+        string server = $"--endpoints={Options.Endpoints[0].Authority}";
+        string[] words = [.. _command[1..].SkipLast(1), kind, "start", server, $"--listen-addr={address}"];
+        _proxies.Add(new ChildProcess(new ProcessStartInfo(_command[0], words) { WorkingDirectory = Root }));
+        return new Uri($"http://{address}");
     }
 
     public async Task RunEtcdctlAsync(params string[] lines)
@@ -65,6 +77,7 @@ internal sealed class TestServers : IDisposable
 
     public void Dispose()
     {
+        _proxies.ForEach(static proxy => proxy.Dispose());
         Array.ForEach(_processes, static process => process?.Dispose());
         Directory.Delete(Root, recursive: true);
     }
