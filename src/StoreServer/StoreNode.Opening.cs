@@ -78,6 +78,7 @@ public sealed partial class StoreNode
         // Cancellation applies only during the start: a serving node is stopped gracefully by its owner.
         await using (stopping.Register(_stopping.Cancel))
         {
+            _options = await OwnPeerUrls.AlignAsync(_options, _stopping.Token);
             await (_options.IsInMemory ? OpenInMemoryAsync(loss) : OpenStoreAsync(loss));
             await _run!.JoinAsync(_member!, _stopping.Token);
         }

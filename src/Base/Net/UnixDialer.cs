@@ -8,7 +8,7 @@ namespace Keelson.Base.Net;
 /// </summary>
 internal static class UnixDialer
 {
-    /// <exception cref="IOException">The connection failed.</exception>
+    /// <exception cref="IOException">The connection failed; the HResult is a <see cref="SocketError"/>.</exception>
     public static ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellation) =>
         ConnectAsync(path, path, cancellation);
 
@@ -25,7 +25,8 @@ internal static class UnixDialer
         {
             socket.Dispose();
             // No inner exception: callers show the innermost message.
-            throw new IOException($"dial unix {name.Replace('\0', '@')}: connect: {ReasonOf(exception)}");
+            throw new IOException(
+                $"dial unix {name.Replace('\0', '@')}: connect: {ReasonOf(exception)}", (int)exception.SocketErrorCode);
         }
         catch
         {

@@ -1,9 +1,10 @@
 using System.Net;
-using System.Net.Sockets;
 using DnsClient;
 using DnsClient.Protocol;
+using Keelson.Base.Net;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Discovery;
@@ -11,9 +12,7 @@ namespace Keelson.StoreServer.Discovery;
 /// <summary>Queries the DNS for the members: --discovery-srv.</summary>
 internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
 {
-    private const int DnsPort = 53;
-
-    private readonly LookupClient _client = new(new LookupClientOptions(FindServers(options)) { UseCache = false });
+    private readonly LookupClient _client = new NameRecords(options.DiscoveryNameServer).CreateClient();
 
     /// <summary>The text of --initial-cluster.</summary>
     /// <exception cref="IOException">
@@ -25,7 +24,8 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         var own = new List<SrvTarget>();
         foreach (EndpointUrl url in options.InitialAdvertisePeerUrls)
         {
-            own.Add(new SrvTarget(url.Scheme, url.Host, url.Port, await ResolveAsync(url.Host, cancellationToken)));
+            IPAddress[] addresses = await HostAddresses.FindAsync(url.Host, cancellationToken);
+            own.Add(new SrvTarget(url.Scheme, url.Host, url.Port, addresses));
         }
 
         string cluster = SrvCluster.Describe(options.Name, own, targets);
@@ -47,17 +47,6 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         return targets.Count > 0 ? targets : throw new IOException(string.Join('\n', errors));
     }
 
-    /// <summary>
-    /// The library finds no server where loopback is the only network. Go's resolver, and so etcd, then queries port 53
-    /// on loopback.
-    /// </summary>
-    internal static NameServer[] OrLoopback(IEnumerable<NameServer> found) =>
-        [.. found.DefaultIfEmpty(new IPEndPoint(IPAddress.Loopback, DnsPort))];
-
-    private static NameServer[] FindServers(StoreServerOptions options) => options.DiscoveryNameServer is { } server
-        ? [server]
-        : OrLoopback(NameServer.ResolveNameServers(fallbackToGooglePublicDns: false));
-
     private async Task<IEnumerable<SrvTarget>> QueryAsync(
         string scheme, string service, List<string> errors, CancellationToken cancellationToken)
     {
@@ -71,7 +60,7 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
             foreach (SrvRecord record in records)
             {
                 string host = record.Target.Value.TrimEnd('.');
-                IPAddress[] addresses = await ResolveAsync(host, cancellationToken);
+                IPAddress[] addresses = await HostAddresses.FindAsync(host, cancellationToken);
                 if (addresses.Length > 0)
                 {
                     targets.Add(new SrvTarget(scheme, host, record.Port, addresses)
@@ -92,19 +81,6 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         catch (DnsResponseException exception)
         {
             errors.Add($"error querying DNS SRV records for {service} lookup {name}: {exception.Message}");
-            return [];
-        }
-    }
-
-    /// <summary>Empty if the name is not known.</summary>
-    private static async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await Dns.GetHostAddressesAsync(host, cancellationToken);
-        }
-        catch (SocketException)
-        {
             return [];
         }
     }

@@ -22,15 +22,16 @@ public static class MemberRestore
     /// <param name="member">The member and its cluster; validated.</param>
     /// <param name="cancellationToken">Cancels the restore, which leaves nothing behind.</param>
     /// <exception cref="IOException">The directory is in use, or the backup is damaged.</exception>
-    public static ValueTask<RestoreResult> RunAsync(
+    public static async ValueTask<RestoreResult> RunAsync(
         string snapshotFile,
         string directory,
         RestoreOptions options,
         StoreServerOptions member,
         CancellationToken cancellationToken)
     {
+        member = await OwnPeerUrls.AlignAsync(member, cancellationToken);
         RestoreOptions complete = Complete(options, member, TimeProvider.System, new SystemRandom());
-        return SnapshotRestore.RunAsync(snapshotFile, directory, complete, cancellationToken);
+        return await SnapshotRestore.RunAsync(snapshotFile, directory, complete, cancellationToken);
     }
 
     /// <summary>Adds the members to the restored state, and the files of this one to its directory.</summary>

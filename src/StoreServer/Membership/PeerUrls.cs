@@ -28,12 +28,11 @@ internal static class PeerUrls
     public static Member ToMember(Peer peer) =>
         new() { ID = peer.Id.Value, PeerURLs = { peer.Urls.Select(static url => $"{url}") } };
 
-    /// <summary>Whether two lists of valid URLs share one. localhost and its address are the same.</summary>
+    /// <summary>Whether two lists of valid URLs share one, in any spelling. localhost is its address.</summary>
     public static bool Overlap(IEnumerable<string> some, IEnumerable<string> others) =>
         some.Select(Normalize).Intersect(others.Select(Normalize)).Any();
 
-    private static string Normalize(string text) =>
-        EndpointUrl.Parse(text, out _) is { IsUnix: false } url && url.ToIPEndPoint() is { } address
-            ? $"{url.Scheme}://{address}"
-            : text;
+    private static string Normalize(string text) => EndpointUrl.Parse(text, out _) is { IsUnix: false } url
+        ? $"{url.Scheme}://{url.ToIPEndPoint()?.ToString() ?? $"{url.Host.TrimEnd('.').ToUpperInvariant()}:{url.Port}"}"
+        : text;
 }

@@ -50,7 +50,8 @@ internal static class OptionRules
             yield return "--initial-advertise-peer-urls must name at least one URL";
         }
 
-        foreach (string error in InitialClusterText.Check(options))
+        // Names are resolved at the start, which repeats this check.
+        foreach (string error in OwnPeerUrls.MayAgree(options) ? [] : InitialClusterText.Check(options))
         {
             yield return error;
         }

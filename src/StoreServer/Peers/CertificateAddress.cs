@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Keelson.Base.Net;
 
 namespace Keelson.StoreServer.Peers;
 
@@ -14,15 +14,16 @@ internal static class CertificateAddress
     /// Why the address does not match; null if it does, or if the certificate names no host or address.
     /// </summary>
     public static async Task<string?> FindErrorAsync(
-        X509Certificate2 certificate, IPAddress remote, CancellationToken cancellationToken)
+        X509Certificate2 certificate, IPAddress remote, NameRecords records, CancellationToken cancellationToken)
     {
-        IPAddress address = remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
+        // A certificate cannot name the zone of a link-local address.
+        var address = new IPAddress(remote.Unmapped().GetAddressBytes());
         X509SubjectAlternativeNameExtension? extension =
             certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
         string[] hosts = [.. extension?.EnumerateDnsNames() ?? []];
-        IPAddress[] addresses = [.. extension?.EnumerateIPAddresses() ?? []];
+        IPAddress[] addresses = [.. extension?.EnumerateIPAddresses().Select(HostAddresses.Unmapped) ?? []];
         if ((hosts.Length == 0 && addresses.Length == 0) || addresses.Contains(address)
-            || await IsAnyAsync(hosts, address, cancellationToken))
+            || (hosts.Length > 0 && await IsAnyAsync(hosts, address, records, cancellationToken)))
         {
             return null;
         }
@@ -31,25 +32,27 @@ internal static class CertificateAddress
         return $"certificate of {certificate.Subject} is valid for {names}, not {address}";
     }
 
-    private static async Task<bool> IsAnyAsync(string[] hosts, IPAddress address, CancellationToken cancellationToken)
+    /// <summary>The lookups run side by side, since a slow one would use up the time for the handshake.</summary>
+    private static async Task<bool> IsAnyAsync(
+        string[] hosts, IPAddress address, NameRecords records, CancellationToken cancellationToken)
     {
-        if (hosts.Length == 0)
-        {
-            return false;
-        }
+        using var decided = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        async Task<bool> HasNameAsync(Task<string[]> names) =>
+            (await names).Any(name => hosts.Any(host => Covers(host, name.TrimEnd('.'))));
+        async Task<bool> HasAddressAsync(string host) =>
+            (await HostAddresses.FindAsync(host, decided.Token)).Contains(address);
 
-        string name = await FindNameAsync(address, cancellationToken);
-        if (hosts.Any(host => host.StartsWith("*.", StringComparison.Ordinal)
-            ? name.EndsWith(host[1..], StringComparison.OrdinalIgnoreCase)
-            : name.Equals(host, StringComparison.OrdinalIgnoreCase)))
+        Task<bool>[] checks =
+        [
+            HasNameAsync(NameRecords.AskSystemAsync(address, decided.Token)),
+            HasNameAsync(records.FindAllAsync(address, decided.Token)),
+            .. hosts.Where(static host => host is not ['*', '.', ..]).Select(HasAddressAsync),
+        ];
+        await foreach (Task<bool> check in Task.WhenEach(checks).WithCancellation(cancellationToken))
         {
-            return true;
-        }
-
-        foreach (string host in hosts.Where(host => !host.StartsWith("*.", StringComparison.Ordinal)))
-        {
-            if ((await FindAddressesAsync(host, cancellationToken)).Contains(address))
+            if (await check)
             {
+                await decided.CancelAsync();
                 return true;
             }
         }
@@ -57,29 +60,7 @@ internal static class CertificateAddress
         return false;
     }
 
-    /// <summary>Empty if the address has no name.</summary>
-    private static async Task<string> FindNameAsync(IPAddress address, CancellationToken cancellationToken)
-    {
-        try
-        {
-            IPHostEntry entry = await Dns.GetHostEntryAsync(address.ToString(), cancellationToken);
-            return entry.HostName.TrimEnd('.');
-        }
-        catch (SocketException)
-        {
-            return "";
-        }
-    }
-
-    private static async Task<IPAddress[]> FindAddressesAsync(string host, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await Dns.GetHostAddressesAsync(host, cancellationToken);
-        }
-        catch (SocketException)
-        {
-            return [];
-        }
-    }
+    private static bool Covers(string host, string name) => host is ['*', '.', ..]
+        ? name.EndsWith(host[1..], StringComparison.OrdinalIgnoreCase)
+        : name.Equals(host, StringComparison.OrdinalIgnoreCase);
 }

@@ -155,6 +155,7 @@ internal sealed class PeerConnection
 
         _outage.Begin(_lane, reason is SocketException ? $"{_url}: {reason.Message}" : reason.Message);
         if (reason is SocketException { SocketErrorCode: SocketError.ConnectionRefused }
+            or IOException { HResult: (int)SocketError.ConnectionRefused }
             or PeerRefusedException { Response.Refusal: PeerRefusal.Starting })
         {
             _outage.Refused();

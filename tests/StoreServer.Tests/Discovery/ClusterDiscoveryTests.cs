@@ -3,6 +3,7 @@ using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Peers;
 using Keelson.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -51,7 +52,7 @@ public sealed class ClusterDiscoveryTests
     // Such a machine has no network but loopback.
     [Test]
     public void Dns_WhereNoNameServerIsKnown_IsTheMachineItself() =>
-        Assert.That(SrvMembers.OrLoopback([]).Single().Address, Is.EqualTo("127.0.0.1"));
+        Assert.That(NameRecords.FindServers("/dev/null").Single().Address, Is.EqualTo("127.0.0.1"));
 
     [Test]
     [RetryOnTakenPort]

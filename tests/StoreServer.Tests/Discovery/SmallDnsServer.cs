@@ -5,7 +5,7 @@ using System.Text;
 
 namespace Keelson.StoreServer.Tests.Discovery;
 
-/// <summary>Answers SRV questions on a loopback port (RFC 1035, RFC 2782); all other names do not exist.</summary>
+/// <summary>Answers SRV and PTR questions on a loopback port (RFC 1035, RFC 2782), for a single name.</summary>
 internal sealed class SmallDnsServer : IDisposable
 {
     private const int HeaderBytes = 12;
@@ -61,8 +61,10 @@ internal sealed class SmallDnsServer : IDisposable
         foreach ((string host, int port) in isKnown ? _targets : [])
         {
             byte[] target = [.. host.Split('.').SelectMany(Label), 0];
-            response.AddRange([0xC0, HeaderBytes, .. Number(Srv), .. Number(1), 0, 0, 0, 1]);
-            response.AddRange([.. Number((ushort)(6 + target.Length)), 0, 0, 0, 0, .. Number((ushort)port), .. target]);
+            byte type = question[end + 2];
+            byte[] data = type == Srv ? [0, 0, 0, 0, .. Number((ushort)port), .. target] : target;
+            response.AddRange([0xC0, HeaderBytes, .. Number(type), .. Number(1), 0, 0, 0, 1]);
+            response.AddRange([.. Number((ushort)data.Length), .. data]);
         }
 
         return [.. response];
