@@ -8,6 +8,7 @@ using Keelson.ApiServer.Pipeline;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
+using Keelson.Base.Net;
 using Keelson.Etcd;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
@@ -157,7 +158,7 @@ public sealed class ApiServerNode : IAsyncDisposable
     /// <summary>Clients cannot connect to an unspecified address; on this machine the loopback address works.</summary>
     private static IPAddress ReachableBy(IPAddress listening) =>
         listening.Equals(IPAddress.Any) ? IPAddress.Loopback
-            : listening.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback
+            : listening.IsWildcard() ? HostAddresses.SourceFor(IPAddress.IPv6Loopback) ?? IPAddress.Loopback
             : listening;
 
     /// <summary>The address of the service "kubernetes", by which pods reach the server.</summary>

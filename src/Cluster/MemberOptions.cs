@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
@@ -49,13 +48,12 @@ internal static class MemberOptions
 
         RequireSameAddresses(options.Directory, replicas);
         bool isHostName = own is { HostNameType: UriHostNameType.Dns, IsLoopback: false };
-        string any = Socket.OSSupportsIPv6 ? "[::]" : "0.0.0.0";
         return options with
         {
             Name = ClusterReplicas.NameOf(ordinal),
             Members = Enumerable.Range(0, replicas.Count).Union([ordinal])
                 .ToDictionary(ClusterReplicas.NameOf, replicas.AddressOf),
-            Listen = options.Listen ?? (isHostName ? new Uri($"{own.Scheme}://{any}:{own.Port}") : own),
+            Listen = options.Listen ?? (isHostName ? new Uri($"{own.Scheme}://[::]:{own.Port}") : own),
         };
     }
 

@@ -51,6 +51,18 @@ public sealed class StyleTests
            select $"{path}: use Keelson.Base.Codec.IPText, because {type} reads leading zeros as octal",
     ]);
 
+    [TestCase("object A() => new TcpListener(at);", 1)]
+    [TestCase("Socket _a = new(SocketType.Stream, ProtocolType.Tcp);", 1)]
+    [TestCase("Socket _a = new(family, SocketType.Dgram, ProtocolType.Udp);", 0)]
+    [TestCase("HttpClient A { get; } = new();", 1)]
+    [TestCase("SocketsHttpHandler A() => new() { UseProxy = false };", 2)]
+    [TestCase("HttpClient _a = new(new SocketsHttpHandler().DialDirectly());", 0)]
+    [TestCase("object A() => GrpcChannel.ForAddress(url);", 1)]
+    [TestCase("object A() => Dns.GetHostAddresses(name);", 1)]
+    public void Code_ThatListensOrDialsByItself_IsFound(string member, int count) => Assert.That(
+        NetworkRules.All(new SourceFile("src/Rpc/B.cs", "Keelson.Rpc", "", $"class B {{ {member} }}")).Count(),
+        Is.EqualTo(count));
+
     [Test]
     public void Scripts_AllFiles_PromiseNothingWithoutAnIssue()
     {
@@ -62,7 +74,7 @@ public sealed class StyleTests
 
     private static IEnumerable<RuleViolation> AllRules(SourceFile file) =>
         SizeRules.All(file).Concat(NamingRules.All(file)).Concat(CommentRules.All(file)).Concat(CoreRules.All(file))
-            .Concat(DelayRules.All(file)).Concat(StatementRules.All(file));
+            .Concat(DelayRules.All(file)).Concat(StatementRules.All(file)).Concat(NetworkRules.All(file));
 
     private static IEnumerable<string> Promises(string path) =>
         Repository.ReadText(path).Split('\n')

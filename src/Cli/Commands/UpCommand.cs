@@ -28,6 +28,7 @@ internal static class UpCommand
     {
         try
         {
+            flags = joined is null ? UpFlags.WithRangesOfFamily(flags) : flags;
             ControlPlaneOptions options = UpFlags.Read(flags, joined ?? ReadSettings(flags));
             if (UpFlags.Validate(flags, options) is { } error)
             {

@@ -90,6 +90,17 @@ internal static class UpFlags
     public static MachineSettings ReadSettings(ParseResult flags) =>
         new(ReadDirectory(flags), IsMaster: true, flags.ReadGiven());
 
+    /// <summary>The flags of a first master, with the default ranges for IPv6 if its cluster has those.</summary>
+    public static ParseResult WithRangesOfFamily(ParseResult flags)
+    {
+        FlagSet given = flags.ReadGiven();
+        IPAddress address = ApiAddressFlags.ReadAdvertised(flags) ?? ApiAddressFlags.ReadBound(flags);
+        FlagSet ranges = ClusterFamily.FindRanges(ReadDirectory(flags), given, address);
+        return ranges.Count == 0
+            ? flags
+            : flags.RootCommandResult.Command.Parse(["up", .. given.WithDefaults(ranges).ToWords()]);
+    }
+
     /// <param name="flags">The parser's values for the settings.</param>
     /// <exception cref="IOException">A certificate for the external store cannot be read.</exception>
     public static ControlPlaneOptions Read(ParseResult flags, MachineSettings settings)
@@ -126,7 +137,10 @@ internal static class UpFlags
         bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags, hasJoined);
         return options.WithTasks(flags) with
         {
-            AddressTracking = settings.JoinedTracking ?? AddressTracking.Of(settings.DataDirectory, hasDefaultAddress),
+            AddressTracking = settings.JoinedTracking ?? AddressTracking.Of(settings.DataDirectory, hasDefaultAddress) with
+            {
+                Families = MasterFlags.FindFamilies(flags),
+            },
         };
     }
 

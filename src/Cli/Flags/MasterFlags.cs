@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Machines;
 
@@ -45,5 +46,8 @@ internal static class MasterFlags
     /// <summary>Listening on all addresses implies that other machines, and their pods, are meant to connect.</summary>
     public static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
         ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
-            ? null : IPText.Parse(AddressChoice.FindDefault()));
+            ? null : IPText.Parse(AddressChoice.FindDefault(FindFamilies(flags))));
+
+    public static IReadOnlyList<AddressFamily> FindFamilies(ParseResult flags) =>
+        ClusterFamily.Of(flags.GetRequiredValue<string>(FlagNames.DataDirectory), ServiceRangeFlags.Read(flags)[0]);
 }

@@ -2,6 +2,7 @@ using Keelson.Hosting.Clients;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Keys;
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.Store;
 
@@ -58,6 +59,7 @@ internal static class RestorePlan
         "keelson", "up", $"--data-dir={directory}",
         .. manifest.AcceptsMachines ? ["--bind-address=0.0.0.0"] : Array.Empty<string>(),
         .. manifest.Flags.Where(flag => Keeps(shared, flag)),
+        .. ClusterFamily.KeepRanges(manifest.Flags),
         $"{FlagNames.SimulatedNodes}={manifest.SimulatedNodes}",
         .. runtime is null || manifest.SimulatedNodes > 0
             ? Array.Empty<string>()

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Machines;
@@ -9,12 +10,19 @@ namespace Keelson.Hosting.Machines;
 /// <summary>Chooses the address by which the other machines reach this one, which DHCP or people may change.</summary>
 internal static class AddressChoice
 {
-    /// <summary>Any port will do: connecting a UDP socket sends nothing.</summary>
-    private const int DiscardPort = 9;
+    /// <summary>The flags of a temporary, duplicate, deprecated or tentative address (linux/if_addr.h).</summary>
+    private const int Unstable = 0x01 | 0x08 | 0x20 | 0x40;
+
+    /// <summary>Only a default route leads to this address for documentation (RFC 3849).</summary>
+    private static readonly IPAddress Elsewhere = IPText.Parse("2001:db8:ffff:ffff::1");
+
+    /// <summary>In the order of preference.</summary>
+    public static IReadOnlyList<AddressFamily> BothFamilies { get; } =
+        [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6];
 
     /// <summary>Whether the machine has the address. Mostly this need not list all interfaces of its pods.</summary>
     public static bool IsOwn(string address) => IPText.TryParse(address, out IPAddress? parsed)
-        && (IPAddress.IsLoopback(parsed) || parsed.Equals(SourceFor(parsed)) || HasAddress(parsed));
+        && (IPAddress.IsLoopback(parsed) || parsed.Equals(HostAddresses.SourceFor(parsed)) || HasAddress(parsed));
 
     /// <summary>Records an address that a flag names, or that the machine joined with.</summary>
     public static MachineFile At(this MachineFile machine, string address) => machine with
@@ -32,28 +40,33 @@ internal static class AddressChoice
         : IsOwn(preferred) ? preferred
         : FindByRoute(machine, directory) ?? machine.Address;
 
-    /// <summary>For a machine that has not joined: its address, or the default one once that is lost.</summary>
-    public static string Follow(string current) =>
-        (IsLoopback(current) || !IsOwn(current)) && FindDefault() is var found && !IsLoopback(found)
-            ? found
-            : current;
+    /// <summary>
+    /// For a machine that has not joined: its address, or the default one once that is lost. At boot, the preferred
+    /// family may come later than the other, so the machine moves to it, and never back.
+    /// </summary>
+    public static string Follow(string current, IReadOnlyList<AddressFamily> families)
+    {
+        AddressFamily own = IPText.Parse(current).AddressFamily;
+        IEnumerable<AddressFamily> better = families.TakeWhile(family => family != own);
+        string found = FindDefault(IsLoopback(current) ? families : IsOwn(current) ? better : better.Append(own));
+        return IsLoopback(found) || (IsMakeshift(IPText.Parse(found)) && own != AddressFamily.InterNetwork)
+            ? current
+            : found;
+    }
 
     /// <summary>Null while the machine has no network.</summary>
     public static string? FindByRoute(MachineFile machine, string directory) =>
         MastersOf(machine, directory)
-            .Select(static server => IPText.TryParseEndPoint(server, out IPEndPoint? at) ? SourceFor(at.Address) : null)
+            .Select(static server =>
+                IPText.TryParseEndPoint(server, out IPEndPoint? at) ? HostAddresses.SourceFor(at.Address) : null)
             .FirstOrDefault(static source => source is not null && !IPAddress.IsLoopback(source))?.ToString()
-        ?? (FindDefault() is var found && !IsLoopback(found) ? found : null);
+        ?? (FindDefault([IPText.Parse(machine.Address).AddressFamily]) is var own && !IsLoopback(own) ? own : null);
 
-    /// <summary>The first address by which others can reach the machine.</summary>
-    public static string FindDefault() =>
-        (from nic in NetworkInterface.GetAllNetworkInterfaces()
-         where nic.OperationalStatus == OperationalStatus.Up
-             && nic.NetworkInterfaceType != NetworkInterfaceType.Loopback
-             && nic.GetIPProperties().GatewayAddresses.Count > 0
-         from address in nic.GetIPProperties().UnicastAddresses
-         where address.Address.AddressFamily == AddressFamily.InterNetwork
-         select address.Address.ToString()).FirstOrDefault(IPAddress.Loopback.ToString());
+    /// <summary>The first address by which others can reach the machine; 127.0.0.1 if it has none.</summary>
+    /// <param name="families">Null for <see cref="BothFamilies"/>.</param>
+    public static string FindDefault(IEnumerable<AddressFamily>? families = null) => (families ?? BothFamilies)
+        .Select(static family => family == AddressFamily.InterNetwork ? FindIPv4() : FindIPv6())
+        .OfType<IPAddress>().OrderBy(IsMakeshift).FirstOrDefault(IPAddress.Loopback).ToString();
 
     /// <summary>
     /// Whether the address is this machine's own, rather than that of a gateway or load balancer in front of it.
@@ -88,18 +101,36 @@ internal static class AddressChoice
         .. machine.Servers,
     ];
 
-    private static IPAddress? SourceFor(IPAddress target)
+    private static IPAddress? FindIPv4() =>
+        (from nic in NetworkInterface.GetAllNetworkInterfaces()
+         where nic.OperationalStatus == OperationalStatus.Up
+             && nic.NetworkInterfaceType != NetworkInterfaceType.Loopback
+             && nic.GetIPProperties().GatewayAddresses.Count > 0
+         from address in nic.GetIPProperties().UnicastAddresses
+         where address.Address.AddressFamily == AddressFamily.InterNetwork
+         select address.Address).FirstOrDefault();
+
+    /// <summary>The default route's own source may be a temporary address, which changes daily (RFC 8981).</summary>
+    private static IPAddress? FindIPv6()
     {
-        try
+        const string Table = "/proc/thread-self/net/if_inet6";
+        if (HostAddresses.SourceFor(Elsewhere) is not { IsIPv6LinkLocal: false } source || IPAddress.IsLoopback(source))
         {
-            using var socket = new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(target, DiscardPort);
-            return ((IPEndPoint)socket.LocalEndPoint!).Address;
-        }
-        catch (SocketException)
-        {
-            // There is no route.
             return null;
         }
+
+        // The columns are the address, its link, prefix length, scope and flags. The order of the rows varies.
+        (IPAddress Address, string Link, int Flags)[] all =
+        [
+            .. from line in File.Exists(Table) ? File.ReadAllLines(Table) : []
+               let words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               select (new IPAddress(Convert.FromHexString(words[0])), words[1], Convert.ToInt32(words[4], 16)),
+        ];
+        string link = Array.Find(all, each => each.Address.Equals(source)).Link;
+        return all.Where(each => each.Link == link && (each.Flags & Unstable) == 0 && !each.Address.IsIPv6LinkLocal)
+            .Select(static each => each.Address).MinBy(static each => $"{each}", StringComparer.Ordinal) ?? source;
     }
+
+    /// <summary>A DHCP client gives itself such an address on a network without IPv4 (RFC 3927).</summary>
+    private static bool IsMakeshift(IPAddress address) => address.GetAddressBytes() is [169, 254, _, _];
 }

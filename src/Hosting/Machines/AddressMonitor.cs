@@ -31,8 +31,11 @@ internal sealed class AddressMonitor : IAsyncDisposable
         null => null,
         (var directory, AddressOrigin.Joined) when MachineFile.Find(directory) is { } machine =>
             new(directory, machine.Address, _ => AddressChoice.Choose(machine, directory), context),
-        (var directory, AddressOrigin.DefaultRoute) =>
-            new(directory, AddressChoice.FindDefault(), AddressChoice.Follow, context),
+        (var directory, AddressOrigin.DefaultRoute) => new(
+            directory,
+            AddressChoice.FindDefault(tracking.Families),
+            current => AddressChoice.Follow(current, tracking.Families),
+            context),
         _ => new(tracking.Directory, "", static same => same, context),
     };
 

@@ -187,7 +187,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         string own = File.Exists(kubeconfig)
             && Server().Match(await File.ReadAllTextAsync(kubeconfig)) is { Success: true } match
             ? match.Groups[1].Value
-            : $"{facts.Machine?.Address ?? "127.0.0.1"}:{cluster.ApiPort}";
+            : $"{new UriBuilder { Host = facts.Machine?.Address ?? "127.0.0.1" }.Host}:{cluster.ApiPort}";
         Task<ServerFacts> query = _servers.QueryAsync(own, UserOf(facts));
         var survey = new StoreSurvey(directory, facts.Machine, cluster, timeout, time);
         StoreFacts store = await survey.RunAsync();

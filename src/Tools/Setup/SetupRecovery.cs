@@ -27,7 +27,8 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
         FlagSet simulated =
             manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
-        FlagSet cluster = FlagSet.Parse(manifest.Flags).Where(flag => RestorePlan.Keeps(shared, flag.Name));
+        FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
+            .Where(flag => RestorePlan.Keeps(shared, flag.Name));
         former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
         HintFile.Restored.Write(_directory, []);
         return ExitCode.Success;

@@ -117,7 +117,7 @@ internal sealed class DiscoveryDocuments(ServedGroups groups)
     private CachedDocument DescribeCoreGroup(ConnectionInfo connection)
     {
         IPAddress address = connection.LocalIpAddress ?? IPAddress.Loopback;
-        var reached = new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, connection.LocalPort);
+        var reached = new IPEndPoint(address, connection.LocalPort);
         IEnumerable<ServedGroupVersion> versions = groups.Versions().Where(version => version.Group.Length == 0);
         return Make(json => new GroupDiscovery(json).WriteCoreGroup(versions, reached.ToString()));
     }

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Requests;
+using Keelson.Base.Net;
 using Keelson.Objects.Json;
 using Keelson.Objects.MetaV1;
 using Microsoft.AspNetCore.Http;
@@ -94,7 +95,7 @@ internal static class AuditEvent
     /// </summary>
     private static List<string> SourcesOf(HttpContext http)
     {
-        static string TextOf(IPAddress address) => $"{(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address)}";
+        static string TextOf(IPAddress address) => $"{address.Unmapped()}";
 
         IHeaderDictionary headers = http.Request.Headers;
         List<string> all =
