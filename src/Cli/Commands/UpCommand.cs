@@ -28,7 +28,11 @@ internal static class UpCommand
     {
         try
         {
-            flags = joined is null ? UpFlags.WithRangesOfFamily(flags) : flags;
+            if (joined is null)
+            {
+                flags = UpFlags.WithRangesOfFamily(flags);
+            }
+
             ControlPlaneOptions options = UpFlags.Read(flags, joined ?? ReadSettings(flags));
             if (UpFlags.Validate(flags, options) is { } error)
             {

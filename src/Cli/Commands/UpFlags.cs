@@ -135,12 +135,10 @@ internal static class UpFlags
             StartArguments = hasJoined ? null : settings.StartArguments,
         };
         bool hasDefaultAddress = options.IsRealMachine && MasterFlags.HasDefaultAddress(flags, hasJoined);
+        var tracking = AddressTracking.Of(settings.DataDirectory, hasDefaultAddress);
         return options.WithTasks(flags) with
         {
-            AddressTracking = settings.JoinedTracking ?? AddressTracking.Of(settings.DataDirectory, hasDefaultAddress) with
-            {
-                Families = MasterFlags.FindFamilies(flags),
-            },
+            AddressTracking = settings.JoinedTracking ?? tracking with { Families = MasterFlags.FindFamilies(flags) },
         };
     }
 

@@ -93,7 +93,11 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
         }
         catch (Exception exception)
         {
-            await (stream?.DisposeAsync() ?? ValueTask.CompletedTask);
+            if (stream is not null)
+            {
+                await stream.DisposeAsync();
+            }
+
             if (exception is OperationCanceledException && !cancellation.IsCancellationRequested)
             {
                 throw new SocketException((int)SocketError.TimedOut);

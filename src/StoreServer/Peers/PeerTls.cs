@@ -43,8 +43,8 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
             await secured.AuthenticateAsServerAsync(tls.Accept(), cancellationToken);
             if (checksAddresses && remote is IPEndPoint address
                 && secured.RemoteCertificate is X509Certificate2 presented
-                && await CertificateAddress.FindErrorAsync(presented, address.Address, new NameRecords(), cancellationToken)
-                    is { } error)
+                && await CertificateAddress.FindErrorAsync(
+                    presented, address.Address, new NameRecords(), cancellationToken) is { } error)
             {
                 throw new AuthenticationException(error);
             }

@@ -41,8 +41,6 @@ internal static class NetworkRules
             "HttpClient" when creation.ArgumentList is not { Arguments.Count: > 0 } => "give it a SocketsHttpHandler",
             "SocketsHttpHandler" when creation.Parent is not MemberAccessExpressionSyntax next
                 || !Has(next.Name, "Dial") => "call one of HttpDialing's methods on it",
-            "AmazonS3Config" when !Has(creation.SyntaxTree.GetRoot(), "HttpClientFactory") =>
-                "give it an HttpClientFactory",
             _ => null,
         };
 

@@ -162,11 +162,10 @@ internal sealed class IPv6OnlyTests
         "nsenter",
         [$"--net={_machines[machine].Path}", .. KeelsonProcess.Program, .. words, $"--data-dir={_folder}/m{machine}"]);
 
-    /// <summary>The words that a shell makes of the printed line, from "join" on.</summary>
+    /// <summary>The words of the printed line, from "join" on.</summary>
     private string[] CreateLine(params string[] flags) =>
         Run(0, ["token", "create", .. flags]).RequireSuccess().Split('\n')
-            .Single(static line => line.StartsWith("keelson join", StringComparison.Ordinal))
-            .Replace("'", "", StringComparison.Ordinal).Split(' ')[1..];
+            .Single(static line => line.StartsWith("keelson join", StringComparison.Ordinal)).Split(' ')[1..];
 
     private Task<ProcessResult> KubectlAsync(params string[] words) => Subprocess.RunAsync(
         "nsenter",

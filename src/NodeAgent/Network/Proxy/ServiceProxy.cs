@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Keelson.Client;
 using Keelson.Network;
 using Keelson.Network.Rules;
