@@ -353,9 +353,19 @@ internal sealed class StoreCommandTests
         await ExpectAsync(1, "none is unhealthy", "store", "health", $"--endpoints={url},unix://{_directory}/none");
 
         using var http = new HttpClient();
-        using var alarm = new StringContent("""{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}""");
-        (await http.PostAsync(new Uri($"{url}/v3/maintenance/alarm"), alarm)).Dispose();
-        await ExpectAsync(1, "the alarm NOSPACE", "store", "health", "--endpoints", url);
+        await PostAsync("maintenance/alarm", """{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}""");
+        await PostAsync("auth/user/add", """{"name":"root","password":"x"}""");
+        await PostAsync("auth/user/grant", """{"user":"root","role":"root"}""");
+        await PostAsync("auth/enable", "{}");
+        await ExpectAsync(1, "the alarm NOSPACE", "store", "health", "--endpoints", url, "--user=root:x");
+        await ExpectAsync(0, "is healthy", "store", "health", "--endpoints", url);
+
+        async Task PostAsync(string path, string json)
+        {
+            using var body = new StringContent(json);
+            using HttpResponseMessage response = await http.PostAsync(new Uri($"{url}/v3/{path}"), body);
+            response.EnsureSuccessStatusCode();
+        }
     }
 
     [TestCase("store", "--data-dir")]

@@ -14,6 +14,7 @@ namespace Keelson.Tools.Migration;
 internal static class ServerHealth
 {
     private static readonly ByteString Key = ByteString.CopyFromUtf8("health");
+    private static readonly KeyValuePair<string, string> NeedsLeader = new("hasleader", "true");
 
     /// <summary>Prints a line for each endpoint, and returns the exit code.</summary>
     public static async Task<int> CheckAsync(ServerAddress servers, TimeSpan timeout)
@@ -47,12 +48,11 @@ internal static class ServerHealth
                 return read.Status.Message;
             }
 
-            // This call needs a majority too, so it also decides for a user who may read nothing.
             RpcResult<AlarmResponse> alarms = await CallAsync(
                 connection, "Maintenance/Alarm", new AlarmRequest(), AlarmResponse.Parser, deadline);
             if (!alarms.IsOK)
             {
-                return alarms.Status.Message;
+                return IsRefusal(alarms.Status) ? null : alarms.Status.Message;
             }
 
             string[] raised = [.. alarms.Value!.Alarms.Select(static each => $"{each.Alarm}".ToUpperInvariant())];
@@ -64,6 +64,7 @@ internal static class ServerHealth
         }
     }
 
+    /// <summary>A server without a leader says so before it looks at the user, since the calls ask for one.</summary>
     private static bool IsRefusal(RpcStatus status) =>
         status == EtcdErrors.PermissionDenied || status == EtcdErrors.UserNameIsEmpty;
 
@@ -74,6 +75,6 @@ internal static class ServerHealth
         where TResponse : class, IMessage<TResponse> => server.Channel.CallAsync(
             MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.{name}", parser),
             request,
-            server.Options with { Retry = RetryRule.Never },
+            server.Options with { Retry = RetryRule.Never, Metadata = [.. server.Options.Metadata, NeedsLeader] },
             end);
 }
