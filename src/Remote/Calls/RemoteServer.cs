@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -83,6 +84,7 @@ internal sealed class RemoteServer : IDisposable
 
     /// <summary>Sends one request, and returns its response.</summary>
     /// <exception cref="RpcException">The call failed.</exception>
+    [SuppressMessage("Reliability", "CA2025", Justification = "The task that ends the stream also disposes it.")]
     public async ValueTask<byte[]> CallAsync(RemoteCall call, CallOptions settings)
     {
         if (call.Method.Type == MethodType.Unary)
