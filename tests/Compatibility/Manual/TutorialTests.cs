@@ -91,7 +91,8 @@ internal sealed partial class TutorialTests : PageFixture
         Follow(first, page, "Clean up");
         Assert.That(first.Run(Survey), Is.EqualTo(before[0]));
         Assert.That(machines[1].Run(Survey), Is.EqualTo(before[1]));
-        Assert.That(first.Run($"ls -A {Data}"), Is.EqualTo("images\n"), "only the archives that the test put there");
+        // The test's archives stay, and a timeline from before the restore, if the disk had room for one.
+        Assert.That(first.Run($"ls -A {Data}"), Is.AnyOf("images\n", "backups\nimages\n"));
     }
 
     [Test]
