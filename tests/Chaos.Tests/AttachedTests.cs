@@ -278,6 +278,27 @@ internal sealed class AttachedTests
         Assert.That(run.Report.Bench.Tables.Single().Title, Does.StartWith("get"));
     }
 
+    [Test]
+    [Category("Native")]
+    public async Task Cleanup_OfTwoStoresWithOneClusterId_EmptiesBoth()
+    {
+        using var other = ServerProcess.StartFresh(ServerKind.Parse(ChaosRunTests.Server), Path.GetTempPath());
+        var access = new StoreAccess($"{Guid.NewGuid():N}/");
+        using var direct = new MemberCalls("other", new Uri($"http://{other.Client}"), access);
+        await using LyingProxy first = new(_store.Client), second = new(other.Client);
+        first.Edit<RangeResponse>(static _ => true, static read => read.Header.ClusterId = 1);
+        second.Edit<RangeResponse>(static _ => true, static read => read.Header.ClusterId = 1);
+
+        ToolRun run = await ToolRun.OfAsync(
+            new AttachedStore([new(await first.StartAsync()), new(await second.StartAsync())], access),
+            new() { Duration = TimeSpan.FromSeconds(2), Patience = TimeSpan.FromSeconds(1), IsSubset = true });
+
+        OperationResult left = await direct.RequireAsync(new Operation.Range("", KeyInterval.ToEnd), Timeout);
+        Assert.That(run.Report!.Notes, Has.Some.Contains("were removed"));
+        Assert.That(left.Revision, Is.GreaterThan(1));
+        Assert.That(left.KeyValues, Is.Empty);
+    }
+
     private static bool IsTraffic(RangeResponse read) =>
         read.Kvs.Count > 0 && read.Kvs.All(static each => each.Key.Span.IndexOf("/k/"u8) > 0);
 

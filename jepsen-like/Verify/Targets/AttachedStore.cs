@@ -23,9 +23,10 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
 
     private readonly MemberCalls[] _members = [.. urls.Select(url => new MemberCalls(url.Authority, url, access))];
     private readonly OwnLeases _leases = new();
+    private readonly HashSet<MemberCalls> _emptied = [];
+    private readonly HashSet<(MemberCalls Member, long Lease)> _revoked = [];
     private bool _ownsPrefix;
     private bool _isFilled;
-    private int _removals;
 
     public string Name => urls[0].Authority;
 
@@ -66,7 +67,7 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
 
     public Leftovers? FindLeftovers() => !_ownsPrefix ? null : new(
         $"the keys under {access.Prefix}",
-        _ => RemoveAsync(_members[_removals++ % _members.Length]),
+        _ => RemoveEverywhereAsync(),
         "Its keys and leases were removed. Their revisions stay until the store is next compacted.",
         $"Remove them with: etcdctl del --prefix '{access.Prefix}'. Up to {_leases.Open.Count} leases are left, and "
         + "expire within an hour");
@@ -135,8 +136,33 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
         }
     }
 
-    /// <summary>Returns whether nothing is left.</summary>
-    private async Task<bool> RemoveAsync(MemberCalls member)
+    /// <summary>Endpoints with one cluster ID may still be separate stores, so none can speak for another.</summary>
+    private async Task<bool> RemoveEverywhereAsync()
+    {
+        List<string> failures = [];
+        foreach (MemberCalls member in _members.Except(_emptied).ToArray())
+        {
+            try
+            {
+                await RemoveAsync(member);
+                _emptied.Add(member);
+            }
+            catch (IOException failure)
+            {
+                failures.Add(failure.Message);
+            }
+        }
+
+        if (failures.Count > 0)
+        {
+            throw new IOException(string.Join("; ", failures));
+        }
+
+        return true;
+    }
+
+    /// <exception cref="IOException">Something may be left.</exception>
+    private async Task RemoveAsync(MemberCalls member)
     {
         // A store with only the calls of Kubernetes refuses this, and then gets one for each key.
         await member.CallAsync(new Operation.DeleteRange("", KeyInterval.ToEnd), Timeout);
@@ -147,17 +173,20 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
                 await member.RequireAsync(Traffic.DeleteAt(left.Key, left.ModRevision), Timeout));
         }
 
-        foreach (long lease in _leases.Open)
+        foreach (long lease in _leases.Open.Where(lease => !_revoked.Contains((member, lease))))
         {
             RpcResult<OperationResult> revoked = await member.CallAsync(new Operation.LeaseRevoke(lease), Timeout);
             if (!revoked.IsOK && !MemberCalls.IsRefusal(revoked.Status))
             {
-                return false;
+                throw new IOException($"{member.Name}: {revoked.Status.Message}");
             }
 
-            _leases.Forget(lease);
+            _revoked.Add((member, lease));
         }
 
-        return (await member.RequireAsync(Page, Timeout)).KeyValues.Count == 0;
+        if ((await member.RequireAsync(Page, Timeout)).KeyValues.Count > 0)
+        {
+            throw new IOException($"{member.Name} still has keys after their deletion");
+        }
     }
 }
