@@ -10,7 +10,8 @@ namespace Keelson.Hosting.Manifests;
 internal static class ManifestFiles
 {
     /// <summary>Parsing takes many times a file's size in memory.</summary>
-    public const int BytesMax = 32 << 20;
+    public static readonly long BytesMax =
+        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16, 32 << 20, 1 << 30);
 
     private const int DepthMax = 8;
 
@@ -73,7 +74,7 @@ internal static class ManifestFiles
             throw new IOException($"{path} is not a regular file");
         }
 
-        if (TargetOf(path).Length is > BytesMax and var length)
+        if (TargetOf(path).Length is var length && length > BytesMax)
         {
             throw new IOException(
                 $"{path} has {HumanBytes.Format(length)}, and a manifest may have {BytesMax >> 20} MiB: split it, or "

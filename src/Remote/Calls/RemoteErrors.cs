@@ -53,6 +53,10 @@ internal static class RemoteErrors
         {
             detail += ". Its quota or its disk is full: delete and compact, then run `etcdctl alarm disarm`";
         }
+        else if (error == StoreError.AnswerTooLarge)
+        {
+            detail += $" (this client's own limit is {nameof(RemoteStoreOptions.ResponseBytesMax)})";
+        }
 
         return new StoreException(error, needsDetail ? new IOException(detail, status.DebugException) : null);
     }
