@@ -2,6 +2,7 @@
 # Runs parts of the tests, and ends with "N passed, N failed, N skipped". docs/tests.md describes the parts.
 # usage: eng/test.sh [--prepare] [all | PART,PART...]     without an argument: the basic part, as `make test`
 # --prepare: only installs and fetches what the parts need.
+# KEELSON_TEST_SEED=n: the seed of the property tests. It is 1 without an argument, and otherwise new.
 # KEELSON_STRICT_SKIPS=1: a skip that tests/expected-skips.txt does not list fails the run.
 # KEELSON_ANALYZE=1: the build runs the analyzers, so that a later lint part has nothing to compile.
 source "$(dirname "$0")/environment.sh"
@@ -88,6 +89,10 @@ if "$only_prepares"; then
     exit 0
 fi
 rm -f .state/test/summary
+if [ $# -gt 0 ] && [ -z "${KEELSON_TEST_SEED:-}" ]; then
+    export KEELSON_TEST_SEED=$((RANDOM << 15 | RANDOM))
+    say "property tests use KEELSON_TEST_SEED=$KEELSON_TEST_SEED"
+fi
 provide_prerequisites
 tune_for_short_runs
 if has_part lint || [ "${KEELSON_ANALYZE:-}" = 1 ]; then

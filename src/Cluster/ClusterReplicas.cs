@@ -29,6 +29,9 @@ public sealed record ClusterReplicas(string Address, int Count)
     /// <summary>How long a replica beyond <see cref="Count"/> may be away before the others remove it.</summary>
     public TimeSpan RemovalDelay { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>The clock that measures the <see cref="RemovalDelay"/>.</summary>
+    internal TimeProvider Time { get; init; } = TimeProvider.System;
+
     internal IEnumerable<Uri> SurplusAddresses => Enumerable.Range(Count, CountMax - Count).Select(AddressOf);
 
     internal static string NameOf(int ordinal) => string.Create(CultureInfo.InvariantCulture, $"replica-{ordinal}");

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Keelson.Base;
 using Keelson.Store;
 using Microsoft.Extensions.Logging;
@@ -67,7 +66,7 @@ internal sealed class ReplicaKeeper(ClusterStore cluster, ClusterReplicas replic
     {
         try
         {
-            long now = Stopwatch.GetTimestamp();
+            long now = replicas.Time.GetTimestamp();
             _awaySince = (cluster.IsLeader ? cluster.Members : [])
                 .Where(member => !member.IsConnected && replicas.IsSurplus(member.Address))
                 .Select(static member => member.Address).Distinct()
@@ -79,7 +78,8 @@ internal sealed class ReplicaKeeper(ClusterStore cluster, ClusterReplicas replic
             _awaySince.Clear();
         }
 
-        return [.. _awaySince.Keys.Where(each => Stopwatch.GetElapsedTime(_awaySince[each]) >= replicas.RemovalDelay)];
+        return
+            [.. _awaySince.Keys.Where(each => replicas.Time.GetElapsedTime(_awaySince[each]) >= replicas.RemovalDelay)];
     }
 
     private async Task<bool> TryRemoveAsync(Uri address, CancellationToken cancellation)

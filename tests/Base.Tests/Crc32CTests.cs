@@ -19,11 +19,11 @@ public sealed class Crc32CTests
         Assert.That(Crc32C.Compute(new byte[32]), Is.EqualTo(0x8A9136AAu));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Compute_AnyBytes_EqualsBytewiseDefinition(byte[] bytes) =>
         Crc32C.Compute(bytes) == Crc32C.ComputeBytewise(bytes);
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Append_InTwoParts_EqualsWhole(byte[] first, byte[] second) =>
         Crc32C.Append(Crc32C.Compute(first), second) == Crc32C.Compute([.. first, .. second]);
 }

@@ -50,7 +50,7 @@ internal sealed class GoDurationTests
         Assert.That(GoDuration.Format(duration), Is.EqualTo(text));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Text_Any_IsRefusedOrRead(string? text) =>
         GoDuration.TryParse(text ?? "", out TimeSpan duration) || duration == TimeSpan.Zero;
 }

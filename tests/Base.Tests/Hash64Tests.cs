@@ -15,7 +15,7 @@ public sealed class Hash64Tests
         Assert.That(Hash64.Compute(Encoding.ASCII.GetBytes(text)), Is.EqualTo(expected));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Compute_OneByteChanged_ChangesHash(byte[] bytes, int at)
     {
         if (bytes.Length == 0)

@@ -14,7 +14,7 @@ public sealed class ProtoCodecTests
         Assert.That(bytes, Is.EqualTo(new byte[] { 0x08, 0x96, 0x01 }));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Writer_AnyFields_ReadBackEqualAndSizedExactly(long number, byte[] bytes, bool flag)
     {
         int size = ProtoSize.Int64(1, number) + ProtoSize.Bytes(64, bytes.Length) + ProtoSize.Bool(3, flag);
@@ -46,7 +46,7 @@ public sealed class ProtoCodecTests
             && read.Number == number && read.Bytes.SequenceEqual(bytes) && read.Flag == flag;
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Varint_AnyValue_HasComputedSize(ulong value)
     {
         var writer = new ProtoWriter(new byte[ProtoSize.VarintBytesMax]);
@@ -82,7 +82,7 @@ public sealed class ProtoCodecTests
         Assert.That(reader.Malformed, Is.True);
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Reader_AnyBytes_Terminates(byte[] bytes)
     {
         var reader = new ProtoReader(bytes);

@@ -4,7 +4,7 @@ namespace Keelson.Bench.Load.Tests;
 
 public sealed class FrameHeaderTests
 {
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Write_AnyHeader_ReadsBackEqual(uint length, byte type, byte flags, uint stream)
     {
         FrameHeader header = new((int)(length & FrameHeader.LengthMax), (FrameType)type, (FrameFlags)flags,

@@ -78,7 +78,7 @@ public sealed class HeaderDecoderTests
     public void Decode_Malformed_Throws(string block) =>
         Assert.That(() => Decode(new HeaderDecoder(), block), Throws.TypeOf<InvalidDataException>());
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Decode_AnyBytes_ReturnsOrSaysMalformed(byte[] block)
     {
         try

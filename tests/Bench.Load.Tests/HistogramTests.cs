@@ -4,7 +4,7 @@ namespace Keelson.Bench.Load.Tests;
 
 public sealed class HistogramTests
 {
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Percentile_AnyValues_IsWithinOnePercentOfTheSortedOne(uint[] durations, byte share)
     {
         Histogram histogram = new();

@@ -35,7 +35,7 @@ public sealed class PacerTests
     }
 
     // Rounding errors must not accumulate: with 3 calls per second the interval is no whole number of ticks.
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool NextDue_AnyRate_KeepsTheRateOverAMinute(ushort rate)
     {
         int callsPerSecond = rate + 1;

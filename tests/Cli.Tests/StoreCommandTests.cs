@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using Keelson.Cli.Commands;
+using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Cli.Tests;

@@ -1,4 +1,5 @@
 using Keelson.Compatibility.Processes;
+using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Compatibility;

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Client;
 using Keelson.Objects;
+using Keelson.Processes;
 
 namespace Keelson.Dashboard.Tests;
 
@@ -15,7 +16,7 @@ internal sealed partial class LiveCluster : IDisposable
     private const string Ready = "Ctrl+C";
 
     private readonly string _folder = Directory.CreateTempSubdirectory("keelson-dashboard-").FullName;
-    private readonly string _port = FindFreePort();
+    private readonly string _port = $"{LoopbackPort.FindFree()}";
     private readonly List<KeelsonProcess> _processes = [];
 
     public KeelsonProcess Master { get; private set; } = null!;
@@ -50,26 +51,6 @@ internal sealed partial class LiveCluster : IDisposable
     {
         _processes.ForEach(static process => process.Dispose());
         Directory.Delete(_folder, recursive: true);
-    }
-
-    /// <summary>
-    /// A restarted master needs the same port. Those below the kernel's own range are not given to others.
-    /// </summary>
-    public static string FindFreePort()
-    {
-        while (true)
-        {
-            try
-            {
-                using var listener = new TcpListener(IPAddress.Loopback, Random.Shared.Next(20_000, 30_000));
-                listener.Start();
-                return $"{((IPEndPoint)listener.LocalEndpoint).Port}";
-            }
-            catch (SocketException)
-            {
-                // It is in use.
-            }
-        }
     }
 
     private async Task<KeelsonProcess> StartAsync(params string[] arguments)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests;
@@ -5,16 +6,11 @@ namespace Keelson.Embedding.Tests;
 /// <summary>Waits that fail a test instead of hanging it.</summary>
 internal static class Patience
 {
-    public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan Limit = TestWait.Limit;
 
-    public static async Task UntilAsync(Func<bool> condition)
-    {
-        using var timeout = new CancellationTokenSource(Limit);
-        while (!condition())
-        {
-            await Task.Delay(20, timeout.Token);
-        }
-    }
+    public static Task UntilAsync(
+        Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string what = "") =>
+        TestWait.UntilAsync(condition, what);
 
     public static async Task<T> NextAsync<T>(this IAsyncEnumerator<T> items)
     {

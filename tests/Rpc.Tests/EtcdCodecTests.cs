@@ -9,7 +9,7 @@ namespace Keelson.Rpc.Tests;
 /// <summary>The writers without objects against Google's: the same bytes for the same response.</summary>
 public sealed class EtcdCodecTests
 {
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Header_AnyFields_EqualsGoogleProtobuf(ulong cluster, ulong member, long revision, long term)
     {
         var message = new PutResponse { Header = Message(cluster, member, revision, term) };
@@ -18,7 +18,7 @@ public sealed class EtcdCodecTests
         return written.WrittenSpan.SequenceEqual(message.ToByteArray());
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Range_AnyValues_EqualsGoogleProtobuf(byte[][] values, bool more, long count, long revision)
     {
         var message = new RangeResponse { Header = Message(1, 2, revision, 3), More = more, Count = count };
@@ -35,7 +35,7 @@ public sealed class EtcdCodecTests
         return written.WrittenSpan.SequenceEqual(message.ToByteArray());
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool PutAndDelete_AnyValues_EqualGoogleProtobuf(byte[] value, long deleted)
     {
         KeyValue pair = Pair(value);
@@ -83,7 +83,7 @@ public sealed class EtcdCodecTests
         Assert.That(written.WrittenSpan.ToArray(), Is.EqualTo(message.ToByteArray()));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool LeaseKeepAlive_AnyLease_EqualsGoogleProtobufBothWays(long id, long ttl)
     {
         var written = new ArrayBufferWriter<byte>();
@@ -94,7 +94,7 @@ public sealed class EtcdCodecTests
         return written.WrittenSpan.SequenceEqual(message.ToByteArray()) && isRead && lease.Value == id;
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Watch_AnyHeadAndEvents_EqualsGoogleProtobuf(
         long watchId, long compactRevision, bool flag, string? reason, byte[][] values)
     {
@@ -136,7 +136,7 @@ public sealed class EtcdCodecTests
         return isHeadExact && written.WrittenSpan.SequenceEqual(message.ToByteArray());
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool KeepAliveReader_AnyBytes_AgreesWithGoogleProtobuf(byte[] bytes)
     {
         bool isRead = LeaseKeepAliveRequestReader.TryRead(bytes, out LeaseId lease);

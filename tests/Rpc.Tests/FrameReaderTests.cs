@@ -7,7 +7,7 @@ namespace Keelson.Rpc.Tests;
 public sealed class FrameReaderTests
 {
     /// <summary>The messages are the same however their bytes are divided.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public bool Reader_AnyMessagesInAnyPieces_ComeOutUnchanged(byte[][] messages, byte pieceBytes)
     {
         byte[] input = [.. messages.SelectMany(static message => Probe.Frame(message))];
@@ -16,7 +16,7 @@ public sealed class FrameReaderTests
             pair.First.AsSpan().SequenceEqual(pair.Second));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public bool Reader_AnyBytes_EndsOrBreaks(byte[] input, byte pieceBytes)
     {
         List<byte[]> read = ReadAllAsync(input, pieceBytes + 1).GetAwaiter().GetResult();

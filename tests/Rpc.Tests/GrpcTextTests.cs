@@ -31,7 +31,7 @@ public sealed class GrpcTextTests
     public void Timeout_AgainstSpecification_IsRefused(string text) =>
         Assert.That(GrpcTimeout.TryParse(text, out _), Is.False);
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool MessageText_AnyText_SurvivesAndIsPrintableAscii(string? text)
     {
         // Lone surrogates cannot be encoded as UTF-8 and become U+FFFD before they are sent.

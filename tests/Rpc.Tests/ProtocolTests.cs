@@ -188,7 +188,7 @@ public sealed class ProtocolTests
     }
 
     /// <summary>Any bytes after a valid preface may end the connection, but not the server.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 50)]
+    [SeededProperty(MaxTest = 50)]
     public bool Port_AnyFramesAfterPreface_LeaveServerWorking(byte[] bytes) =>
         ServesAfterAsync(bytes).GetAwaiter().GetResult();
 

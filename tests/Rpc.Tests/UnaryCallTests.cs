@@ -234,7 +234,7 @@ public sealed class UnaryCallTests
     }
 
     /// <summary>Any bytes get a response or the status Internal, and the connection continues.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public bool MessageUnary_AnyBytes_IsAnsweredOrInternal(byte[] request)
     {
         ProbeResponse response = _probe.PostAsync("/etcdserverpb.Lease/LeaseGrant", Probe.Frame(request))
@@ -244,7 +244,7 @@ public sealed class UnaryCallTests
     }
 
     /// <summary>Any bytes as the whole body, including the framing.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public bool Unary_AnyBody_HasAStatus(byte[] body)
     {
         ProbeResponse response = _probe.PostAsync("/test.Echo/Echo", body).GetAwaiter().GetResult();

@@ -2,7 +2,7 @@ namespace Keelson.Simulation;
 
 public sealed class SeededRandomTests
 {
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Next_SameSeed_DrawsTheSame(ulong seed)
     {
         var first = new SeededRandom(seed);

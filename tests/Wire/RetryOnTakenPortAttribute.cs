@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Processes;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
 using NUnit.Framework.Internal.Commands;

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using Keelson.Processes;
 
 namespace Keelson.Bench.Load.Servers;
 
@@ -11,11 +11,6 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
     : IServerPlan
 {
     private const long QuotaBytes = 64L << 30;
-
-    // Below the ports that the kernel gives to outgoing connections (net.ipv4.ip_local_port_range): one of those could
-    // take the port of a member that is down.
-    private const int PortsFrom = 20_000;
-    private const int PortsBelow = 32_768;
 
     /// <summary>Plans the members of a new cluster, on free loopback ports.</summary>
     public static IReadOnlyList<MemberPlan> Make(int members, string peerScheme = "http")
@@ -59,31 +54,6 @@ internal sealed record MemberPlan(string Name, IPEndPoint Client, IPEndPoint Pee
     private static string NameOf(int index) => $"bench{index + 1}";
 
     /// <summary>Ports of the loopback interface that nobody uses.</summary>
-    public static IPEndPoint[] FreePorts(int count)
-    {
-        // All are held at once, so that none is given twice.
-        List<TcpListener> held = [];
-        try
-        {
-            while (held.Count < count)
-            {
-                TcpListener listener = new(IPAddress.Loopback, Random.Shared.Next(PortsFrom, PortsBelow));
-                try
-                {
-                    listener.Start();
-                    held.Add(listener);
-                }
-                catch (SocketException)
-                {
-                    listener.Dispose();
-                }
-            }
-
-            return [.. held.Select(listener => (IPEndPoint)listener.LocalEndpoint)];
-        }
-        finally
-        {
-            held.ForEach(listener => listener.Dispose());
-        }
-    }
+    public static IPEndPoint[] FreePorts(int count) =>
+        [.. Enumerable.Range(0, count).Select(static _ => new IPEndPoint(IPAddress.Loopback, LoopbackPort.FindFree()))];
 }

@@ -25,6 +25,9 @@ internal sealed class Passwords(long cost)
     private readonly Lazy<string> _dummyHash = new(() => BCrypt.Net.BCrypt.HashPassword("", CostOf(cost)));
     private readonly FairGate _gate = new(Math.Max(1, Environment.ProcessorCount / 2), WaitingMax);
 
+    /// <summary>The slow step: whether a password has a hash.</summary>
+    public Func<string, string, bool> Matches { get; init; } = Verify;
+
     /// <summary>Null if too many callers wait.</summary>
     /// <exception cref="OperationCanceledException">The caller left.</exception>
     public async ValueTask<ByteString?> HashAsync(string password, CancellationToken cancellation)
@@ -50,7 +53,7 @@ internal sealed class Passwords(long cost)
         return turn is null
             ? null
             : await Task.Run(
-                () => Verify(password, hash?.ToStringUtf8() ?? _dummyHash.Value) && hash is not null, cancellation);
+                () => Matches(password, hash?.ToStringUtf8() ?? _dummyHash.Value) && hash is not null, cancellation);
     }
 
     public static bool IsTooLong(string password) => Encoding.UTF8.GetByteCount(password) > BytesMax;

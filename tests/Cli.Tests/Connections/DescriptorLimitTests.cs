@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.Wire;
 

@@ -1,3 +1,4 @@
+using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Compatibility.Processes;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Cluster;
 using Keelson.Extensions;
+using Keelson.Processes;
 using Keelson.Store;
 using Keelson.Wire;
 using Microsoft.Extensions.DependencyInjection;

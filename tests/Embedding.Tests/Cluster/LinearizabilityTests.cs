@@ -1,6 +1,7 @@
 using Keelson.Cluster;
 using Keelson.Embedding.Tests.Plugins;
 using Keelson.Extensions;
+using Keelson.Processes;
 using Keelson.Store;
 using Keelson.Wire;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;

@@ -1,4 +1,5 @@
 using Keelson.Cluster;
+using Keelson.Processes;
 using Keelson.Store;
 using Keelson.Wire;
 

@@ -86,10 +86,13 @@ public sealed class ReplicaTests
     [Test]
     public async Task Replica_BeyondTheCount_IsRemovedOnlyWhileAway_AndMayComeBack()
     {
-        await using var replicas = new TestReplicas { RemovalDelay = TimeSpan.FromSeconds(2) };
+        await using var replicas = new TestReplicas();
         await Task.WhenAll(replicas.StartAsync(2, 0, 1), replicas.StartAsync(3, 2));
         await replicas[2].Store.PutAsync("greeting", "hello");
-        await Task.Delay(2 * replicas.RemovalDelay);
+        await Patience.UntilAsync(
+            () => replicas.Running.All(static each => each.Members.Count(static member => member.IsConnected) == 3));
+        replicas.Time.AutoAdvanceAmount = TimeSpan.FromHours(1);
+        await Task.Delay(Election);
         await ExpectAsync(replicas, count: 3);
 
         await replicas.StopAsync(2);

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Keelson.Cluster;
+using Keelson.Processes;
 using Keelson.Store;
 using Keelson.Wire;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Embedding.Tests.Cluster;
 
@@ -15,7 +17,8 @@ internal sealed class TestReplicas : IAsyncDisposable
 
     public StoreOptions Options { get; init; } = new();
 
-    public TimeSpan RemovalDelay { get; init; } = TimeSpan.FromHours(1);
+    /// <summary>No replica is away for too long until the test advances this clock.</summary>
+    public FakeTimeProvider Time { get; } = new();
 
     public IEnumerable<ClusterStore> Running => _running.Values;
 
@@ -32,7 +35,7 @@ internal sealed class TestReplicas : IAsyncDisposable
             var options = new ClusterStoreOptions
             {
                 Directory = DirectoryOf(ordinal),
-                Replicas = new ClusterReplicas(_address, count) { Ordinal = ordinal, RemovalDelay = RemovalDelay },
+                Replicas = new ClusterReplicas(_address, count) { Ordinal = ordinal, Time = Time },
                 Clients = ClientsOf(ordinal),
                 Store = Options,
             };

@@ -1,5 +1,6 @@
 using Keelson.Cluster;
 using Keelson.Extensions;
+using Keelson.Processes;
 using Keelson.Store;
 using Keelson.Wire;
 using Microsoft.Extensions.Configuration;

@@ -20,7 +20,7 @@ public sealed class MergePatchTests
     public void Apply_Patch_GivesResult(string document, string patch, string expected) =>
         Documents.AssertEqual(MergePatch.Apply(Documents.Parse(document), Documents.Parse(patch)), expected);
 
-    [FsCheck.NUnit.Property(MaxTest = 500)]
+    [SeededProperty(MaxTest = 500)]
     public bool Apply_AnyPatch_DoesWhatTheSimplestProgramDoes(int documentSeed, int patchSeed)
     {
         DocumentNode document = new DocumentGenerator(documentSeed).Json(depth: 4);

@@ -20,7 +20,7 @@ public sealed class MessageCodecTests
         Configuration = Configuration.Of(new MemberId(1)),
     };
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Message_Any_ReadsBackTheSame(ulong seed)
     {
         Message message = new AnyMessage(seed).Next();
@@ -28,7 +28,7 @@ public sealed class MessageCodecTests
     }
 
     /// <summary>Messages that are cut short or have additional bytes are refused.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public bool Message_TooShortOrTooLong_IsRefused(ulong seed)
     {
         byte[] bytes = MessageRoundTrip.Write(new AnyMessage(seed).Next());
@@ -36,7 +36,7 @@ public sealed class MessageCodecTests
     }
 
     /// <summary>Every message has only one encoding: a decoded message is encoded as the same bytes.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public bool Message_WithAChangedByte_IsRefusedOrAnotherMessage(ulong seed)
     {
         byte[] bytes = MessageRoundTrip.Write(new AnyMessage(seed).Next());

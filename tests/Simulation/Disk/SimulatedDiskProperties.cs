@@ -11,7 +11,7 @@ public sealed class SimulatedDiskProperties
 {
     private const int FileBytes = 4 * Survival.SectorBytes * 3;
 
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public bool Crash_AfterRandomCalls_LeavesOnlyAllowedValues(ulong seed)
     {
         var script = new SeededRandom(seed);
@@ -47,7 +47,7 @@ public sealed class SimulatedDiskProperties
         return true;
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public bool Crash_SameSeed_LeavesTheSame(ulong seed)
     {
         byte[] Run()

@@ -11,7 +11,7 @@ public sealed class BoltDamageTests
     private static readonly string[] Buckets = ["empty", "key", "small"];
 
     // Goal: a damaged byte leads to a result or to a StoreDamageException, never to a crash or a hang.
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public void Reader_OfFlippedBits_AnswersOrReportsDamage(ulong seed)
     {
         var random = new SeededRandom(seed);
@@ -25,7 +25,7 @@ public sealed class BoltDamageTests
     }
 
     // Headers and elements are at the start of pages, where damage has the worst effects.
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public void Reader_OfRandomPageStarts_AnswersOrReportsDamage(ulong seed)
     {
         var random = new SeededRandom(seed);
@@ -40,7 +40,7 @@ public sealed class BoltDamageTests
         ReadAll(bytes);
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public void Reader_OfTruncatedFile_AnswersOrReportsDamage(ulong seed) =>
         ReadAll(Sample().AsSpan(0, new SeededRandom(seed).Below(Sample().Length)).ToArray());
 

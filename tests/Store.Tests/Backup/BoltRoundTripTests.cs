@@ -52,7 +52,7 @@ public sealed class BoltRoundTripTests
     }
 
     // Goal: buckets of any shape are read back: inline or not, with full pages or not, with values larger than a page.
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public bool Buckets_OfRandomShape_AreReadBack(ulong seed)
     {
         var random = new SeededRandom(seed);

@@ -10,7 +10,7 @@ namespace Keelson.Store.Tests.History;
 [Category("Long")]
 public sealed class HistoryCheckpointTests
 {
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public void Issue17247_CheckpointAtAnyMoment_ReadersAndCursorsSeeNoDifference(ulong seed)
     {
         // etcd issue 17247: reads returned entries twice that were both in the file and in the write buffer. Here the
@@ -45,7 +45,7 @@ public sealed class HistoryCheckpointTests
         Assert.That(model.History.Blocks.CacheBytes, Is.LessThanOrEqualTo(HistoryModel.Tiny.CacheBytesMax));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 50)]
+    [SeededProperty(MaxTest = 50)]
     public void Reopen_FromState_ContinuesAndReadsEverything(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
@@ -63,7 +63,7 @@ public sealed class HistoryCheckpointTests
         Assert.That(reopened.Position, Is.EqualTo(model.History.Position));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 50)]
+    [SeededProperty(MaxTest = 50)]
     public void Checkpoint_WheneverTaken_WritesTheSameBytes(ulong seed)
     {
         // Goal: replay writes the history again byte for byte. One run has a checkpoint at its end only. The other one
@@ -114,7 +114,7 @@ public sealed class HistoryCheckpointTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public void BitFlip_AnywhereInAFile_IsDetectedByACursorAndNeverRead(ulong seed)
     {
         var random = new SeededRandom(seed);

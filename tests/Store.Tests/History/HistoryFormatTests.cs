@@ -90,7 +90,7 @@ public sealed class HistoryFormatTests
             + "0300000000000000" + "0400000000000000" + "0500000000000000" + "897E70D0CBEEE127"));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public void State_AnyHistory_SurvivesEncoding(ulong seed)
     {
         HistoryState state = StateOf(seed);
@@ -100,7 +100,7 @@ public sealed class HistoryFormatTests
         Assert.That((decoded.Position, decoded.NextSegment), Is.EqualTo((state.Position, state.NextSegment)));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 500)]
+    [SeededProperty(MaxTest = 500)]
     public void State_AnyByteChanged_DecodesToAValidStateOrNot(ulong seed)
     {
         byte[] bytes = HistoryStateCodec.Encode(StateOf(seed % 16));

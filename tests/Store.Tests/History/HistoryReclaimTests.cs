@@ -9,7 +9,7 @@ namespace Keelson.Store.Tests.History;
 
 public sealed class HistoryReclaimTests
 {
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public void Reclaim_AnyDeadFrames_KeepsLiveFramesAndShrinks(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
@@ -41,7 +41,7 @@ public sealed class HistoryReclaimTests
         Check(model, reopened, isLive, new Revision(1 + (model.Current.Value * 3 / 4)));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public void Cursor_WhileSegmentsAreSwapped_MissesNothingAboveTheCompactRevision(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));

@@ -10,7 +10,7 @@ namespace Keelson.Store.Tests.History;
 
 public sealed class HistoryTailTests
 {
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public void ReadAndCursor_AnyBatchesInMemory_EqualList(ulong seed)
     {
         using var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)));
@@ -22,7 +22,7 @@ public sealed class HistoryTailTests
         model.Check();
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 50)]
+    [SeededProperty(MaxTest = 50)]
     public void Cursor_ReadWhileBatchesArrive_YieldsEachFrameOnce(ulong seed)
     {
         using var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)));
@@ -38,7 +38,7 @@ public sealed class HistoryTailTests
         Assert.That(found, Is.EqualTo(model.Changes));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 50)]
+    [SeededProperty(MaxTest = 50)]
     public void Cursor_WithBatchEnds_YieldsEachWithItsHash(ulong seed)
     {
         using var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)));

@@ -33,7 +33,7 @@ public sealed class LogDamageTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public bool Open_RandomBitOfDurableRecordsFlipped_Refuses(ulong seed)
     {
         var script = new SeededRandom(seed);
@@ -146,7 +146,7 @@ public sealed class LogDamageTests
         Assert.That(reopened.Replay().Select(each => each.Term), Is.EqualTo(new[] { 1L, 2 }));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public bool Open_RandomBytesAsSegments_NeverCrashes(ulong seed)
     {
         var script = new SeededRandom(seed);

@@ -72,7 +72,7 @@ public sealed class LogPowerCutTests
         AssertStarts(disk, 7000, acknowledged, Acknowledged + (sectors >= 14 ? 4 : 2));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public bool Open_RandomCutsInARow_NeverLoseOrInvent(ulong seed)
     {
         var script = new SeededRandom(seed);

@@ -7,7 +7,7 @@ namespace Keelson.Store.Tests.Log;
 
 public sealed class LogRoundTripTests
 {
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public bool Replay_AfterRandomAppendsAndReopens_ReturnsAllInOrder(ulong seed)
     {
         var script = new SeededRandom(seed);

@@ -24,7 +24,7 @@ public sealed class BatchTests
         Assert.That(writer.Payload[BatchLayout.VersionOffset], Is.EqualTo(5));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Reader_AnyRequests_ComeBackInOrder(byte[][] requests, long time, ulong incarnation, long number)
     {
         var writer = new BatchWriter();
@@ -46,7 +46,7 @@ public sealed class BatchTests
             && read.Count == requests.Length && read.Zip(requests).All(pair => pair.First.SequenceEqual(pair.Second));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Reader_AnyBytes_Terminates(byte[] bytes)
     {
         byte[] batch = [BatchLayout.Version, .. bytes];

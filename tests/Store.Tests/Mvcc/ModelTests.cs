@@ -16,7 +16,7 @@ public sealed class ModelTests
     [Test]
     public void Results_OfFixedSequences_EqualTheModels([Range(1, 8)] int seed) => CompareResponses((ulong)seed);
 
-    [FsCheck.NUnit.Property(MaxTest = 10)]
+    [SeededProperty(MaxTest = 10)]
     public void Results_OfRandomSequences_EqualTheModels(ulong seed) => CompareResponses(seed);
 
     private static void CompareResponses(ulong seed)

@@ -5,7 +5,7 @@ namespace Keelson.Store.Tests.Requests;
 public sealed class DeletedKeysTests
 {
     // The alphabet is small, so that intervals often touch, contain each other and overlap.
-    [FsCheck.NUnit.Property(MaxTest = 200)]
+    [SeededProperty(MaxTest = 200)]
     public bool Contains_AnyIntervals_EqualsALinearSearch((byte Start, byte End)[] intervals, byte[] keys)
     {
         DeletedKeys union = new();

@@ -113,7 +113,7 @@ public sealed class RequestValidatorTests
         Assert.That(RequestValidator.CheckTxn(txn, RequestLimits.Default), Is.EqualTo(expected));
     }
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public bool Check_AnyBytes_GivesAnAnswer(byte[] bytes) =>
         Enum.IsDefined(RequestValidator.CheckPut(bytes))
         && Enum.IsDefined(RequestValidator.CheckRange(bytes))

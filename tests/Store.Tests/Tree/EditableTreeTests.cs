@@ -16,7 +16,7 @@ public sealed class EditableTreeTests
         bench.Check();
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public void Edits_OfEveryKind_EqualModel(ulong seed)
     {
         using var bench = new TreeBench(96 + (int)(seed % 5 * 100));
@@ -34,7 +34,7 @@ public sealed class EditableTreeTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void PinnedRoots_WhileEditsContinue_DoNotChange(ulong seed)
     {
         using var bench = new TreeBench();
@@ -174,7 +174,7 @@ public sealed class EditableTreeTests
         Assert.That(bench.Tree.Root.LiveCount, Is.EqualTo(3));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 60)]
+    [SeededProperty(MaxTest = 60)]
     public void InsertAboveLive_OfIntervals_EqualsModel(ulong seed)
     {
         using var bench = new TreeBench(96 + (int)(seed % 5 * 100));
@@ -195,7 +195,7 @@ public sealed class EditableTreeTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public void Cut_OfIntervals_EqualsModel(ulong seed)
     {
         using var bench = new TreeBench(96 + (int)(seed % 5 * 100));

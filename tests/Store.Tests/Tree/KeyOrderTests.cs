@@ -5,7 +5,7 @@ namespace Keelson.Store.Tests.Tree;
 public sealed class KeyOrderTests
 {
     /// <summary>Keys that differ late, or not at all, are rare among random ones.</summary>
-    [FsCheck.NUnit.Property(MaxTest = 2000)]
+    [SeededProperty(MaxTest = 2000)]
     public bool Compare_AnyKeys_OrdersThemAsTheRuntimeDoes(byte[] common, byte[] left, byte[] right)
     {
         byte[] first = [.. common, .. left];

@@ -17,7 +17,7 @@ public sealed class TreeCheckpointTests
         Assert.That(bench.Pages.Load(PageAddress.None, 0, 0), Is.EqualTo(TreeRoot.Empty));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void Load_AfterCheckpoint_EqualsModel(ulong seed)
     {
         using var bench = new TreeBench();
@@ -38,7 +38,7 @@ public sealed class TreeCheckpointTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void DirtyBytes_AfterEdits_AreGoneWithTheCheckpoint(ulong seed)
     {
         using var bench = new TreeBench();
@@ -55,7 +55,7 @@ public sealed class TreeCheckpointTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void Restart_ManyTimes_KeepsTreeAndSegmentTable(ulong seed)
     {
         var bench = new TreeBench();
@@ -72,7 +72,7 @@ public sealed class TreeCheckpointTests
         bench.Dispose();
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void Checkpoint_WhileOwnerEdits_WritesItsRoots(ulong seed)
     {
         using var bench = new TreeBench();
@@ -130,7 +130,7 @@ public sealed class TreeCheckpointTests
         Assert.That(checkpoint.Complete()[0], Is.EqualTo(bench.Pages.AddressOf(bench.Tree.Root.Frame)));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void Relocate_OfSegmentsWithMuchGarbage_EmptiesThem(ulong seed)
     {
         using var bench = new TreeBench();
@@ -223,7 +223,7 @@ public sealed class TreeCheckpointTests
         Assert.That(found, Is.GreaterThan(50));
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 300)]
+    [SeededProperty(MaxTest = 300)]
     public void PageCheck_OfDamagedPage_FindsFaultOrEveryReadStaysInside(ulong seed)
     {
         // This check ignores the checksum. Whatever it accepts must be readable without an access outside the page.
@@ -246,7 +246,7 @@ public sealed class TreeCheckpointTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 30)]
+    [SeededProperty(MaxTest = 30)]
     public void Evict_WithTinyBudget_KeepsTreeReadable(ulong seed)
     {
         using var first = new TreeBench(256);

@@ -8,7 +8,7 @@ public sealed class TreeCursorTests
 {
     private static readonly byte[] Payload = [9];
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [SeededProperty(MaxTest = 40)]
     public void Seek_AnyPosition_FindsFirstAtOrAfter(ulong seed)
     {
         using TreeBench bench = Filled(seed, out TreeScript script);
@@ -23,7 +23,7 @@ public sealed class TreeCursorTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [SeededProperty(MaxTest = 40)]
     public void NextKey_FromAnyEntry_FindsNextKeysNewest(ulong seed)
     {
         using TreeBench bench = Filled(seed, out TreeScript script);
@@ -39,7 +39,7 @@ public sealed class TreeCursorTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [SeededProperty(MaxTest = 40)]
     public void SeekVersion_FromAnyEntry_StaysOnKeyOrStopsAfterIt(ulong seed)
     {
         using TreeBench bench = Filled(seed, out TreeScript script);
@@ -58,7 +58,7 @@ public sealed class TreeCursorTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [SeededProperty(MaxTest = 40)]
     public void SeekLeafWithDead_FromAnyPosition_SkipsOnlyLiveEntries(ulong seed)
     {
         using TreeBench bench = Filled(seed, out TreeScript script);
@@ -101,7 +101,7 @@ public sealed class TreeCursorTests
         Assert.That(cursor.SeekLeafWithDead(bench.Tree.Root, [7], new ChangeRevision(long.MaxValue, 0)), Is.False);
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 40)]
+    [SeededProperty(MaxTest = 40)]
     public void Count_OfAnyInterval_EqualsModel(ulong seed)
     {
         using TreeBench bench = Filled(seed, out TreeScript script);
@@ -123,7 +123,7 @@ public sealed class TreeCursorTests
         }
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 20)]
+    [SeededProperty(MaxTest = 20)]
     public void SeekIndex_OfEachEntry_EqualsModel(ulong seed)
     {
         using TreeBench bench = Filled(seed, out _);

@@ -10,7 +10,7 @@ namespace Keelson.Store.Tests.Watch;
 /// </summary>
 public sealed class WatchHubProperties
 {
-    [FsCheck.NUnit.Property(MaxTest = 150)]
+    [SeededProperty(MaxTest = 150)]
     public void Guarantees_AnyHistoryAndStreams_Hold(ulong seed)
     {
         // Half of the runs have such a small common limit that each stream can have almost nothing queued.

@@ -332,7 +332,7 @@ public sealed class WatchHubTests
         Assert.That(world.Hub.TryTake(client.Id, out _), Is.False);
     }
 
-    [FsCheck.NUnit.Property(MaxTest = 100)]
+    [SeededProperty(MaxTest = 100)]
     public void Index_AnyRanges_MatchesLikeALinearSearch(ulong seed)
     {
         var random = new SeededRandom(seed);

@@ -12,7 +12,7 @@ internal sealed class KeyRangesTests
     /// <summary>In order; the last one stands for all that follow.</summary>
     private static readonly string[] Keys = ["a", "a\0", "b", "b\0", "c", "c\0", "d", "d\0"];
 
-    [FsCheck.NUnit.Property(MaxTest = 2000)]
+    [SeededProperty(MaxTest = 2000)]
     public bool Ranges_Merged_ContainWhatTheyContainTogether((byte Start, byte End)[] drawn, byte start, byte end)
     {
         (int Start, int End)[] ranges = [.. drawn.Select(static pair => (At(pair.Start), At(pair.End)))

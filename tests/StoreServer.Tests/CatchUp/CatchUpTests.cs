@@ -90,7 +90,7 @@ public sealed class CatchUpTests
     [Test]
     public async Task State_OverALossyNetwork_ArrivesWhole()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         ReplicaMember late = await StopOneAsync(cluster);
         await WriteUntilCompactedAsync(cluster, late);
         var random = new SeededRandom(3);
@@ -114,9 +114,9 @@ public sealed class CatchUpTests
         Task<RequestOutcome> put = late.PutAsync("during", "1");
         await cluster.Until(() => cluster.Members.Any(member => member.IsUp && member != late
             && member.ReadLocal("during") == "1"));
-        var clock = Stopwatch.StartNew();
-        await late.StopAsync();
-        Assert.That(clock.Elapsed, Is.LessThan(TimeSpan.FromSeconds(8)));
+        // A stop that waited for the response would now never end.
+        late.Engine.DrainTimeout = TimeSpan.FromDays(1);
+        await late.StopAsync().WaitAsync(TestWait.Limit);
         StoreException? exception = await Assert.ThrowsAsync<StoreException>(() => put);
         Assert.That(exception!.Error, Is.EqualTo(StoreError.Stopped));
     }
@@ -125,7 +125,7 @@ public sealed class CatchUpTests
     [Test]
     public async Task State_AfterADamagedHistory_IsSentCompletely()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         ReplicaMember late = await StopOneAsync(cluster);
         string history = late.Disk.List().Last(name => name.StartsWith("history-", StringComparison.Ordinal));
         late.Disk.FlipBit(history, HistorySegmentLayout.HeaderBytes + HistoryFrameLayout.HeaderBytes + 1, 3);
@@ -139,7 +139,7 @@ public sealed class CatchUpTests
     [Test]
     public async Task State_LeaderDisconnectsInTheMiddle_ContinuesFromTheNext()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         ReplicaMember late = await StopOneAsync(cluster);
         await WriteUntilCompactedAsync(cluster, late);
         var goneOn = new List<bool>();

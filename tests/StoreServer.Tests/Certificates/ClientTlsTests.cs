@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Etcd.Client;
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Options;

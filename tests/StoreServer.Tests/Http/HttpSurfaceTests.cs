@@ -1,6 +1,7 @@
 using System.Net;
 using Google.Protobuf;
 using Keelson.Etcd;
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.Wire;
 

@@ -263,7 +263,7 @@ internal sealed class ConfigurationFileTests
     public void File_OverAMegabyte_IsRefused() =>
         Assert.That(Read(new string('#', 1 << 21)), Is.InstanceOf<OptionsReading.Refuse>());
 
-    [FsCheck.NUnit.Property]
+    [SeededProperty]
     public void File_OfAnyText_NeverThrows(string? text) => ConfigurationFile.Parse(text ?? "");
 
     private static OptionsReading.Serve Serve(string text)

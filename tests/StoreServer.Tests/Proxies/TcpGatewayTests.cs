@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Processes;
 using Keelson.StoreServer.Proxies;
 using Keelson.StoreServer.Tests.Discovery;
 using Keelson.Wire;

@@ -1,3 +1,4 @@
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Tests.Peers;
@@ -22,7 +23,7 @@ internal sealed class DiskCluster : IAsyncDisposable
             $"--name=m{number}", $"--data-dir={Root}/m{number}", $"--initial-cluster={all}",
             $"--listen-peer-urls={url}", $"--initial-advertise-peer-urls={url}",
             "--listen-client-urls=http://127.0.0.1:0", "--advertise-client-urls=http://127.0.0.1:2379",
-            "--heartbeat-interval=50", "--election-timeout=500", .. flags,
+            "--heartbeat-interval=50", "--election-timeout=2000", .. flags,
         ])))];
     }
 

@@ -16,14 +16,13 @@ namespace Keelson.StoreServer.Tests.Repairs;
 internal sealed class FullDiskTests
 {
     private const int WithinReserve = 100;
-    private const string Steady = "--election-timeout=2000";
 
     private static EtcdCallOptions Patient => new() { Timeout = TestWait.Limit };
 
     [Test]
     public async Task Member_WithALowDisk_DoesNotLead_AndTakesWrites([Values] bool isLeader)
     {
-        await using DiskCluster cluster = await StartAsync(3, Steady);
+        await using DiskCluster cluster = await StartAsync();
         DiskMember low = await cluster.FindAsync(isLeader);
 
         low.Disk.FreeMebibytes = WithinReserve;
@@ -43,7 +42,7 @@ internal sealed class FullDiskTests
     [Test]
     public async Task Member_WhoseLogIsFull_SendsClientsAway_AndResumes([Values] bool isLeader)
     {
-        await using DiskCluster cluster = await StartAsync(3, Steady);
+        await using DiskCluster cluster = await StartAsync();
         DiskMember full = await cluster.FindAsync(isLeader);
         using EtcdChannel channel = ChannelTo(full);
         await channel.CallAsync(
@@ -78,7 +77,7 @@ internal sealed class FullDiskTests
     [TestCase(3, 2)]
     public async Task Majority_WithLowDisks_OnlyDeletes_UntilOneHasRoom(int size, int low)
     {
-        await using DiskCluster cluster = await StartAsync(size, Steady);
+        await using DiskCluster cluster = await StartAsync(size);
         Array.ForEach(cluster.Members[..low], static member => member.Disk.FreeMebibytes = WithinReserve);
         await ExpectReportsAsync(cluster, low);
         foreach (DiskMember member in cluster.Members)

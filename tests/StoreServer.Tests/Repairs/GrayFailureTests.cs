@@ -44,7 +44,7 @@ internal sealed class GrayFailureTests
     [Test]
     public async Task Lease_RenewedAtAStalledMember_Survives_AndExpiresLater([Values(1, 3)] int size)
     {
-        const int Seconds = 5;
+        const int Seconds = 10;
         await using DiskCluster cluster = await StartAsync(size);
         DiskMember sick = await cluster.FindAsync(isLeader: size == 1);
         using EtcdChannel channel = ChannelTo(sick);
@@ -118,7 +118,7 @@ internal sealed class GrayFailureTests
     [Test]
     public async Task Leader_WithASlowDisk_HandsOver()
     {
-        await using DiskCluster cluster = await StartAsync(3, "--election-timeout=2000");
+        await using DiskCluster cluster = await StartAsync();
         DiskMember slow = await cluster.FindAsync(isLeader: true);
 
         slow.Disk.WriteDelay = TimeSpan.FromMilliseconds(400);

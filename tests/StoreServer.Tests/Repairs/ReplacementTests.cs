@@ -1,3 +1,4 @@
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Tests.Peers;
@@ -46,7 +47,7 @@ internal sealed class ReplacementTests
     [Test]
     public async Task Members_ThatLoseTheirDisksInTurn_AsSoonAsTheLastServes_AreAllReplaced()
     {
-        await using DiskCluster cluster = await StartAsync(3, "--heartbeat-interval=200", "--election-timeout=1000");
+        await using DiskCluster cluster = await StartAsync(3, "--heartbeat-interval=200");
 
         foreach (DiskMember member in cluster.Members)
         {
@@ -84,7 +85,7 @@ internal sealed class ReplacementTests
     [Test]
     public async Task Member_WhoseDiskWasSetBack_IsReplaced()
     {
-        await using DiskCluster cluster = await StartAsync(3, "--election-timeout=2000");
+        await using DiskCluster cluster = await StartAsync();
         DiskMember sick = await cluster.FindAsync(isLeader: false);
         ulong id = sick.Id;
         Dictionary<string, byte[]> snapshot = [];

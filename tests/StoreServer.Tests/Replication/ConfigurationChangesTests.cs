@@ -13,7 +13,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task Cluster_GrowsFromOneToThreeAndBack_LosesNothing()
     {
-        await using var cluster = new ReplicaCluster(3, first: 1, isSteady: true);
+        await using var cluster = new ReplicaCluster(3, first: 1);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         foreach (ReplicaMember next in cluster.Members.Skip(1))
@@ -40,7 +40,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task SingleMember_GetsASecondVoter_StopsAnsweringAloneBeforeOthersKnow()
     {
-        await using var cluster = new ReplicaCluster(2, first: 1, isSteady: true);
+        await using var cluster = new ReplicaCluster(2, first: 1);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         var told = new ConcurrentQueue<bool>();
@@ -79,7 +79,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task MemberOfTwo_BecomesTheOnlyOne_AnswersAloneOnlyWhenItHasAppliedThat()
     {
-        await using var cluster = new ReplicaCluster(2, first: 1, isSteady: true);
+        await using var cluster = new ReplicaCluster(2, first: 1);
         ReplicaMember first = cluster.Members[0];
         await first.PutAsync("a", "1");
         await JoinAsync(first, cluster.Members[1]);
@@ -114,7 +114,7 @@ public sealed class ConfigurationChangesTests
     [Test]
     public async Task Change_NotOnTheLeader_DoesNotTakePlace()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember other = cluster.Members.First(member => member != leader);
         ConfigurationResult outcome = await other.ChangeAsync(new MemberChange(ChangeKind.Remove, leader.Id));
@@ -128,9 +128,10 @@ public sealed class ConfigurationChangesTests
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         await leader.PutAsync("a", "1");
+        await cluster.ConvergeAsync();
         cluster.Isolate(leader);
         Task<ConfigurationResult> lonely = leader.ChangeAsync(new MemberChange(ChangeKind.AddLearner, new(9)));
-        ReplicaMember next = await cluster.LeaderAsync();
+        ReplicaMember next = await cluster.ElectSuccessorAsync(leader);
         await next.PutAsync("a", "2");
         Assert.That(lonely.IsCompleted, Is.False);
         cluster.Heal();

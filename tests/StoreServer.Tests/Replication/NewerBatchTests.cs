@@ -12,7 +12,7 @@ internal sealed class NewerBatchTests
     [Test]
     public async Task Follower_OfANewerLeader_StopsAndSaysWhy()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember old = cluster.Members.First(member => member != leader);
         cluster.Alters = message => message.Kind == MessageKind.Append && message.To == old.Id
@@ -29,7 +29,7 @@ internal sealed class NewerBatchTests
     [Test]
     public async Task Leader_OfANewerMember_RefusesItsBatchesAndSaysSoOnce()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember newer = cluster.Members.First(member => member != leader);
         int forwarded = 0;

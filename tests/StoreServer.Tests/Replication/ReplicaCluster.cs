@@ -17,12 +17,13 @@ internal sealed class ReplicaCluster : IAsyncDisposable
 
     /// <param name="size">The number of running members.</param>
     /// <param name="first">The number of members with which the cluster begins; all by default.</param>
-    /// <param name="isSteady">
-    /// Whether the election timeout outlasts a stalled thread. Then only the test makes the leader change.
+    /// <param name="isQuick">
+    /// For a test that waits for a timeout which counts election timeouts. A stalled thread may then change the leader
+    /// at any time; otherwise only the test does.
     /// </param>
-    public ReplicaCluster(int size, int? first = null, bool isSteady = false)
+    public ReplicaCluster(int size, int? first = null, bool isQuick = false)
     {
-        int ticks = isSteady ? SteadyElectionTicks : QuickElectionTicks;
+        int ticks = isQuick ? QuickElectionTicks : SteadyElectionTicks;
         MemberId[] ids = [.. Enumerable.Range(1, size).Select(number => new MemberId((ulong)number))];
         var founders = Configuration.Of(ids.Take(first ?? size));
         Members =
@@ -35,7 +36,7 @@ internal sealed class ReplicaCluster : IAsyncDisposable
             Start(member);
         }
 
-        if (isSteady && (first ?? size) > 1)
+        if (!isQuick && (first ?? size) > 1)
         {
             // Saves the wait for the first election.
             Deliver(new Message { Kind = MessageKind.TimeoutNow, From = ids[1], To = ids[0], Term = new Term(1) });
@@ -67,6 +68,15 @@ internal sealed class ReplicaCluster : IAsyncDisposable
                 && Members.Count(each => each.IsUp && each.Status!.Leader == leader.Id) > Members.Count / 2;
         });
         return leader!;
+    }
+
+    /// <summary>Ends the wait for a leader that is isolated or stopped. The cluster had converged before.</summary>
+    public Task<ReplicaMember> ElectSuccessorAsync(ReplicaMember former)
+    {
+        ReplicaMember next = Members.First(member => member != former);
+        next.Receive(
+            new Message { Kind = MessageKind.TimeoutNow, From = former.Id, To = next.Id, Term = next.Status!.Term });
+        return LeaderAsync();
     }
 
     /// <summary>Makes a member the leader. A single handover is given up after one election timeout.</summary>

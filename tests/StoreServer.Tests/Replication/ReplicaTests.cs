@@ -96,10 +96,13 @@ public sealed class ReplicaTests
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember other = cluster.Members.First(member => member != leader);
         await other.PutAsync("a", "1");
+        await cluster.ConvergeAsync();
         cluster.Isolate(leader);
         // The put first goes to a leader without a majority, and then to the next one. It takes place once and without
         // an error.
-        RequestOutcome outcome = await other.PutAsync("a", "2");
+        Task<RequestOutcome> put = other.PutAsync("a", "2");
+        await cluster.ElectSuccessorAsync(leader);
+        RequestOutcome outcome = await put;
         Assert.That(outcome.Error, Is.EqualTo(StoreError.None));
         Assert.That(outcome.Revision.Value, Is.EqualTo(3));
         Assert.That(await other.GetAsync("a"), Is.EqualTo("2"));
@@ -115,9 +118,10 @@ public sealed class ReplicaTests
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         await leader.PutAsync("a", "1");
+        await cluster.ConvergeAsync();
         cluster.Isolate(leader);
         Task<RequestOutcome> lonely = leader.PutAsync("b", "old leader's");
-        ReplicaMember next = await cluster.LeaderAsync();
+        ReplicaMember next = await cluster.ElectSuccessorAsync(leader);
         await next.PutAsync("a", "2");
         Assert.That(lonely.IsCompleted, Is.False);
         cluster.Heal();
@@ -129,7 +133,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task Restart_EachMemberInTurn_NoPutFails()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         int puts = 0;
         foreach (ReplicaMember member in cluster.Members)
         {
@@ -154,9 +158,10 @@ public sealed class ReplicaTests
         await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         await leader.PutAsync("a", "1");
+        await cluster.ConvergeAsync();
         cluster.Isolate(leader);
         Task<string?> read = leader.GetAsync("a");
-        ReplicaMember next = await cluster.LeaderAsync();
+        ReplicaMember next = await cluster.ElectSuccessorAsync(leader);
         await next.PutAsync("a", "2");
         Assert.That(read.IsCompleted, Is.False);
         cluster.Heal();
@@ -167,7 +172,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task Put_ForwardedAndLost_TakesPlaceOnce()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         cluster.OnlyCandidate = leader;
         ReplicaMember other = cluster.Members.First(member => member != leader);
@@ -187,7 +192,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task HandOver_ToAnyone_LosesNoPutAndNeedsNoElectionTime()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         Task<RequestOutcome>[] puts =
             [.. Enumerable.Range(0, 200).Select(number => leader.PutAsync($"k{number}", "v"))];
@@ -202,7 +207,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task HandOver_ToAGivenMember_MakesItTheLeader()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember target = cluster.Members.Last(member => member != leader);
         Assert.That(await leader.TransferLeadershipAsync(target.Id), Is.True);
@@ -213,7 +218,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task HandOver_ToAnIsolatedMember_IsAborted()
     {
-        await using var cluster = new ReplicaCluster(3);
+        await using var cluster = new ReplicaCluster(3, isQuick: true);
         ReplicaMember leader = await cluster.LeaderAsync();
         cluster.OnlyCandidate = leader;
         ReplicaMember target = cluster.Members.First(member => member != leader);
@@ -227,7 +232,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task GiveWay_MakesTheOneThatIsUpToDateTheLeader()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember[] others = [.. cluster.Members.Where(member => member != leader)];
         await cluster.ConvergeAsync();
@@ -242,7 +247,7 @@ public sealed class ReplicaTests
     [Test]
     public async Task Get_LeadersResponseLost_IsRequestedAgain()
     {
-        await using var cluster = new ReplicaCluster(3, isSteady: true);
+        await using var cluster = new ReplicaCluster(3);
         ReplicaMember leader = await cluster.LeaderAsync();
         ReplicaMember other = cluster.Members.First(member => member != leader);
         await leader.PutAsync("k", "v");

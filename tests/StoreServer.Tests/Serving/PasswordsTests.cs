@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Google.Protobuf;
 using Keelson.StoreServer.Serving;
 
@@ -9,16 +8,22 @@ internal sealed class PasswordsTests
 {
     private const int Logins = 2_000;
 
+    private static readonly ByteString Secret = ByteString.CopyFromUtf8("secret");
+
     [Test]
     public async Task Logins_ByThousandsAtOnce_WaitOrAreRefused()
     {
-        var passwords = new Passwords(cost: 4);
-        ByteString hash = (await passwords.HashAsync("secret", CancellationToken.None))!;
+        using var started = new ManualResetEventSlim();
+        var passwords = new Passwords(cost: 4)
+        {
+            Matches = (password, hash) => started.Wait(TestWait.Limit) && password == hash,
+        };
         Task<bool?>[] logins =
         [
             .. Enumerable.Range(0, Logins).Select(
-                number => passwords.VerifyAsync("ann", number % 2 == 0 ? "secret" : "guess", hash, default).AsTask()),
+                number => passwords.VerifyAsync("ann", number % 2 == 0 ? "secret" : "guess", Secret, default).AsTask()),
         ];
+        started.Set();
         bool?[] results = await Task.WhenAll(logins);
         Assert.Multiple(() =>
         {
@@ -32,48 +37,46 @@ internal sealed class PasswordsTests
     [Test]
     public async Task Login_WhileOthersAreGuessed_IsSoonItsTurn()
     {
-        using var ending = new CancellationTokenSource();
-        var passwords = new Passwords(cost: 8);
-        ByteString hash = (await passwords.HashAsync("secret", CancellationToken.None))!;
+        using var allowedGuesses = new SemaphoreSlim(0);
+        var passwords = new Passwords(cost: 4)
+        {
+            Matches = (password, hash) => password == hash || !allowedGuesses.Wait(2 * TestWait.Limit),
+        };
         Task<bool?>[] guesses =
         [
-            .. Enumerable.Range(0, Logins).Select(number => passwords.VerifyAsync(
-                $"user {number}", "guess", null, ending.Token).AsTask()),
-            .. Enumerable.Range(0, Logins).Select(_ => passwords.VerifyAsync(
-                "ann", "guess", hash, ending.Token).AsTask()),
+            .. Enumerable.Range(0, Logins).Select(number => passwords.VerifyAsync($"{number}", "guess", null, default))
+                .Concat(Enumerable.Range(0, Logins).Select(_ => passwords.VerifyAsync("ann", "guess", Secret, default)))
+                .Select(static guess => guess.AsTask()),
         ];
-        Assert.That(await passwords.VerifyAsync("bob", "secret", hash, default), Is.True);
-        Assert.That(guesses.Count(static guess => !guess.IsCompleted), Is.GreaterThan(Logins / 8), "still wait");
-        await ending.CancelAsync();
-        await ((Task)Task.WhenAll(guesses)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task<bool?> login = passwords.VerifyAsync("bob", "secret", Secret, default).AsTask();
+        allowedGuesses.Release(Environment.ProcessorCount + 4);
+        Assert.That(await login.WaitAsync(TestWait.Limit), Is.True);
+        allowedGuesses.Release(2 * Logins);
+        Assert.That(await Task.WhenAll(guesses), Has.None.True);
     }
 
     // Goal: the time of a response does not tell whether there is such a user.
     [Test]
-    public async Task Login_OfNobody_TakesAsLongAsAWrongPassword()
+    public async Task Login_OfNobody_ChecksAHashOfTheSameCost()
     {
-        var passwords = new Passwords(cost: 8);
-        ByteString hash = (await passwords.HashAsync("secret", CancellationToken.None))!;
-        await passwords.VerifyAsync("ann", "guess", null, CancellationToken.None);
-        TimeSpan ofSomebody = await MeasureAsync(passwords, hash);
-        Assert.That(await MeasureAsync(passwords, null), Is.GreaterThan(ofSomebody / 3));
+        List<string> costs = [];
+        var passwords = new Passwords(cost: 5) { Matches = NoteCost };
+        await passwords.VerifyAsync("ann", "guess", await passwords.HashAsync("secret", default), default);
+        Assert.That(await passwords.VerifyAsync("nobody", "guess", null, default), Is.False);
+        Assert.That(costs, Is.EqualTo(["05", "05"]));
+
+        bool NoteCost(string password, string hash)
+        {
+            costs.Add(hash.Split('$')[2]);
+            return true;
+        }
     }
 
-    /// <summary>The shortest of several, since the machine may be busy.</summary>
-    private static async Task<TimeSpan> MeasureAsync(Passwords passwords, ByteString? hash)
+    [TestCase("secret", ExpectedResult = true)]
+    [TestCase("guess", ExpectedResult = false)]
+    public async Task<bool?> Login_WithARealHash(string password)
     {
-        TimeSpan shortest = TimeSpan.MaxValue;
-        for (int time = 0; time < 5; time++)
-        {
-            long began = Stopwatch.GetTimestamp();
-            Assert.That(await passwords.VerifyAsync("ann", "guess", hash, CancellationToken.None), Is.False);
-            TimeSpan took = Stopwatch.GetElapsedTime(began);
-            if (took < shortest)
-            {
-                shortest = took;
-            }
-        }
-
-        return shortest;
+        var passwords = new Passwords(cost: 4);
+        return await passwords.VerifyAsync("ann", password, await passwords.HashAsync("secret", default), default);
     }
 }

@@ -10,7 +10,7 @@ internal sealed partial class StoreEngine
     /// How long a stop waits for pending requests. A single node always completes them; a cluster needs a quorum.
     /// Longer than any server call waits.
     /// </summary>
-    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
+    public TimeSpan DrainTimeout { get; set; } = TimeSpan.FromSeconds(10);
 
     private readonly Lock _stopLock = new();
     private Task? _stop;

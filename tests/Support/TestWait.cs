@@ -1,7 +1,7 @@
-namespace Keelson.Store.Tests;
+namespace Keelson.Support;
 
-/// <summary>The time limit for tests that wait for a store's own threads. Only a hang exceeds it.</summary>
-internal static class TestWait
+/// <summary>The time limit for tests that wait for other threads. Only a hang exceeds it.</summary>
+public static class TestWait
 {
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 

@@ -2,18 +2,17 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Keelson.Wire;
+namespace Keelson.Processes;
 
 /// <summary>
 /// Ports for flags that need one before the server listens. Nothing may take such a port before that, or while its
 /// server restarts: so it lies outside the range of outgoing connections, and is reserved among all test processes.
-/// Against other programs, see <see cref="RetryOnTakenPortAttribute"/>.
 /// </summary>
 public static class LoopbackPort
 {
-    // Linux gives ports from 32768 to outgoing connections, and the load generators choose from 20000.
+    // Linux gives ports from 32768 to outgoing connections.
     private const int First = 10_000;
-    private const int Count = 10_000;
+    private const int Count = 22_000;
 
     /// <summary>
     /// Unix sockets with abstract names: each name has one owner, and is released when this process exits.
