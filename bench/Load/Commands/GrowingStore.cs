@@ -15,7 +15,7 @@ internal sealed class GrowingStore(ClusterProcess cluster, Values values)
 
     private const int WatchesMax = 100_000;
     private const int WatchStreams = 100;
-    private static readonly Shape LoadShape = new(2, 8);
+    private static readonly Shape LoadShape = new(4, 64);
     private static readonly Shape Alone = new(1, 1);
     private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(100);
@@ -61,8 +61,8 @@ internal sealed class GrowingStore(ClusterProcess cluster, Values values)
         while (Count < size)
         {
             int next = Math.Min(size, Count + StepKeysMax);
-            var load = new BatchPutWorkload(Keys(next), Count);
-            TimeSpan time = Complete(load, LoadShape, load.Calls);
+            var load = new PutWorkload(Keys(next), KeyOrder.Ascending, Count);
+            TimeSpan time = Complete(load, LoadShape, next - Count);
             Screen.Progress($"{cluster.Name} has {next:N0} keys, and took {(next - Count) / time.TotalSeconds:N0}/s");
             Count = next;
         }

@@ -5,13 +5,16 @@ using Keelson.Bench.Load.Workloads;
 
 namespace Keelson.Bench.Load.Commands;
 
-/// <summary>Anonymous memory before a million keys and a minute after them.</summary>
+/// <summary>
+/// Anonymous memory before a million keys, and at rest after them. The control is a restart with the same keys: what a
+/// server then no longer needs came from the way of loading.
+/// </summary>
 internal static class MemoryScenario
 {
     private const int DefaultKeys = 1_000_000;
 
-    // Garbage collections and checkpoints have finished by then.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(60);
+    // An idle Go program collects every two minutes (runtime/proc.go: forcegcperiod), and returns memory slowly.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromMinutes(5);
 
     public static void Run(Values values)
     {
@@ -19,7 +22,7 @@ internal static class MemoryScenario
         List<Facts> facts = values.Kinds.Select(kind => Measure(values, plan, kind)).ToList();
         values.Results.Show(
             $"memory with {plan.Keys:N0} keys of {plan.KeyBytes}/{plan.ValueBytes} B",
-            ["server", "empty MB", "loaded MB", "bytes a key", "disk MB", "load s"],
+            ["server", "empty MB", "loaded MB", "restarted MB", "bytes a key", "disk MB", "load s"],
             facts.Select(item => item.Row()));
         values.Results.Add("memory", facts);
     }
@@ -35,12 +38,16 @@ internal static class MemoryScenario
         Screen.Progress($"memory: {kind.Name} rests for {SettleTime.TotalSeconds} s");
         Thread.Sleep(SettleTime);
         ProcessSample loaded = server.Sample();
+        server.Kill();
+        server.Start();
+        Session.Verify(server.Target, plan.MakeKeys());
         return new Facts
         {
             Server = kind.Name,
             Keys = plan.Keys,
             EmptyMegabytes = empty.AnonymousBytes / 1e6,
             LoadedMegabytes = loaded.AnonymousBytes / 1e6,
+            RestartedMegabytes = server.Sample().AnonymousBytes / 1e6,
             DiskMegabytes = server.DiskBytes() / 1e6,
             LoadSeconds = (full.Timestamp - empty.Timestamp) / (double)System.Diagnostics.Stopwatch.Frequency,
         };
@@ -56,6 +63,8 @@ internal static class MemoryScenario
 
         public required double LoadedMegabytes { get; init; }
 
+        public required double RestartedMegabytes { get; init; }
+
         public required double DiskMegabytes { get; init; }
 
         public required double LoadSeconds { get; init; }
@@ -64,8 +73,8 @@ internal static class MemoryScenario
 
         public IReadOnlyList<string> Row() =>
         [
-            Server, Screen.Number(EmptyMegabytes), Screen.Number(LoadedMegabytes), Screen.Number(BytesPerKey),
-            Screen.Number(DiskMegabytes), Screen.Number(LoadSeconds),
+            Server, Screen.Number(EmptyMegabytes), Screen.Number(LoadedMegabytes), Screen.Number(RestartedMegabytes),
+            Screen.Number(BytesPerKey), Screen.Number(DiskMegabytes), Screen.Number(LoadSeconds),
         ];
     }
 }

@@ -19,6 +19,7 @@ internal static class Session
     private const int FailedCallsMax = 20;
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
     private static readonly Shape LoadShape = new(2, 8);
+    private static readonly Shape FillShape = new(4, 64);
     private static readonly Shape WarmUpShape = new(4, 16);
 
     public static Measurement Measure(Target server, IWorkload workload, SessionOptions options) =>
@@ -144,8 +145,17 @@ internal static class Session
             return;
         }
 
-        BatchPutWorkload load = new(plan.MakeKeys()) { Lease = lease };
-        Complete(server, load, LoadShape, load.Calls);
+        if (lease == 0)
+        {
+            // etcd keeps its log in memory until a number of entries, so large transactions would inflate it.
+            Complete(server, new PutWorkload(plan.MakeKeys(), KeyOrder.Ascending), FillShape, plan.Keys);
+        }
+        else
+        {
+            BatchPutWorkload load = new(plan.MakeKeys()) { Lease = lease };
+            Complete(server, load, LoadShape, load.Calls);
+        }
+
         if (plan.NeedsLeases)
         {
             LeaseWorkload grants = new(grant: true) { FirstLease = plan.FirstLease };

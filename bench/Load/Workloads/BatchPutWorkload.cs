@@ -15,13 +15,11 @@ internal sealed class BatchPutWorkload : IWorkload
     private readonly int _putsPerTxn;
     private int _next;
 
-    /// <param name="first">The keys before this one exist already.</param>
-    public BatchPutWorkload(KeySpace keys, int first = 0)
+    public BatchPutWorkload(KeySpace keys)
     {
-        _next = first;
         _keys = keys;
         _putsPerTxn = Math.Clamp(TargetBytes / PutBytes, 1, PutsMax);
-        Calls = (keys.Count - first + _putsPerTxn - 1) / _putsPerTxn;
+        Calls = (keys.Count + _putsPerTxn - 1) / _putsPerTxn;
     }
 
     /// <summary>What every other key is attached to; 0 for nothing.</summary>
