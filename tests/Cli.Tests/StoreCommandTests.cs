@@ -372,6 +372,7 @@ internal sealed class StoreCommandTests
     [TestCase("store", "--data-dir")]
     [TestCase("up", "--api-port=0", "--data-dir")]
     [TestCase("store", "verify")]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
     public async Task Directory_ThatIsClosed_NamesTheUserAndTheCure(params string[] arguments)
     {
         File.SetUnixFileMode(_directory, UnixFileMode.None);

@@ -1,5 +1,4 @@
 using Keelson.Compatibility.Processes;
-using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Compatibility;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Processes;
-using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests;
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
@@ -79,6 +80,7 @@ internal sealed class ProxyFlags
     }
 
     /// <summary>As in Go, no host stands for all addresses.</summary>
+    [SuppressMessage("Usage", "VSTHRD002", Justification = "Flags are read before anything else runs.")]
     private static IPEndPoint ReadAddress(string flag, string text)
     {
         int colon = text.LastIndexOf(':');

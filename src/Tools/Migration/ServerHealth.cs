@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Etcd.Messages;
 using Keelson.Etcd.Mirroring;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
-using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Compatibility.Processes;

@@ -1,4 +1,3 @@
-using Keelson.Processes;
 using Keelson.Wire;
 
 namespace Keelson.Compatibility.Processes;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Keelson.Cluster;
 using Keelson.Processes;
 using Keelson.Store;
-using Keelson.Wire;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Embedding.Tests.Cluster;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Keelson.Processes;
 using Keelson.Remote;
-using Keelson.Wire;
 
 namespace Keelson.Embedding.Tests.Remote;
 

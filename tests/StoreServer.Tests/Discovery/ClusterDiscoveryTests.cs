@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Processes;
-using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.Wire;

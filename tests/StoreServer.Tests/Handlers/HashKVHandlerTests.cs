@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Processes;
-using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Handlers;
 

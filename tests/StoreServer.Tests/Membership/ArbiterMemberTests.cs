@@ -1,5 +1,4 @@
 using Keelson.StoreServer.Membership;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.StoreServer.Tests.Repairs;
 
 namespace Keelson.StoreServer.Tests.Membership;

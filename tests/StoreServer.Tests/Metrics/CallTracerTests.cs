@@ -7,7 +7,6 @@ using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Rpc.Traces;
 using Keelson.StoreServer.Metrics;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Metrics;

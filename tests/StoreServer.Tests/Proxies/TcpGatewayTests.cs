@@ -2,7 +2,6 @@ using System.Net;
 using Keelson.Processes;
 using Keelson.StoreServer.Proxies;
 using Keelson.StoreServer.Tests.Discovery;
-using Keelson.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.StoreServer.Tests.Proxies;

@@ -1,8 +1,6 @@
 using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
-using Keelson.StoreServer.Tests.Peers;
-using Keelson.Wire;
 using NUnit.Framework.Interfaces;
 
 namespace Keelson.StoreServer.Tests.Repairs;

@@ -4,7 +4,6 @@ using Keelson.Etcd.Client;
 using Keelson.Rpc;
 using Keelson.Store;
 using Keelson.StoreServer.Membership;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 

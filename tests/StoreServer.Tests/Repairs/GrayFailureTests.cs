@@ -4,7 +4,6 @@ using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Remote;
 using Keelson.Rpc;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 

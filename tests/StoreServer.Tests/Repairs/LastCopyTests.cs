@@ -2,7 +2,6 @@ using Keelson.Base.Seams;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Repairs;
-using Keelson.StoreServer.Tests.Peers;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 
 namespace Keelson.StoreServer.Tests.Repairs;

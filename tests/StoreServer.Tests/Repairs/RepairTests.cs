@@ -2,7 +2,6 @@ using System.Text;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.Tests.Peers;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 
 namespace Keelson.StoreServer.Tests.Repairs;

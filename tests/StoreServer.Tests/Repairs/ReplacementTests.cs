@@ -1,7 +1,6 @@
 using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 

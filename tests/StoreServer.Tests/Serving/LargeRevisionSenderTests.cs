@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Rpc;
 using Keelson.Wire;
 
 namespace Keelson.StoreServer.Tests.Serving;

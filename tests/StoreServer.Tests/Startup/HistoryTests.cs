@@ -3,7 +3,6 @@ using Keelson.Rpc;
 using Keelson.Store;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Repairs;
-using Keelson.StoreServer.Tests.Peers;
 using Keelson.StoreServer.Tests.Repairs;
 
 namespace Keelson.StoreServer.Tests.Startup;
