@@ -47,8 +47,8 @@ internal sealed record ChaosOptions
 
     public HeaderRule WatchHeaders { get; init; }
 
-    /// <summary>A <see cref="Clients.Stretch"/> ends after so many calls, which take about 4 KB each.</summary>
-    public int CallsPerStretch { get; init; } = 100_000;
+    /// <summary>A <see cref="Clients.Stretch"/> ends after so many calls, which take several KB each.</summary>
+    public int CallsPerStretch { get; init; } = 50_000;
 
     /// <summary>If not 0, the faults are those of <see cref="Disks.DiskBench"/>, on so much data.</summary>
     public int DataMebibytes { get; init; }

@@ -23,6 +23,7 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
     private readonly List<FaultRecord> _faults = [];
     private readonly List<LeaderSample> _leaders = [];
     private readonly ChaosTotals _totals = new();
+    private readonly DurabilityChecker _durability = new();
 
     /// <summary>A round has each fault once at each aim, in an order that the seed determines.</summary>
     private (FaultRecipe Recipe, Aim Aim)[] _round = [];
@@ -54,6 +55,11 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         if (_round.Length > 0)
         {
             _totals.Findings.Cover(Guarantee.Converges, null, (_survived, 1, _survived == 1 ? "fault" : "faults"));
+        }
+
+        if (target is not AttachedApi)
+        {
+            _durability.Conclude(_totals.Findings);
         }
 
         run.Add(_totals.ToRecord(target.Name, _leaders));
@@ -104,7 +110,9 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         await Task.WhenAll(calls, watches, following);
 
         _clock.Log($"checking {workload.CallCount:N0} calls");
-        _totals.Add(workload.Check(), _faults);
+        Findings findings = workload.Check();
+        _durability.Check(findings);
+        _totals.Add(findings, _faults);
         _checkedCalls += workload.CallCount;
         return goesOn && !stopping.IsCancellationRequested;
 
@@ -170,6 +178,11 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         await recipe.PrepareAsync();
         int? leader = aim == Aim.Majority ? null : await AwaitLeaderAsync(stopping);
         Strike strike = Choose(aim, leader, random);
+        if (recipe.CutsPower && aim == Aim.Majority)
+        {
+            strike = strike with { Members = [.. Enumerable.Range(0, target.Members.Count)] };
+        }
+
         stopping.ThrowIfCancellationRequested();
         string role = leader is not null || aim == Aim.Majority ? $"{aim}".ToLowerInvariant() : "member";
         var fault = new FaultRecord(
@@ -178,6 +191,11 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
         _clock.Log($"fault {number}: {fault.Kind} at the {role} {string.Join(", ", fault.Members)}");
         fault.Remark = await recipe.RunAsync(strike, stopping);
         fault.To = _clock.Now.TotalSeconds;
+        if (recipe.CutsPower && strike.Members.Length == target.Members.Count)
+        {
+            _durability.AddCut(_clock.Now);
+        }
+
         if (fault.Remark.Length > 0)
         {
             _clock.Log($"  {fault.Remark}");

@@ -20,44 +20,6 @@ namespace Keelson.Chaos.Tests;
 internal sealed class AttachedTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly Dictionary<string, Action<LyingProxy>> Lies = new()
-    {
-        ["cached reads"] = static proxy =>
-        {
-            RangeResponse? first = null;
-            proxy.Replace<RangeResponse>(list => [list.Kvs.Count > 3 && IsTraffic(list) ? first ??= list : list]);
-        },
-        ["wrong values"] = static proxy =>
-            proxy.Edit<RangeResponse>(IsTraffic, static read => read.Kvs[0].Value = ByteString.Empty),
-        ["ignored conditions"] = static proxy =>
-            proxy.Edit<TxnRequest>(static _ => true, static txn => txn.Compare.Clear()),
-        ["half transactions"] = static proxy => proxy.Edit<TxnRequest>(
-            static txn => txn.Success is [{ RequestPut: not null }, _],
-            static txn => txn.Success[0].RequestPut.Key = ByteString.CopyFromUtf8("elsewhere")),
-        ["repeated events"] = static proxy =>
-            proxy.Replace<WatchResponse>(static each => each.Events.Count > 0 ? [each, each] : [each]),
-        ["reversed events"] = static proxy => proxy.Replace<WatchResponse>(static each =>
-            [each.Events.Count > 2 ? new() { Header = each.Header, Events = { each.Events.Reverse() } } : each]),
-        ["dropped events"] = static proxy => proxy.Replace<WatchResponse>(
-            static each => each.Events is [{ Type: Event.Types.EventType.Delete }, ..] ? [] : [each]),
-        ["silent watches"] = static proxy => proxy.Replace<WatchResponse>(static each => each.Created ? [each] : []),
-        ["foreign events"] = static proxy => proxy.Edit<WatchResponse>(
-            static each => each.Events.Count > 0,
-            static each => each.Events[0].Kv.Key = each.Events[0].Kv.Value = ByteString.CopyFromUtf8("private")),
-        ["early progress"] = static proxy => proxy.Edit<WatchResponse>(
-            static each => each is { Created: false, Events.Count: 0 }, static each => each.Header.Revision += 20),
-        ["short leases"] = static proxy =>
-            proxy.Edit<LeaseGrantResponse>(static _ => true, static grant => grant.TTL = 60),
-        ["ignored renewals"] = static proxy =>
-        {
-            proxy.Edit<LeaseKeepAliveRequest>(static _ => true, static renewal => renewal.ID = 1);
-            proxy.Edit<LeaseKeepAliveResponse>(static _ => true, static renewal => renewal.TTL = 2);
-        },
-        ["endless leases"] = static proxy => proxy.Edit<PutRequest>(static _ => true, static put => put.Lease = 0),
-        ["a lock for each"] = static proxy => proxy.Edit<LockRequest>(
-            static _ => true,
-            static wish => wish.Name = ByteString.CopyFromUtf8($"{wish.Name.ToStringUtf8()}/{wish.Lease}")),
-    };
 
     private ServerProcess _store = null!;
 
@@ -86,10 +48,35 @@ internal sealed class AttachedTests
     [TestCase("short leases", Guarantee.Leases, "ended within", Category = "Long")]
     [TestCase("ignored renewals", Guarantee.Leases, "ended within", Category = "Native")]
     [TestCase("endless leases", Guarantee.Leases, "lives after", Category = "Native")]
+    [TestCase("greater or equal", Guarantee.Transactions, "wrong branch", Category = "Native")]
+    [TestCase("values compared with nothing", Guarantee.Transactions, "wrong branch", Category = "Native")]
+    [TestCase("wrong else writes", Guarantee.Linearizable, "not the state", Category = "Native")]
+    [TestCase("no else responses", Guarantee.Transactions, "do not fit", Category = "Native")]
+    [TestCase("impossible transactions", Guarantee.Transactions, "must fail", Category = "Native")]
+    [TestCase("unsorted lists", Guarantee.Linearizable, "not the state", Category = "Native")]
+    [TestCase("miscounted deletions", Guarantee.Linearizable, "not the state", Category = "Native")]
+    [TestCase("silent lease ends", Guarantee.WatchCompleteness, "leased key", Category = "Native")]
+    [TestCase("silent leased keys", Guarantee.WatchCompleteness, "leased key", Category = "Native")]
+    [TestCase("silent single keys", Guarantee.WatchCompleteness, "no progress", Category = "Native")]
+    [TestCase("now is the past", Guarantee.WatchCompleteness, "in the past", Category = "Native")]
+    [TestCase("ignored filters", Guarantee.WatchCompleteness, "an event", Category = "Native")]
+    [TestCase("one ID for all", Guarantee.WatchOrder, "wrong ID", Category = "Native")]
+    [TestCase("stray events", Guarantee.WatchOrder, "before its watch", Category = "Native")]
+    [TestCase("ignored cancellations", Guarantee.WatchCompleteness, "no progress", Category = "Native")]
+    [TestCase("unasked cancellations", Guarantee.WatchCompleteness, "without a request", Category = "Native")]
+    [TestCase("false compactions", Guarantee.WatchCompleteness, "which is not", Category = "Native")]
+    [TestCase("leases of one length", Guarantee.Leases, "ended within", Category = "Native")]
+    [TestCase("half leases", Guarantee.Leases, "together", Category = "Native")]
+    [TestCase("clinging leases", Guarantee.Leases, "had left", Category = "Native")]
+    [TestCase("leases without keys", Guarantee.Leases, "wrong keys", Category = "Native")]
+    [TestCase("time stands still", Guarantee.Leases, "ended within", Category = "Native")]
+    [TestCase("refused renewals", Guarantee.Leases, "not renewed", Category = "Native")]
+    [TestCase("undead leases", Guarantee.Leases, "after its end", Category = "Native")]
+    [TestCase("second grants", Guarantee.Leases, "twice", Category = "Native")]
     [TestCase("a lock for each", Guarantee.Locks, "two clients", Category = "Long")]
     public async Task Error_Planted_ViolatesItsGuarantee_WithFewCalls(string lie, Guarantee broken, string summary)
     {
-        ToolRun run = await RunAsync(Lies[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]);
+        ToolRun run = await RunAsync(Lies.All[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]);
 
         run.AssertViolated(broken, summary);
         Assert.That(run.Files, Does.Not.Contain("private"));
@@ -113,6 +100,7 @@ internal sealed class AttachedTests
                 each => each.TTL == 2 && Interlocked.Increment(ref grants) <= 4, static each => each.TTL = 16);
             proxy.Edit<LeaseGrantResponse>(static each => each.TTL == 16, static each => each.TTL = 2);
             proxy.Fail<LeaseKeepAliveRequest>(StatusCode.Unavailable);
+            proxy.Fail<LeaseTimeToLiveRequest>(StatusCode.Unavailable);
         }
     }
 
@@ -143,7 +131,7 @@ internal sealed class AttachedTests
         using var direct = new MemberCalls("store", new Uri($"http://{_store.Client}"), access);
         await using var proxy = new LyingProxy(_store.Client);
         proxy.Edit<RangeResponse>(
-            static read => IsTraffic(read) && read.Kvs[0].Key.Span.IndexOf("/0/k/"u8) > 0,
+            static read => Lies.IsTraffic(read) && read.Kvs[0].Key.Span.IndexOf("/0/k/"u8) > 0,
             static read => read.Kvs[0].Value = ByteString.Empty);
         Task<ToolRun> running = ToolRun.OfAsync(
             new AttachedStore([new(await proxy.StartAsync())], access),
@@ -158,6 +146,25 @@ internal sealed class AttachedTests
         ToolRun run = await running;
         Assert.That(run.Report!.Chaos.Single().Violations, Has.Count.EqualTo(1));
         run.AssertViolated(Guarantee.Linearizable, "not the state");
+        Assert.That(run.With(GuaranteeState.Held), Is.EqualTo([Guarantee.WatchOrder]), "the others stopped early");
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task FirstCalls_ThatAreLate_DoNotEndTheRun()
+    {
+        (int reads, int writes) = (0, 0);
+
+        ToolRun run = await RunAsync(Delay, ["chaos", "--seconds=2", "--profile=kubernetes"]);
+
+        Assert.That(run.Report!.Errors, Is.Empty);
+        Assert.That(run.With(GuaranteeState.Violated), Is.Empty);
+
+        void Delay(LyingProxy proxy)
+        {
+            proxy.Fail<RangeRequest>(StatusCode.DeadlineExceeded, _ => Interlocked.Increment(ref reads) == 1);
+            proxy.Fail<TxnResponse>(StatusCode.DeadlineExceeded, _ => Interlocked.Increment(ref writes) is 1 or 3);
+        }
     }
 
     [TestCase("etcd", 7)]
@@ -170,6 +177,7 @@ internal sealed class AttachedTests
         ToolRun run = await RunAsync(Lose, ["chaos", "--seconds=6", $"--profile={profile}"]);
 
         Assert.That(run.With(GuaranteeState.Held).Count(), Is.EqualTo(guarantees));
+        Assert.That(run.With(GuaranteeState.NotExercised), Is.EqualTo([Guarantee.NothingLost]));
         Assert.That(run.Code, Is.Zero);
         Assert.That(used!.Methods.Keys, Has.No.Member("Compact"));
         Assert.That(used.Methods.ContainsKey("Put"), Is.EqualTo(profile == "etcd"));
@@ -179,6 +187,8 @@ internal sealed class AttachedTests
             used = proxy;
             proxy.Fail<TxnRequest>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 11 == 0);
             proxy.Fail<TxnResponse>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 7 == 0);
+            proxy.Fail<DeleteRangeRequest>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 5 == 0);
+            proxy.Fail<DeleteRangeResponse>(StatusCode.Unavailable, _ => Interlocked.Increment(ref calls) % 3 == 0);
         }
     }
 
@@ -191,7 +201,7 @@ internal sealed class AttachedTests
             {
                 proxy.Fail<LockRequest>(StatusCode.Unimplemented);
                 proxy.Fail<LeaseKeepAliveRequest>(StatusCode.Unavailable);
-                proxy.Fail<DeleteRangeRequest>(StatusCode.Unimplemented);
+                proxy.Fail<DeleteRangeRequest>(StatusCode.Unimplemented, static each => each.Key.Span[^1] == '/');
             },
             ["chaos", "--seconds=2"]);
 
@@ -298,9 +308,6 @@ internal sealed class AttachedTests
         Assert.That(left.Revision, Is.GreaterThan(1));
         Assert.That(left.KeyValues, Is.Empty);
     }
-
-    private static bool IsTraffic(RangeResponse read) =>
-        read.Kvs.Count > 0 && read.Kvs.All(static each => each.Key.Span.IndexOf("/k/"u8) > 0);
 
     /// <summary>Also requires that of all keys under the test's prefix only a neighbour is left, unchanged.</summary>
     private async Task<ToolRun> RunAsync(Action<LyingProxy> plant, string[] words, CancellationToken stopping = default)

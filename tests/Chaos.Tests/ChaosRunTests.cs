@@ -51,6 +51,41 @@ public sealed class ChaosRunTests
         Assert.That(run.Files, Does.Contain("after LostDisk").And.Contain("ended by itself"));
     }
 
+    /// <summary>Members that have not synced come back with less, or not at all.</summary>
+    [Test]
+    [Category("Native")]
+    public async Task PowerLoss_OfAllMembers_ShowsWhetherTheServerSyncs([Values] bool syncs)
+    {
+        Assume.That(MachineDisk.IsSupported, "this machine cannot cause all of these faults");
+
+        ToolRun run = await RunAsync(
+            syncs ? Server : $"{Server} --unsafe-no-fsync",
+            "--fault PowerLoss --aim majority --fault-seconds 0.1" + (syncs ? "" : " --recovery-seconds 10"));
+
+        Assert.That(run.With(GuaranteeState.Held).Contains(Guarantee.NothingLost), Is.EqualTo(syncs));
+        Assert.That(run.With(GuaranteeState.Violated).Any(), Is.EqualTo(!syncs));
+    }
+
+    [Test]
+    [Category("Native")]
+    public void PowerCut_OfAFolderOnAnotherDisk_IsRefused()
+    {
+        Assume.That(MachineDisk.IsSupported, "this machine cannot cause all of these faults");
+        var outer = new MachineDisk(_folder, gibibytes: 2);
+        try
+        {
+            var inner = new MachineDisk(Path.Combine(_folder, "inner"), gibibytes: 1);
+            inner.Unmount();
+
+            Assert.That(inner.CutPower, Throws.TypeOf<IOException>().With.Message.Contains("no power was cut"));
+            Assert.That(() => File.WriteAllText(Path.Combine(_folder, "file"), "works"), Throws.Nothing);
+        }
+        finally
+        {
+            outer.Unmount();
+        }
+    }
+
     [TestCase("--members 1 --fault Replace")]
     [TestCase("--aim majority --fault ClockJump")]
     [Category("Native")]

@@ -1,11 +1,12 @@
 using Keelson.Chaos.Checking;
+using Keelson.Chaos.Clients;
 using Keelson.Simulation.Checking;
 using Keelson.Simulation.Model;
 using NUnit.Framework;
 
 namespace Keelson.Chaos.Tests;
 
-/// <summary>Goal: what others may have done to a store excuses it only where there can be others.</summary>
+/// <summary>Goal: a store is excused for what it may do, and for nothing next to that.</summary>
 internal sealed class StoreCheckerTests
 {
     [Test]
@@ -22,5 +23,41 @@ internal sealed class StoreCheckerTests
         new StoreChecker([read], [], first: 9, isSubset: false).Check(findings, isOnlyCompactor);
 
         Assert.That(findings.Anomalies, Has.Count.EqualTo(isOnlyCompactor ? 1 : 0));
+    }
+
+    [TestCase(7, GuaranteeState.Violated)]
+    [TestCase(8, GuaranteeState.Held)]
+    public void Revision_AfterAPowerCut_MustBeNew(int revision, GuaranteeState state)
+    {
+        var findings = new Findings();
+        findings.Calls.Add(new("m1", new(1), new(2), HasWritten: true, "") { Revision = 7 });
+        findings.Calls.Add(new("m1", new(4), new(5), HasWritten: true, "") { Revision = revision });
+        var checker = new DurabilityChecker();
+        checker.AddCut(new(3));
+
+        checker.Check(findings);
+
+        Assert.That(findings.Results.Single().State, Is.EqualTo(state));
+    }
+
+    [Test]
+    public void WatchFromNow_MayMissAWrite_OnlyIfThatBeganBeforeItsConfirmation([Values(5, 15)] int confirmed)
+    {
+        var write = new Call(1, Client: 0, new Operation.Put("key", "value"), Invoked: 10)
+        {
+            Outcome = CallOutcome.Answered,
+            Returned = 20,
+            Result = new OperationResult { Revision = 2 },
+        };
+        var watch = new RecordedWatch("m1", TimeSpan.Zero, new WatchLog("key", "", Start: 0));
+        watch.Add(new WatchItem.Created(2), new TimeSpan(confirmed));
+        var findings = new Findings();
+        var truth = new StoreChecker([write], [watch], first: 1, isSubset: false);
+        truth.Check(findings, isOnlyCompactor: true);
+
+        new WatchChecker(truth, [watch], compacted: 0) { Options = new(), Stretch = new(0, () => true), Leases = [] }
+            .Check(findings, refusal: null, requests: 0);
+
+        Assert.That(findings.Anomalies, Has.Count.EqualTo(confirmed < write.Invoked ? 1 : 0));
     }
 }

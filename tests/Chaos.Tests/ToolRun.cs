@@ -29,9 +29,9 @@ internal sealed record ToolRun(int Code, RunRecord? Report, string Files)
     /// <summary>Requires a violation with these words, which a few lines prove.</summary>
     public void AssertViolated(Guarantee broken, string summary)
     {
-        Anomaly? first = Report!.Chaos.Single().Violations.FirstOrDefault(each => each.Guarantee == broken);
-        Assert.That(first?.Summary, Does.Contain(summary));
-        Assert.That(first!.Evidence, Has.Count.InRange(2, 4));
+        Anomaly[] found = [.. Report!.Chaos.Single().Violations.Where(each => each.Guarantee == broken)];
+        Assert.That(found.Select(static each => each.Summary), Has.Some.Contains(summary));
+        Assert.That(found.Select(static each => each.Evidence.Count), Is.All.InRange(2, 4));
         Assert.That(Code, Is.EqualTo(1));
     }
 

@@ -54,7 +54,7 @@ internal sealed class CompareCommand(Values values, string workload) : IDisposab
         }
     }
 
-    /// <summary>Doubles the offered load until each server has fallen behind it.</summary>
+    /// <summary>Doubles the offered load until each server has fallen behind it twice in a row.</summary>
     public async Task TraceCurveAsync()
     {
         List<ILoadTarget> left = [.. Servers];
@@ -64,8 +64,14 @@ internal sealed class CompareCommand(Values values, string workload) : IDisposab
             Screen.Progress($"{Title}, offering {rate:N0}/s");
             foreach (ILoadTarget server in left.ToArray())
             {
-                Measurement round = await MeasureAsync(server, values.Session with { Rate = rate, IsPunctual = true });
-                LoadPoint point = new(Title, server.Name, rate, round);
+                SessionOptions paced = values.Session with { Rate = rate, IsPunctual = true };
+                LoadPoint point = new(Title, server.Name, rate, await MeasureAsync(server, paced));
+                if (!point.IsServed)
+                {
+                    // The machine may have stalled, which says nothing about the server's limit.
+                    point = point with { Round = await MeasureAsync(server, paced) };
+                }
+
                 values.Results.Points.Add(point);
                 if (!point.IsServed)
                 {

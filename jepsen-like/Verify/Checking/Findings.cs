@@ -6,6 +6,9 @@ internal sealed class Findings
     private readonly Dictionary<Guarantee, (string? Refusal, (int Count, int Needed, string Unit)[] Basis)> _covered =
         [];
 
+    private readonly Dictionary<Guarantee, string> _halted = [];
+    private readonly Dictionary<Guarantee, string> _omitted = [];
+
     public List<Anomaly> Anomalies { get; } = [];
 
     public List<CallSpan> Calls { get; } = [];
@@ -33,10 +36,26 @@ internal sealed class Findings
         _covered[guarantee] = (refusal, basis);
     }
 
+    /// <summary>These checks have not seen the whole history, so no count makes them hold.</summary>
+    public void Halt(string reason, params Guarantee[] guarantees) =>
+        Array.ForEach(guarantees, guarantee => _halted.TryAdd(guarantee, reason));
+
+    /// <summary>Lists a guarantee that this kind of run cannot check.</summary>
+    public void Omit(Guarantee guarantee, string reason)
+    {
+        Cover(guarantee, null);
+        _omitted[guarantee] = reason;
+    }
+
     /// <summary>Adds the counts of a later stretch, and the first anomalies of each guarantee, but no calls.</summary>
     public void Include(Findings later, int perGuaranteeMax)
     {
         Shortfall ??= later.Shortfall;
+        foreach ((Guarantee guarantee, string reason) in later._halted)
+        {
+            Halt(reason, guarantee);
+        }
+
         foreach (var (guarantee, (refusal, basis)) in later._covered)
         {
             Cover(guarantee, refusal, basis);
@@ -44,12 +63,19 @@ internal sealed class Findings
 
         foreach (IGrouping<Guarantee, Anomaly> kind in later.Anomalies.GroupBy(static each => each.Guarantee))
         {
-            Anomalies.AddRange(kind.Take(perGuaranteeMax - Anomalies.Count(each => each.Guarantee == kind.Key)));
+            // One of each sort says more than the same one again.
+            Anomalies.AddRange(kind.DistinctBy(static each => string.Concat(each.Summary.Where(char.IsLetter)))
+                .Union(kind).Take(perGuaranteeMax - Anomalies.Count(each => each.Guarantee == kind.Key)));
         }
     }
 
     private GuaranteeResult ResultOf(Guarantee guarantee)
     {
+        if (_omitted.TryGetValue(guarantee, out string? need))
+        {
+            return new(guarantee, GuaranteeState.NotExercised, need) { IsOutOfScope = true };
+        }
+
         var (refusal, basis) = _covered[guarantee];
         if (refusal is not null)
         {
@@ -58,14 +84,27 @@ internal sealed class Findings
 
         string text = string.Join(", ", basis.Select(static each =>
             $"{each.Count:N0} {each.Unit}{(each.Count < each.Needed ? $" ({each.Needed} needed)" : "")}"));
+        if (_halted.TryGetValue(guarantee, out string? reason))
+        {
+            return new(guarantee, GuaranteeState.NotExercised, $"{reason}; {text}");
+        }
+
         bool isEnough = basis.All(static each => each.Count >= each.Needed);
         return new(guarantee, isEnough ? GuaranteeState.Held : GuaranteeState.NotExercised, text);
     }
 }
 
-internal sealed record GuaranteeResult(Guarantee Guarantee, GuaranteeState State, string Basis);
+internal sealed record GuaranteeResult(Guarantee Guarantee, GuaranteeState State, string Basis)
+{
+    /// <summary>Whether the run did not set out to check it. It then has no part in the exit code.</summary>
+    public bool IsOutOfScope { get; init; }
+}
 
 /// <summary>What the report needs to know of a call.</summary>
 /// <param name="HasWritten">Whether it was acknowledged as a change.</param>
 /// <param name="Error">Why it has no answer; empty if it has one.</param>
-internal sealed record CallSpan(string Member, TimeSpan Began, TimeSpan Ended, bool HasWritten, string Error);
+internal sealed record CallSpan(string Member, TimeSpan Began, TimeSpan Ended, bool HasWritten, string Error)
+{
+    /// <summary>The revision in a store's answer.</summary>
+    public long Revision { get; init; }
+}

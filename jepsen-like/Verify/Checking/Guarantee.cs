@@ -24,7 +24,7 @@ internal enum GuaranteeState
     /// <summary>The server refused the calls that it is about.</summary>
     NotServed,
 
-    /// <summary>Too few calls put it to the test.</summary>
+    /// <summary>Too few calls put it to the test, or its check stopped early.</summary>
     NotExercised,
 }
 
@@ -34,7 +34,7 @@ internal static class GuaranteeText
     {
         Guarantee.Linearizable => ("Linearizability", "Each call sees all that finished before it began."),
         Guarantee.Transactions => ("Transactions", "Writes happen together, and only if their condition holds."),
-        Guarantee.NothingLost => ("Durability", "Each acknowledged object is there in the end."),
+        Guarantee.NothingLost => ("Durability", "Each acknowledged write is kept."),
         Guarantee.WatchOrder => ("Watch order", "Events come once, and in order."),
         Guarantee.WatchCompleteness => ("Watch completeness", "No event is missing, split or altered."),
         Guarantee.Progress => ("Progress notifications", "None overtakes an event."),
@@ -50,6 +50,6 @@ internal static class GuaranteeText
         GuaranteeState.Held => "held",
         GuaranteeState.Violated => "violated",
         GuaranteeState.NotServed => "not served",
-        _ => "not exercised",
+        _ => "not checked",
     };
 }

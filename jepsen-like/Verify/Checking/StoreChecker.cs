@@ -30,6 +30,10 @@ internal sealed class StoreChecker(
     {
         PlaceUnanswered();
         FindHorizon(findings);
+        PlaceDeletions();
+        findings.Anomalies.AddRange(calls.Where(call => !isSubset && call.Request is Operation.Txn
+            && call.Error.StartsWith(MemberCalls.Malformed, StringComparison.Ordinal)).Select(static call =>
+                Anomaly.Of(Guarantee.Transactions, "the responses do not fit the branch", call, call.Error)));
         List<Call> placed = [.. calls.Where(static call => call.Succeeded || call.Revision > 0)];
         if (RevisionOrder.FindStale(placed) is var (stale, newer))
         {
@@ -42,25 +46,19 @@ internal sealed class StoreChecker(
                 new Anomaly(Guarantee.Linearizable, null, "a call contradicts the revisions kept", text.Split('\n')));
         }
 
-        findings.Anomalies.AddRange(placed
-            .OrderBy(static call => (call.Revision, !RevisionOrder.IsKnownChange(call)))
-            .TakeWhile(call => call.Revision <= Horizon).Select(Replay).OfType<Anomaly>());
-        Call[] judged = [.. placed.Where(call => call.Succeeded && call.Revision <= Horizon)];
-        Call[] conditional = [.. judged.Where(static call => call.Request is Operation.Txn { Compares.Count: > 0 })];
-        int wide = judged.Count(static call => call.Request is Operation.Txn { Success.Count: > 1 });
-        findings.Cover(
-            Guarantee.Linearizable,
-            FindRefusal(calls.Where(static call => call.Request is Operation.Range or Operation.Put)),
-            (judged.Count(static call => call.Request is Operation.Range { Serializable: false }), 50, "reads"),
-            (judged.Count(RevisionOrder.IsKnownChange), 50, "writes"));
-        findings.Cover(
-            Guarantee.Transactions,
-            FindRefusal(calls.Where(static call => call.Request is Operation.Txn)),
-            [
-                (conditional.Count(static call => call.Result!.Succeeded), 10, "conditions met"),
-                (conditional.Count(static call => !call.Result!.Succeeded), 10, "unmet"),
-                .. isSubset ? [] : new[] { (wide, 10, "with two writes") },
-            ]);
+        Anomaly[] wrong =
+        [
+            .. placed.OrderBy(static call => (call.Revision, !RevisionOrder.IsKnownChange(call)))
+                .TakeWhile(call => call.Revision <= Horizon).Select(Replay).OfType<Anomaly>(),
+        ];
+        findings.Anomalies.AddRange(wrong);
+        Cover(findings, [.. placed.Where(call => call.Succeeded && call.Revision <= Horizon)]);
+        if (wrong.Length > 0 || findings.Shortfall is not null)
+        {
+            findings.Halt(
+                $"the replay stopped after revision {Horizon}",
+                Guarantee.Linearizable, Guarantee.Transactions, Guarantee.WatchCompleteness, Guarantee.Progress);
+        }
     }
 
     private static IEnumerable<KeyValue> KeysIn(OperationResult? result) =>
@@ -68,22 +66,70 @@ internal sealed class StoreChecker(
 
     private static IEnumerable<string> ValuesOf(Operation request) => request switch
     {
-        Operation.Put put => [put.Value],
-        Operation.Txn txn => txn.Success.SelectMany(ValuesOf),
+        Operation.Put { Value.Length: > 0 } put => [put.Value],
+        Operation.Txn txn => txn.Success.Concat(txn.Failure).SelectMany(ValuesOf),
         _ => [],
     };
 
-    private IEnumerable<Call> FindUnplaced() => calls.Where(static call =>
-        call is { Outcome: CallOutcome.Unknown, PlacedRevision: 0, Request: Operation.Put or Operation.Txn });
+    /// <summary>The operations that an answered transaction has executed.</summary>
+    private static IReadOnlyList<Operation> BranchOf(Call? call) => call switch
+    {
+        { Request: Operation.Txn txn, Result: { } result } => result.Succeeded ? txn.Success : txn.Failure,
+        _ => [],
+    };
 
-    /// <summary>Each value is written once, so any event or read of it shows when its write took effect.</summary>
+    private static bool IsWide(Call? call) => BranchOf(call).Count(static each => each is not Operation.Range) > 1;
+
+    private void Cover(Findings findings, Call[] judged)
+    {
+        Call[] conditional = [.. judged.Where(static call => call.Request is Operation.Txn { Compares.Count: > 0 })];
+        Call[] unmet = [.. conditional.Where(static call => !call.Result!.Succeeded)];
+        var compared = conditional.SelectMany(static call => ((Operation.Txn)call.Request).Compares)
+            .CountBy(static each => (each.Target, each.Result)).ToDictionary();
+        Operation.Range[] reads = [.. judged.Select(static call => call.Request).OfType<Operation.Range>()];
+        (int, int, string)[] otherCalls =
+        [
+            (reads.Count(static read => read.Revision > 0), 1, "reads of the past"),
+            (reads.Count(static read => read.Order != RangeOrder.None), 1, "sorted lists"),
+            (judged.Count(static call => call.Request is Operation.DeleteRange), 1, "deletions"),
+        ];
+        (int, int, string)[] otherTransactions =
+        [
+            (Traffic.Comparisons.Min(compared.GetValueOrDefault), 1, "of the rarest comparison"),
+            (unmet.Count(RevisionOrder.IsKnownChange), 5, "else branches that wrote"),
+            (judged.Count(IsWide), 10, "with two writes"),
+        ];
+        findings.Cover(
+            Guarantee.Linearizable,
+            FindRefusal(calls.Where(static call => call.Request is not (Operation.Txn or Operation.Compact))),
+            [
+                (reads.Count(static read => !read.Serializable), 50, "reads"),
+                (judged.Count(RevisionOrder.IsKnownChange), 50, "writes"),
+                .. isSubset ? [] : otherCalls,
+            ]);
+        findings.Cover(
+            Guarantee.Transactions,
+            FindRefusal(calls.Where(static call => call.Request is Operation.Txn)),
+            [
+                (conditional.Length - unmet.Length, 10, "conditions met"),
+                (unmet.Length, 10, "unmet"),
+                .. isSubset ? [] : otherTransactions,
+            ]);
+    }
+
+    private IEnumerable<Call> FindUnplaced() => calls.Where(static call =>
+        call is { Outcome: CallOutcome.Unknown, PlacedRevision: 0 }
+        && call.Request is Operation.Put or Operation.Txn or Operation.DeleteRange);
+
+    /// <summary>Each value is sent once, so its oldest event or read shows when its write took effect.</summary>
     private void PlaceUnanswered()
     {
         IEnumerable<WatchEvent> events = watches.SelectMany(static watch => watch.Log.Changes);
         KeyValue[] written =
         [
             .. events.Where(static change => !change.Deleted).Select(static change => change.KeyValue)
-                .Concat(calls.SelectMany(static call => KeysIn(call.Result))).DistinctBy(static found => found.Value),
+                .Concat(calls.SelectMany(static call => KeysIn(call.Result))).Distinct()
+                .OrderBy(static found => found.ModRevision).DistinctBy(static found => found.Value),
         ];
         var revisions = written.ToDictionary(static found => found.Value, static found => found.ModRevision);
         foreach (Call call in FindUnplaced())
@@ -101,6 +147,22 @@ internal sealed class StoreChecker(
             Call? cause = FindUnplaced().FirstOrDefault(call =>
                 call.Request is Operation.Txn { Compares: [var wanted], Success: [Operation.DeleteRange] }
                 && wanted.Key == gone.Key && wanted.Number == ended);
+            cause?.PlacedRevision = gone.ModRevision;
+        }
+    }
+
+    /// <summary>Plain deletions of a key are all alike, and the earliest fits the most orders.</summary>
+    private void PlaceDeletions()
+    {
+        HashSet<long> explained = [.. calls.Where(RevisionOrder.IsKnownChange).Select(static call => call.Revision)];
+        List<Call> open = [.. FindUnplaced().Where(static call => call.Request is Operation.DeleteRange)];
+        foreach (KeyValue gone in watches.SelectMany(static watch => watch.Log.Changes)
+            .Where(static change => change.Deleted).Select(static change => change.KeyValue)
+            .Where(gone => gone.ModRevision <= Horizon && explained.Add(gone.ModRevision))
+            .OrderBy(static gone => gone.ModRevision))
+        {
+            Call? cause = open.Find(call => call is { PlacedRevision: 0, Request: Operation.DeleteRange keys }
+                && KeyInterval.Contains(keys.Key, keys.RangeEnd, gone.Key));
             cause?.PlacedRevision = gone.ModRevision;
         }
     }
@@ -143,7 +205,8 @@ internal sealed class StoreChecker(
         }
 
         Model.SkipTo(call.Revision - (isChange ? 1 : 0));
-        OperationResult expected = Model.Apply(call.Request);
+        RevisionOrder.EnsureLeases(Model, call.Request);
+        OperationResult expected = BreakTiesAs(call, Model.Apply(call.Request));
         if (expected.Revision == call.Revision && (call.Result is null || Relevant(expected) == Relevant(call.Result)))
         {
             return null;
@@ -158,17 +221,36 @@ internal sealed class StoreChecker(
         Call? last = Model.Changes.Where(change => change.KeyValue.Key == key && change.Revision <= at)
             .Select(change => CauseOf(change.Revision)).LastOrDefault(cause => !ReferenceEquals(cause, call));
         object?[] evidence = [last, call, $"expected: {expected}"];
-        if (call.Request is Operation.Txn && expected.Succeeded != (call.Result?.Succeeded ?? true))
+        if (call.Request is Operation.Txn && expected.Error != EtcdError.None)
+        {
+            return Anomaly.Of(Guarantee.Transactions, "a transaction that must fail was applied", evidence);
+        }
+
+        if (call.Request is Operation.Txn && expected.Succeeded != call.Result?.Succeeded)
         {
             return Anomaly.Of(Guarantee.Transactions, "a transaction took the wrong branch", evidence);
         }
 
-        if (last is { Request: Operation.Txn { Success.Count: > 1 } } && WasSeenInPart(last, key))
+        if (IsWide(last) && WasSeenInPart(last!, key))
         {
             return Anomaly.Of(Guarantee.Transactions, "a transaction was applied in part", evidence);
         }
 
         return Anomaly.Of(Guarantee.Linearizable, "a response is not the state at its revision", evidence);
+    }
+
+    /// <summary>etcd's sort is not stable, so keys that are equal in the sorted field may come in any order.</summary>
+    private OperationResult BreakTiesAs(Call call, OperationResult expected)
+    {
+        if (call is not { Request: Operation.Range { Target: RangeTarget.Version or RangeTarget.Value } list })
+        {
+            return expected;
+        }
+
+        IEnumerable<KeyValue> ordered = Model.Apply(list with { Limit = 0 }).KeyValues
+            .GroupBy(found => list.Target == RangeTarget.Value ? found.Value : $"{found.Version}")
+            .SelectMany(tied => call.Result!.KeyValues.Intersect(tied).Union(tied));
+        return expected with { KeyValues = [.. ordered.Take(expected.KeyValues.Count)] };
     }
 
     /// <summary>Whether watches have had events of a transaction, but none for this key.</summary>

@@ -4,44 +4,76 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Checking;
 
 /// <summary>Compares each watch with the changes that <see cref="StoreChecker"/> has replayed.</summary>
-/// <param name="mayBeCompacted">If so, events may lack their previous values.</param>
-internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWatch> watches, bool mayBeCompacted)
+/// <param name="compacted">Events up to this revision may lack their previous values.</param>
+internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWatch> watches, long compacted)
 {
     private int _events;
+    private int _leaseEnds;
     private int _notifications;
 
     public required ChaosOptions Options { get; init; }
 
     public required Stretch Stretch { get; init; }
 
+    public required IReadOnlyList<LeaseLife> Leases { get; init; }
+
     /// <param name="refusal">Why the server took no watch.</param>
     /// <param name="requests">How often progress was asked for.</param>
     public void Check(Findings findings, string? refusal, int requests)
     {
         // The model lacks the keys of leases, locks and earlier stretches. What one watch says of those, all must.
-        IEnumerable<WatchEvent> own = watches.SelectMany(static watch => watch.Log.Changes)
+        List<WatchEvent> own = watches.SelectMany(static watch => watch.Log.Changes)
             .Where(change => change.KeyValue.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal)
                 || change.KeyValue.Key.StartsWith(LockTakers.KeyPrefix, StringComparison.Ordinal)
-                || Stretch.IsOfEarlier(change.KeyValue.Key))
+                || change.KeyValue.Key == Traffic.TrialKey || Stretch.IsOfEarlier(change.KeyValue.Key))
             .GroupBy(static change => change.KeyValue)
-            .Select(static same => same.MinBy(static change => change.Previous is null)!);
+            .Select(static same => same.MinBy(static change => change.Previous is null)!).ToList();
         WatchEvent[] all =
             [.. WatchChecks.AllEvents(truth.Model).Concat(own).OrderBy(static change => change.KeyValue.ModRevision)];
         foreach (RecordedWatch watch in watches)
         {
             Anomaly? anomaly = CheckOrder(watch) ?? CheckCompleteness(watch, all) ?? CheckProgress(watch, all)
-                ?? CheckHeaders(watch) ?? CheckGaps(watch);
+                ?? CheckNow(watch) ?? CheckHeaders(watch) ?? CheckGaps(watch);
             if (anomaly is not null)
             {
                 findings.Anomalies.Add(anomaly.At > watch.Began ? anomaly : anomaly with { At = watch.Began });
             }
         }
 
+        ILookup<string, WatchEvent> byKey = own.ToLookup(static change => change.KeyValue.Key);
+        findings.Anomalies.AddRange(Leases.Select(lease => CheckLease(lease, byKey)).OfType<Anomaly>());
+        if (findings.Anomalies.Exists(static each => each.Guarantee == Guarantee.WatchOrder))
+        {
+            findings.Halt("a watch was out of order", Guarantee.WatchCompleteness, Guarantee.Progress);
+        }
+
+        if (findings.Anomalies.Exists(static each => each.Guarantee == Guarantee.WatchCompleteness))
+        {
+            findings.Halt("a watch was incomplete", Guarantee.Progress);
+        }
+
+        Cover(findings, refusal, requests);
+    }
+
+    private void Cover(Findings findings, string? refusal, int requests)
+    {
+        RecordedWatch[] served = [.. watches.Where(static watch => watch.Reached > 0)];
         int events = watches.Sum(static watch => watch.Log.Changes.Count());
         bool isIgnored = requests >= 50
             && !watches.Any(static each => each.Log.Items.OfType<WatchItem.Progress>().Any());
         findings.Cover(Guarantee.WatchOrder, refusal, (events, 100, "events"), (watches.Count, 1, "watches"));
-        findings.Cover(Guarantee.WatchCompleteness, refusal, (_events, 100, "events"));
+        findings.Cover(
+            Guarantee.WatchCompleteness,
+            refusal,
+            [
+                (_events, 100, "events"),
+                (served.Count(static watch => watch.IsFromNow), 1, "watches from now"),
+                (served.Count(static watch => !watch.IsFromNow && watch.Log.Start <= watch.Floor), 1, "from the past"),
+                (served.Count(static watch => watch.Log.RangeEnd.Length == 0), 1, "of one key"),
+                (served.Count(static watch => watch.SharesStream), 1, "sharing a stream"),
+                (watches.Count(static watch => watch.Log.Items[^1] is WatchItem.Compacted), 0, "ended as compacted"),
+                .. Options.IsSubset ? [] : new[] { (_leaseEnds, 1, "ends of leases") },
+            ]);
         findings.Cover(
             Guarantee.Progress,
             isIgnored ? $"no answer to {requests:N0} requests" : refusal,
@@ -56,6 +88,59 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             .FirstOrDefault();
         return fault is null ? null : Anomaly.Of(Guarantee.WatchOrder, "a watch went back", watch, fault);
     }
+
+    /// <summary>"Now" is some time between the request and its confirmation.</summary>
+    private Anomaly? CheckNow(RecordedWatch watch)
+    {
+        if (!watch.IsFromNow)
+        {
+            return null;
+        }
+
+        if (watch.Log.Start <= Math.Min(watch.Floor, watch.Log.Items[0].HeaderRevision))
+        {
+            return Anomaly.Of(
+                Guarantee.WatchCompleteness, "a watch from now began in the past", watch, watch.Log.Changes.First());
+        }
+
+        return truth.CauseOf(watch.Log.Start - 1) is { } missed && missed.Invoked > watch.ConfirmedAt.Ticks
+            ? Anomaly.Of(Guarantee.WatchCompleteness, "a watch from now began after its confirmation", watch, missed)
+            : null;
+    }
+
+    /// <summary>Each key has its put, and one deletion between the last read that found it and the next.</summary>
+    private Anomaly? CheckLease(LeaseLife lease, ILookup<string, WatchEvent> byKey)
+    {
+        long born = lease.Keys.Min(static key => key.ModRevision);
+        RecordedWatch? witness = watches.FirstOrDefault(watch =>
+            watch.Log.Key.Length == 0 && watch.Log.Start <= born && watch.Reached >= lease.Gone.Revision);
+        if (witness is null)
+        {
+            return null;
+        }
+
+        _leaseEnds++;
+        long? ended = null;
+        foreach (KeyValue key in lease.Keys)
+        {
+            WatchEvent[] came = [.. byKey[key.Key].OrderBy(static change => change.KeyValue.ModRevision)];
+            ended ??= came.LastOrDefault()?.KeyValue.ModRevision;
+            if (came is not [{ Deleted: false } put, { Deleted: true } end] || put.KeyValue != key
+                || end.KeyValue.ModRevision != ended || ended <= lease.Alive.Revision || ended > lease.Gone.Revision
+                || !HasPrevious(end, key))
+            {
+                string sent = $"the events of {key.Key}: [{string.Join<WatchEvent>("; ", came)}]";
+                const string Summary = "the events of a leased key are missing or wrong";
+                return Anomaly.Of(Guarantee.WatchCompleteness, Summary, lease.Alive, lease.Gone, witness, sent);
+            }
+        }
+
+        return null;
+    }
+
+    private bool HasPrevious(WatchEvent came, KeyValue? owed) =>
+        truth.Relevant(came.Previous) == truth.Relevant(owed)
+        || (came.Previous is null && came.KeyValue.ModRevision <= compacted);
 
     private Anomaly? CheckHeaders(RecordedWatch watch)
     {
@@ -116,8 +201,7 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             .Zip(WatchChecks.Owed(watch.Log, all).Append(null)))
         {
             if (came.Deleted != owed?.Deleted || truth.Relevant(came.KeyValue) != truth.Relevant(owed.KeyValue)
-                || (truth.Relevant(came.Previous) != truth.Relevant(owed.Previous)
-                    && !(came.Previous is null && mayBeCompacted)))
+                || !HasPrevious(came, watch.Log.PreviousKeyValue ? owed.Previous : null))
             {
                 bool isSkipped = owed?.KeyValue.ModRevision < came.KeyValue.ModRevision
                     || (owed?.KeyValue.ModRevision == came.KeyValue.ModRevision

@@ -5,15 +5,15 @@ using Keelson.Simulation.Model;
 namespace Keelson.Chaos.Clients;
 
 /// <summary>
-/// Takes a lease for a key of its own, renews it for a while, and revokes it or lets it expire. It keeps reading the
-/// key, which must live for the TTL from when the last acknowledged renewal was sent, and must end with the lease.
+/// Takes a lease for keys of its own, renews it for a while, and revokes it or lets it expire. It keeps reading the
+/// keys, which must live for the TTL from when the last acknowledged renewal was sent, and must end with the lease.
 /// </summary>
 internal sealed class LeaseHolder(
     IReadOnlyList<MemberCalls> members, Recorder recorder, OwnLeases leases, Func<bool> isCalm, int seed)
 {
     public const string KeyPrefix = "lease/";
 
-    private const int TtlSeconds = 2;
+    private const int Repetitions = 4;
     private const int RenewalsMax = 8;
     private const int ReadsPerRenewal = 4;
 
@@ -29,64 +29,117 @@ internal sealed class LeaseHolder(
 
     private readonly Random _random = new(seed);
 
+    public required int TtlSeconds { get; init; }
+
+    /// <summary>Whether it revokes its leases, instead of waiting for them to expire.</summary>
+    public bool Revokes { get; init; }
+
     public List<Anomaly> Anomalies { get; } = [];
 
-    public int Expiries { get; private set; }
-
-    public int Revocations { get; private set; }
+    public List<LeaseLife> Ended { get; } = [];
 
     /// <summary>The violation that it is if the present lease, whose time is over, never ends.</summary>
     public Anomaly? Overdue { get; private set; }
 
-    public async Task RunAsync(CancellationToken calling, CancellationToken watching)
+    /// <param name="lasting">A lease that outlives all of these, or 0.</param>
+    public async Task RunAsync(long lasting, CancellationToken calling, CancellationToken watching)
     {
         while (await Polling.SleepAsync(Interval, calling))
         {
             long id = leases.Take();
-            string key = $"{KeyPrefix}{id:x}";
-            if (await CallAsync(new Operation.LeaseGrant(id, TtlSeconds)) is { Succeeded: true } grant
-                && await CallAsync(new Operation.Put(key, "held") { Lease = id }) is { Succeeded: true } put
-                && await HoldAsync(grant, put, calling, watching))
+            if (await CallAsync(new Operation.LeaseGrant(id, TtlSeconds)) is not { Succeeded: true } grant)
+            {
+                continue;
+            }
+
+            var lease = new Holding(id, grant);
+            if (await AttachAsync(lease, lasting) && await HoldAsync(lease, calling, watching))
             {
                 leases.Forget(id);
+                Overdue = null;
+                await RequireEndedAsync(lease);
             }
 
             Overdue = null;
+            await CallAsync(new Operation.DeleteRange(lease.Detached, ""));
         }
     }
+
+    private static double SecondsBetween(Call earlier, Call later) =>
+        TimeSpan.FromTicks(later.EndedAt - earlier.Invoked).TotalSeconds;
 
     private Task<Call> CallAsync(Operation request) =>
         recorder.CallAsync(members[_random.Next(members.Count)], request);
 
-    /// <summary>Returns whether the lease is known to have ended.</summary>
-    private async Task<bool> HoldAsync(Call promise, Call put, CancellationToken calling, CancellationToken watching)
+    private void Report(string summary, params object?[] evidence) =>
+        Anomalies.Add(Anomaly.Of(Guarantee.Leases, summary, evidence));
+
+    /// <summary>Gives the lease three keys, and takes one away again. Returns whether all that is certain.</summary>
+    private async Task<bool> AttachAsync(Holding lease, long lasting)
     {
-        var held = (Operation.Put)put.Request;
-        long ttl = promise.Result!.TtlSeconds;
-        int renewals = _random.Next(RenewalsMax);
-        bool revokes = Expiries > 2 * Revocations;
+        // If this has no answer, it may bring the lease back at any time.
+        Call again = await CallAsync(lease.Promise.Request);
+        if (again.Succeeded && lease.IsPromisedAt(again))
+        {
+            Report("a lease was granted twice", lease.Promise, again);
+        }
+
+        if (again.Result?.Error != EtcdError.LeaseExists)
+        {
+            return false;
+        }
+
+        Operation[] detachment = _random.Next(3) switch
+        {
+            0 => [Put(lease.Detached, 0)],
+            1 => [Put(lease.Detached, lasting)],
+            _ => [new Operation.DeleteRange(lease.Detached, ""), Put(lease.Detached, 0)],
+        };
+        var both = new Operation.Txn([], [Put(lease.Keys[1], lease.Id), Put(lease.Detached, lease.Id)], []);
+        foreach (Operation step in (Operation[])[Put(lease.Keys[0], lease.Id), both, .. detachment])
+        {
+            lease.Last = await CallAsync(step);
+            if (lease.Last.Result?.Error == EtcdError.LeaseNotFound && !detachment.Contains(step))
+            {
+                RequireKept(lease.Promise, lease.Ttl, lease.Last);
+            }
+
+            if (!lease.Last.Succeeded)
+            {
+                return false;
+            }
+        }
+
+        return true;
+
+        static Operation.Put Put(string key, long id) => new(key, "held") { Lease = id };
+    }
+
+    /// <summary>Returns whether the lease is known to have ended.</summary>
+    private async Task<bool> HoldAsync(Holding lease, CancellationToken calling, CancellationToken watching)
+    {
+        long ttl = lease.Ttl;
+        int renewals = Revokes ? _random.Next(2) : _random.Next(1, RenewalsMax);
         TimeSpan calm = TimeSpan.Zero;
         for (int reads = 1; await Polling.SleepAsync(Interval, watching); reads++)
         {
-            Call read = await CallAsync(new Operation.Range(held.Key, ""));
-            double age = TimeSpan.FromTicks(read.EndedAt - promise.Invoked).TotalSeconds;
-
-            // A read from before the put breaks another guarantee.
-            if (read.Succeeded && read.Revision >= put.Revision && read.Result!.KeyValues.Count == 0)
+            Call read = await CallAsync(lease.All);
+            if (HasEnded(lease, read))
             {
-                Expiries++;
-                if (age < ClockRate * ttl)
+                RequireKept(lease.Promise, ttl, read);
+                if (lease.Forecast is { } forecast && isCalm())
                 {
-                    string summary = $"a lease ended within {age:0.00} s of a promise for {ttl} s";
-                    Anomalies.Add(Anomaly.Of(Guarantee.Leases, summary, put, promise, read));
+                    // A server may round the time that is left up.
+                    RequireKept(forecast, forecast.Result!.TtlSeconds - 1, read);
                 }
 
                 return true;
             }
 
-            if (read.Succeeded && age > 2.0 * ttl)
+            if (read.Succeeded && SecondsBetween(lease.Promise, read) is var age && age > 2.0 * ttl)
             {
-                Overdue = Anomaly.Of(Guarantee.Leases, $"a lease of {ttl} s lives after {age:0} s", promise, read);
+                string summary = $"a lease of {ttl} s lives after {age:0} s";
+                Overdue = Anomaly.Of(Guarantee.Leases, summary, lease.Promise, read);
             }
 
             // Only the sleeps between reads count, so that a machine which stalls does not make the lease late.
@@ -94,44 +147,177 @@ internal sealed class LeaseHolder(
             if (calm.TotalSeconds > (2.0 * ttl) + GraceSeconds)
             {
                 string summary = $"a lease of {ttl} s lives after {calm.TotalSeconds:0} s in a healthy cluster";
-                Anomalies.Add(Anomaly.Of(Guarantee.Leases, summary, promise, read));
+                Report(summary, lease.Promise, read);
                 return false;
             }
 
-            if (renewals == 0 && revokes)
+            if (reads % ReadsPerRenewal == 1)
             {
-                return await RevokeAsync(held);
+                await InspectAsync(lease);
+            }
+
+            if (Revokes && (renewals == 0 || calling.IsCancellationRequested))
+            {
+                return await RevokeAsync(lease);
             }
 
             if (reads % ReadsPerRenewal == 0 && renewals > 0 && !calling.IsCancellationRequested)
             {
-                // A leader whose disk stalls responds with the time that is left, which promises nothing new.
                 renewals--;
                 calm = TimeSpan.Zero;
-                Call renewal = await CallAsync(new Operation.LeaseKeepAlive(held.Lease));
-                if (renewal.Succeeded && renewal.Result!.TtlSeconds >= ttl)
-                {
-                    (promise, Overdue) = (renewal, null);
-                }
+                await RenewAsync(lease);
             }
         }
 
         return false;
     }
 
-    private async Task<bool> RevokeAsync(Operation.Put held)
+    private void RequireKept(Call promise, long seconds, Call gone)
     {
-        Call revocation = await CallAsync(new Operation.LeaseRevoke(held.Lease));
-        Call read = await CallAsync(new Operation.Range(held.Key, ""));
-        if (revocation.Succeeded && read.Succeeded && read.Revision >= revocation.Revision)
+        if (SecondsBetween(promise, gone) is var age && age < ClockRate * seconds)
         {
-            Revocations++;
-            if (read.Result!.KeyValues.Count > 0)
-            {
-                Anomalies.Add(Anomaly.Of(Guarantee.Leases, "a key outlived its revoked lease", revocation, read));
-            }
+            Report($"a lease ended within {age:0.00} s of a promise for {seconds} s", promise, gone);
+        }
+    }
+
+    /// <summary>Judges a read of the lease's keys.</summary>
+    private bool HasEnded(Holding lease, Call read)
+    {
+        // A read from before an earlier call breaks another guarantee.
+        if (!read.Succeeded || read.Revision < lease.Last.Revision)
+        {
+            return false;
+        }
+
+        Call before = lease.Last;
+        lease.Last = read;
+        int left = lease.KeysIn(read).Length;
+        if (left == lease.Keys.Length)
+        {
+            return false;
+        }
+
+        if (left > 0)
+        {
+            Report("the keys of a lease did not end together", before, read);
+        }
+        else if (read.Result!.KeyValues.Count == 0)
+        {
+            Report("a key ended with a lease that it had left", before, read);
+        }
+        else if (lease.KeysIn(before) is [_, ..] keys)
+        {
+            Ended.Add(new LeaseLife(keys, before, read));
+        }
+
+        return true;
+    }
+
+    private async Task RenewAsync(Holding lease)
+    {
+        // A leader whose disk stalls responds with the time that is left, which promises nothing new.
+        Call renewal = await ExpectAsync(
+            lease,
+            new Operation.LeaseKeepAlive(lease.Id),
+            call => call.Result!.TtlSeconds >= lease.Ttl || !lease.IsPromisedAt(call),
+            "a live lease is not renewed for its TTL");
+        if (renewal.Succeeded && renewal.Result!.TtlSeconds >= lease.Ttl)
+        {
+            (lease.Promise, Overdue) = (renewal, null);
+        }
+    }
+
+    private async Task InspectAsync(Holding lease)
+    {
+        Call told = await ExpectAsync(
+            lease,
+            new Operation.LeaseTimeToLive(lease.Id, Keys: true),
+            call => !lease.IsPromisedAt(call)
+                || (call.Result!.GrantedTtlSeconds == lease.Ttl && call.Result.Keys.SequenceEqual(lease.Keys)),
+            "a live lease is described with the wrong keys or TTL");
+        lease.Forecast = told.Succeeded && told.Result!.TtlSeconds <= lease.Ttl && isCalm() ? told : null;
+    }
+
+    private async Task<bool> RevokeAsync(Holding lease)
+    {
+        Call revocation = await CallAsync(new Operation.LeaseRevoke(lease.Id));
+        if (revocation.Result?.Error == EtcdError.LeaseNotFound)
+        {
+            RequireKept(lease.Promise, lease.Ttl, revocation);
+        }
+
+        Call read = await CallAsync(lease.All);
+        if (revocation.Succeeded && read.Revision >= revocation.Revision && read.Succeeded && !HasEnded(lease, read))
+        {
+            Report("a key outlived its revoked lease", revocation, read);
         }
 
         return revocation.Succeeded;
+    }
+
+    private async Task RequireEndedAsync(Holding lease)
+    {
+        const string Summary = "a lease is still served after its end";
+        var put = new Operation.Put(lease.Detached, "late") { Lease = lease.Id };
+        await ExpectAsync(lease, new Operation.LeaseKeepAlive(lease.Id), IsOver, Summary);
+        await ExpectAsync(lease, new Operation.LeaseTimeToLive(lease.Id, Keys: false), IsOver, Summary);
+        await ExpectAsync(lease, put, static call => !call.Succeeded, Summary);
+
+        static bool IsOver(Call call) => call.Result!.TtlSeconds <= 0;
+    }
+
+    /// <summary>
+    /// etcd's leader tells about leases from its memory, where it may be behind or deposed. So an answer is a violation
+    /// only if it stays wrong while all members are up to date.
+    /// </summary>
+    private async Task<Call> ExpectAsync(Holding lease, Operation request, Func<Call, bool> isRight, string summary)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            Call call = await CallAsync(request);
+            if (call.Result is null || isRight(call) || !isCalm())
+            {
+                return call;
+            }
+
+            if (tries == Repetitions)
+            {
+                Report(summary, lease.Promise, lease.Last, call);
+                return call;
+            }
+
+            await Task.Delay(Interval);
+            if ((await Task.WhenAll(members.Select(static member => member.ServesAsync()))).Contains(false))
+            {
+                return call;
+            }
+        }
+    }
+
+    private sealed class Holding(long id, Call grant)
+    {
+        public long Id { get; } = id;
+
+        public long Ttl { get; } = grant.Result!.TtlSeconds;
+
+        public Operation.Range All { get; } = new($"{KeyPrefix}{id:x}/", $"{KeyPrefix}{id:x}0");
+
+        public string[] Keys => [$"{All.Key}a", $"{All.Key}b"];
+
+        /// <summary>The key that has left the lease, and must outlive it.</summary>
+        public string Detached => $"{All.Key}c";
+
+        /// <summary>The grant, or the last renewal.</summary>
+        public Call Promise { get; set; } = grant;
+
+        /// <summary>The last answer about the time that is left.</summary>
+        public Call? Forecast { get; set; }
+
+        /// <summary>The newest write or read of its keys.</summary>
+        public Call Last { get; set; } = grant;
+
+        public bool IsPromisedAt(Call call) => SecondsBetween(Promise, call) < ClockRate * Ttl;
+
+        public KeyValue[] KeysIn(Call read) => [.. read.Result!.KeyValues.Where(found => Keys.Contains(found.Key))];
     }
 }

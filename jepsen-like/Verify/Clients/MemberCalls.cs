@@ -9,9 +9,13 @@ using StatusCode = Keelson.Rpc.StatusCode;
 
 namespace Keelson.Chaos.Clients;
 
-/// <summary>Calls one member, with keys relative to the run's prefix, and never retries a request.</summary>
+/// <summary>Calls one member, with keys relative to the run's prefix, and repeats no request unasked.</summary>
 internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : IDisposable
 {
+    public const string Malformed = "a malformed response";
+
+    private const int AttemptsMax = 5;
+
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
     private static readonly TimeSpan SignInTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
@@ -57,7 +61,7 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
         }
         catch (InvalidDataException malformed)
         {
-            return new RpcStatus(StatusCode.Internal, $"a malformed response: {malformed.Message}");
+            return new RpcStatus(StatusCode.Internal, $"{Malformed}: {malformed.Message}");
         }
     }
 
@@ -74,6 +78,10 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
 
     public async Task<OperationResult> RequireAsync(Operation request, TimeSpan timeout) =>
         Require(await CallAsync(request, timeout));
+
+    /// <summary>For a request that may be applied twice, and without which the run cannot go on.</summary>
+    public Task<RpcResult<OperationResult>> InsistAsync(Operation request, TimeSpan timeout) =>
+        RepeatAsync(() => CallAsync(request, timeout), static reply => reply.Status);
 
     /// <exception cref="IOException">The call has failed.</exception>
     public OperationResult Require(RpcResult<OperationResult> result) => result switch
@@ -103,13 +111,27 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
 
     public async Task RequireSignInAsync()
     {
-        if (await SignInAsync() is { IsOK: false } refusal)
+        if (await RepeatAsync(SignInAsync, static status => status) is { IsOK: false } refusal)
         {
             throw new IOException($"{access.User} cannot sign in at {name}: {refusal.Message}");
         }
     }
 
     public void Dispose() => Channel.Dispose();
+
+    /// <summary>etcd reports its own timeouts as Unavailable.</summary>
+    private static async Task<T> RepeatAsync<T>(Func<Task<T>> call, Func<T, RpcStatus> statusOf)
+    {
+        for (int attempts = 1; ; attempts++)
+        {
+            T reply = await call();
+            bool isLate = statusOf(reply).Code is StatusCode.DeadlineExceeded or StatusCode.Unavailable;
+            if (!isLate || attempts == AttemptsMax)
+            {
+                return reply;
+            }
+        }
+    }
 
     private Task<RpcResult<StatusResponse>> AskStatusAsync(TimeSpan timeout) =>
         CallAsync<StatusResponse>("etcdserverpb.Maintenance", new StatusRequest(), timeout);

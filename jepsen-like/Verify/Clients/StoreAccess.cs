@@ -39,6 +39,7 @@ internal sealed class StoreAccess(string prefix)
     {
         KeyValues = [.. result.KeyValues.Select(Strip)],
         Responses = [.. result.Responses.Select(Strip)],
+        Keys = [.. result.Keys.Select(key => Strip(new KeyValue(key)).Key)],
     };
 
     /// <summary>A faulty server may send somebody else's data, which must not get into a report.</summary>

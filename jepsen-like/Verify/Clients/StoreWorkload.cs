@@ -8,10 +8,12 @@ namespace Keelson.Chaos.Clients;
 internal sealed class StoreWorkload : IChaosWorkload
 {
     private const int Roamers = 4;
-    private const int LeaseHolders = 4;
+    private const int RevokedSeconds = 60;
+    private const int LastingSeconds = 3600;
     private const int RevisionsAround = 100;
     private const int RevisionsKept = 200;
 
+    private static readonly int[] LeaseSeconds = [2, 2, 3, 4, RevokedSeconds];
     private static readonly TimeSpan CallDelay = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CompactionInterval = TimeSpan.FromSeconds(2);
@@ -19,6 +21,7 @@ internal sealed class StoreWorkload : IChaosWorkload
     private readonly ChaosOptions _options;
     private readonly Stretch _stretch;
     private readonly IReadOnlyList<MemberCalls> _members;
+    private readonly OwnLeases _leases;
     private readonly Findings _findings = new();
 
     /// <summary>The calls that the model replays. Leases and locks have checks, and a recorder, of their own.</summary>
@@ -26,26 +29,34 @@ internal sealed class StoreWorkload : IChaosWorkload
     private readonly Recorder _leaseRecorder;
 
     /// <summary>One for each member, which it never leaves: every member must deliver all changes in the end.</summary>
-    private readonly Watcher[] _observers;
-    private readonly Watcher[] _roamers;
+    private readonly Observer[] _observers;
+    private readonly Roamer[] _roamers;
     private readonly LeaseHolder[] _holders;
     private readonly LockTakers? _locks;
     private Task _holding = Task.CompletedTask;
+    private Task _roaming = Task.CompletedTask;
     private long _first;
     private long _compacted;
-    private bool _mayBeCompacted = true;
+    private long _lasting;
+    private bool _isCompactedFurther = true;
+    private bool _hasSettled;
     private int _probes;
 
     public StoreWorkload(
         ChaosOptions options, IReadOnlyList<MemberCalls> members, OwnLeases leases, RunClock clock, Stretch stretch)
     {
         (_options, _members, _stretch, _recorder, _leaseRecorder) = (options, members, stretch, new(clock), new(clock));
-        _observers = [.. members.Select(_ => new Watcher(clock, stretch))];
-        _roamers = [.. Enumerable.Range(0, Roamers).Select(_ => new Watcher(clock, stretch))];
+        _leases = leases;
+        _observers = [.. members.Select(member => new Observer(member, clock))];
+        _roamers = [.. Enumerable.Range(0, Roamers).Select(at => new Roamer(at, options, clock, stretch, ChooseStart))];
         _holders =
         [
-            .. Enumerable.Range(options.Seed, options.IsSubset ? 0 : LeaseHolders)
-                .Select(seed => new LeaseHolder(members, _leaseRecorder, leases, stretch.IsCalm, seed)),
+            .. (options.IsSubset ? [] : LeaseSeconds).Select((seconds, at) =>
+                new LeaseHolder(members, _leaseRecorder, leases, stretch.IsCalm, options.Seed + at)
+                {
+                    TtlSeconds = seconds,
+                    Revokes = seconds == RevokedSeconds,
+                }),
         ];
         _locks = options.IsSubset ? null : new LockTakers(members, _leaseRecorder, leases, clock);
     }
@@ -58,78 +69,132 @@ internal sealed class StoreWorkload : IChaosWorkload
 
     public async Task<(Task Calls, Task Watches)> StartAsync(CancellationToken calling, CancellationToken watching)
     {
-        _first = (await RetryAsync(_members[0], () => Contended, calling)).Revision;
-        Task observing = Task.WhenAll(_observers.Zip(_members, (each, at) => each.ObserveAsync(at, _first, watching)));
-        _holding = Task.WhenAll(_holders.Select(holder => holder.RunAsync(calling, watching)));
+        _compacted = _first = (await RetryAsync(_members[0], () => Contended, calling)).Revision;
+        _lasting = _options.IsSubset ? 0 : await GrantLastingAsync();
+        Task observing = Task.WhenAll(_observers.Select(observer => observer.RunAsync(_first, watching)));
+        _roaming = Task.WhenAll(_roamers.Select(roamer => roamer.RunAsync(_observers, _first, calling, watching)));
+        _holding = Task.WhenAll(_holders.Select(holder => holder.RunAsync(_lasting, calling, watching)));
         Task calls = Task.WhenAll(
         [
             .. Enumerable.Range(0, _options.Clients).Select(number => CallAsync(number, calling)),
             .. _members.Select(member => ProbeAsync(member, calling)),
-            .. _roamers.Select((each, number) =>
-                each.RoamAsync(_members, ChooseStart, new Random(_options.Seed + number), calling)),
             _locks?.RunAsync(calling) ?? Task.CompletedTask,
             CompactAsync(calling),
         ]);
-        return (calls, Task.WhenAll(observing, _holding));
+        return (calls, Task.WhenAll(observing, _holding, _roaming, RenewLastingAsync(watching)));
     }
 
     public async Task WaitForFinalWriteAsync(CancellationToken stopping)
     {
+        // The last write comes after the end of the last lease, so that watches cover that too.
+        await AwaitAsync(() => _holding.IsCompleted, stopping);
+        _findings.Anomalies.AddRange(_holders.Select(static holder => holder.Overdue).OfType<Anomaly>());
         Call last = await RetryAsync(_members[0], NextProbe, stopping);
         foreach (MemberCalls member in _members)
         {
             await RetryAsync(member, () => Contended, stopping);
         }
 
-        bool IsBehind(Watcher observer) => observer.Seen < last.Revision && observer.Refusal is null;
-        using var patience = new CancellationTokenSource(_options.Patience);
-        while (!patience.IsCancellationRequested && (_observers.Any(IsBehind) || !_holding.IsCompleted))
-        {
-            await Task.Delay(CallDelay, stopping);
-        }
+        bool IsBehind(Observer observer) => observer.Seen < last.Revision && observer.History.Refusal is null;
+        await AwaitAsync(() => !_observers.Any(IsBehind) && _roaming.IsCompleted, stopping);
+        _findings.Anomalies.AddRange(_observers.Where(IsBehind).Select(observer => Anomaly.Of(
+            Guarantee.WatchCompleteness,
+            $"a watch did not deliver a write within {_options.Patience.TotalSeconds} s",
+            last,
+            $"the watch of all keys at {observer.Member.Name} stands at revision {observer.Seen}")));
 
-        _findings.Anomalies.AddRange(_holders.Select(static holder => holder.Overdue).OfType<Anomaly>());
-        _findings.Anomalies.AddRange(_observers.Zip(_members).Where(pair => IsBehind(pair.First)).Select(pair =>
-            Anomaly.Of(
-                Guarantee.WatchCompleteness,
-                $"a watch did not deliver a write within {_options.Patience.TotalSeconds} s",
-                last,
-                $"the watch of all keys at {pair.Second.Name} stands at revision {pair.First.Seen}")));
-        _mayBeCompacted = !(await _recorder.CallAsync(_members[0], Contended with { Revision = _first })).Succeeded;
+        // A roamer counts only its sleeps, so its patience lasts longer than the clock's.
+        await AwaitAsync(() => _roaming.IsCompleted, stopping);
+        _hasSettled = _roaming.IsCompleted;
+        Call oldest = await _recorder.CallAsync(_members[0], Contended with { Revision = _compacted });
+        _isCompactedFurther = !oldest.Succeeded;
     }
 
     public Findings Check()
     {
-        RecordedWatch[] watches = [.. _observers.Concat(_roamers).SelectMany(static each => each.Watches)];
+        WatchHistory[] observed = [.. _observers.Select(static each => each.History)];
+        WatchHistory[] histories = [.. observed, .. _roamers.Select(static each => each.History)];
+        RecordedWatch[] watches = [.. histories.SelectMany(static each => each.Watches)];
         var checker = new StoreChecker(_recorder.Calls, watches, _first, _options.IsSubset);
         checker.Check(_findings, _options.IsOnlyCompactor);
-        string? refusal = _observers.Select(static each => each.Refusal).OfType<string>().FirstOrDefault();
-        new WatchChecker(checker, watches, _mayBeCompacted) { Options = _options, Stretch = _stretch }
-            .Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
+        string? refusal = observed.Select(static each => each.Refusal).OfType<string>().FirstOrDefault();
+        var watchChecker = new WatchChecker(checker, watches, _isCompactedFurther ? long.MaxValue : _compacted)
+        {
+            Options = _options,
+            Stretch = _stretch,
+            Leases = [.. _holders.SelectMany(static holder => holder.Ended)],
+        };
+        watchChecker.Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
+        _findings.Anomalies.AddRange(histories.SelectMany(static each => each.Anomalies));
+        if (!_hasSettled)
+        {
+            _findings.Halt("the run ended before all watches had caught up", Guarantee.WatchCompleteness);
+        }
+
         if (_locks is not null)
         {
-            _findings.Anomalies.AddRange(_holders.SelectMany(static holder => holder.Anomalies));
-            int renewals =
-                _leaseRecorder.Calls.Count(static call => call.Succeeded && call.Request is Operation.LeaseKeepAlive);
-            _findings.Cover(
-                Guarantee.Leases,
-                StoreChecker.FindRefusal(_leaseRecorder.Calls),
-                (_holders.Sum(static holder => holder.Expiries), LeaseHolders, "expiries"),
-                (renewals, LeaseHolders, "renewals"));
+            CheckLeases();
             _locks.Check(_findings);
         }
 
-        _findings.Calls.AddRange(_recorder.Calls.Select(static call => new CallSpan(
-            call.Server!, new(call.Invoked), new(call.EndedAt), call.Succeeded && RevisionOrder.IsKnownChange(call),
-            call.Error)));
+        _findings.Calls.AddRange(_recorder.Calls.Select(SpanOf));
         return _findings;
     }
 
-    /// <summary>A past, current or future revision, or the oldest one that a compaction has left.</summary>
+    private static CallSpan SpanOf(Call call)
+    {
+        bool hasWritten = call.Succeeded && RevisionOrder.IsKnownChange(call);
+        return new(call.Server!, new(call.Invoked), new(call.EndedAt), hasWritten, call.Error)
+        {
+            Revision = call.Revision,
+        };
+    }
+
+    private void CheckLeases()
+    {
+        _findings.Anomalies.AddRange(_holders.SelectMany(static holder => holder.Anomalies).OrderBy(each => each.At));
+        Call[] live = [.. _leaseRecorder.Calls.Where(static call => call.Result?.TtlSeconds > 0)];
+        _findings.Cover(
+            Guarantee.Leases,
+            StoreChecker.FindRefusal(_leaseRecorder.Calls),
+            [
+                .. _holders.GroupBy(static each => each.Revokes ? "revocations" : $"expiries of {each.TtlSeconds} s")
+                    .Select(static alike => (alike.Sum(static each => each.Ended.Count), 1, alike.Key)),
+                (live.Count(static call => call.Request is Operation.LeaseKeepAlive), 4, "renewals"),
+                (live.Count(static call => call.Request is Operation.LeaseTimeToLive), 4, "inquiries"),
+            ]);
+    }
+
+    private async Task AwaitAsync(Func<bool> isDone, CancellationToken stopping)
+    {
+        using var patience = new CancellationTokenSource(_options.Patience);
+        while (!patience.IsCancellationRequested && !isDone())
+        {
+            await Task.Delay(CallDelay, stopping);
+        }
+    }
+
+    /// <summary>The lease of contended keys, which must survive every fault; 0 if the store grants none.</summary>
+    private async Task<long> GrantLastingAsync()
+    {
+        var grant = new Operation.LeaseGrant(_leases.Take(), LastingSeconds);
+        OperationResult? result = (await _members[0].InsistAsync(grant, 5 * Recorder.Timeout)).Value;
+        return result is { TtlSeconds: >= LastingSeconds } or { Error: EtcdError.LeaseExists } ? grant.Id : 0;
+    }
+
+    private async Task RenewLastingAsync(CancellationToken stopping)
+    {
+        for (int round = 0; _lasting != 0 && await Polling.SleepAsync(TimeSpan.FromMinutes(1), stopping); round++)
+        {
+            await _leaseRecorder.CallAsync(_members[round % _members.Count], new Operation.LeaseKeepAlive(_lasting));
+        }
+    }
+
+    /// <summary>A past, current or future revision, or one at the edge of the last compaction.</summary>
     private long ChooseStart(Random random) => Math.Max(
         _first + 1,
-        random.Next(4) == 0 && _options.MayCompact
-            ? Volatile.Read(ref _compacted)
+        random.Next(2) == 0 && _options.MayCompact
+            ? Volatile.Read(ref _compacted) - (random.Next(2) * random.Next(4))
             : Seen + random.Next(-RevisionsAround, RevisionsAround));
 
     private Operation NextProbe()
@@ -161,7 +226,7 @@ internal sealed class StoreWorkload : IChaosWorkload
     /// <summary>A client with one call at a time, which switches to another member when it gets no response.</summary>
     private async Task CallAsync(int number, CancellationToken stopping)
     {
-        var traffic = new Traffic(number, _options.Seed + number, _first, _stretch);
+        var traffic = new Traffic(number, _options.Seed + number, _first, _stretch) { Lease = _lasting };
         for (int home = number; await Polling.SleepAsync(CallDelay, stopping);)
         {
             Operation request = _options.IsSubset ? traffic.NextOfKubernetes() : traffic.Next();
@@ -198,6 +263,9 @@ internal sealed class StoreWorkload : IChaosWorkload
             {
                 await _recorder.CallAsync(_members[round % _members.Count], new Operation.Compact(revision));
                 Volatile.Write(ref _compacted, revision);
+                MemberCalls next = _members[(round + 1) % _members.Count];
+                await _recorder.CallAsync(next, Contended with { Revision = revision });
+                await _recorder.CallAsync(next, Contended with { Revision = revision - 1 });
             }
         }
     }

@@ -25,6 +25,7 @@ internal enum FaultKind
     Replace,
 
     /// <summary>
+    /// Members of a store die, and lose what they have not synced.
     /// For nodes: agent, runtime and containers die at once, without notice to peers. Only the disk survives.
     /// </summary>
     PowerLoss,

@@ -17,6 +17,9 @@ internal sealed record FaultRecipe(string Name, Func<Strike, CancellationToken, 
     /// <summary>Whether it may hit several members, or a cluster that has not yet recovered.</summary>
     public bool MayOverlap { get; init; }
 
+    /// <summary>Whether it drops unsynced writes. Aimed at a majority, it then hits all members.</summary>
+    public bool CutsPower { get; init; }
+
     /// <summary>Runs before the victim is chosen, and is not timed.</summary>
     public Func<Task> PrepareAsync { get; init; } = static () => Task.CompletedTask;
 }

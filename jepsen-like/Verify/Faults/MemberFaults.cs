@@ -12,14 +12,15 @@ internal sealed class MemberFaults(Cluster cluster, ChaosOptions options, RunClo
         new([.. cluster.Members.Select(static member => member.Process)], cluster.Network, clock);
 
     public static IReadOnlyList<FaultKind> Kinds { get; } =
-        [.. Enum.GetValues<FaultKind>().Except([FaultKind.PowerLoss, .. FaultPlan.Outages])];
+        [.. Enum.GetValues<FaultKind>().Except(FaultPlan.Outages)];
 
     /// <summary>The kinds that may hit several members at once.</summary>
     public static IReadOnlyList<FaultKind> Overlapping { get; } =
-        [FaultKind.Kill, FaultKind.Pause, FaultKind.Isolate, FaultKind.Mute];
+        [FaultKind.Kill, FaultKind.Pause, FaultKind.Isolate, FaultKind.Mute, FaultKind.PowerLoss];
 
     public FaultRecipe RecipeOf(FaultKind kind) => kind switch
     {
+        FaultKind.PowerLoss => new($"{kind}", CutPowerAsync) { MayOverlap = true, CutsPower = true },
         _ when Overlapping.Contains(kind) =>
             new($"{kind}", (strike, stopping) => InterruptAsync(kind, strike, stopping)) { MayOverlap = true },
         FaultKind.CutLink => new($"{kind}", CutLinkAsync),
@@ -38,6 +39,17 @@ internal sealed class MemberFaults(Cluster cluster, ChaosOptions options, RunClo
         _runner.Begin(fault);
         await Polling.SleepAsync(strike.Length, stopping);
         await _runner.EndAsync(fault);
+        return "";
+    }
+
+    private async Task<string> CutPowerAsync(Strike strike, CancellationToken stopping)
+    {
+        List<Member> hit = [.. strike.Members.Select(at => cluster.Members[at])];
+        hit.ForEach(static member => member.Process.Kill());
+        hit.ForEach(static member => member.Disk!.CutPower());
+        await Polling.SleepAsync(strike.Length, stopping);
+        hit.ForEach(static member => member.Disk!.RestorePower());
+        hit.ForEach(static member => member.Process.Start());
         return "";
     }
 

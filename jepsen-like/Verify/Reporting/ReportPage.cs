@@ -31,8 +31,8 @@ internal sealed class ReportPage(IReadOnlyList<RunRecord> runs)
             : runs.FirstOrDefault(static run => run.Ending != RunEnding.Complete) is { } cut ? $"{cut.Ending} run"
             : all.Length == 0 ? "Benchmark"
             : runs.Any(static run => run.ExitCode != 0) ? "No violation, but not all is confirmed"
-            : all.Any(static each => each.Faults.Count > 0) ? "All guarantees held"
-            : "All guarantees held, without faults";
+            : all.Any(static each => each.Faults.Count > 0) ? "All checked guarantees held"
+            : "All checked guarantees held, without faults";
     }
 
     public string Render()

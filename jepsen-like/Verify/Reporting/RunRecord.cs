@@ -54,8 +54,8 @@ internal sealed class RunRecord
                 return 1;
             }
 
-            bool haveAllHeld =
-                Chaos.SelectMany(static each => each.Guarantees).All(static each => each.State == GuaranteeState.Held);
+            bool haveAllHeld = Chaos.SelectMany(static each => each.Guarantees)
+                .All(static each => each.State == GuaranteeState.Held || each.IsOutOfScope);
             return haveAllHeld && Ending == RunEnding.Complete && !LacksNamedFault ? 0 : Inconclusive;
         }
     }

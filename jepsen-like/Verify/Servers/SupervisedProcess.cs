@@ -40,7 +40,7 @@ internal sealed class SupervisedProcess(string name, string log, Func<string[]> 
         }
     }
 
-    /// <summary>Kills it as the kernel or a power cut would: it gets no chance to write anything.</summary>
+    /// <summary>Kills it as the kernel would: it gets no chance to write anything.</summary>
     /// <exception cref="MemberEndedException">It had exited on its own, which a restart would hide.</exception>
     public void Kill()
     {

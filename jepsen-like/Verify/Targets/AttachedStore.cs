@@ -43,7 +43,7 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
         {
             stopping.ThrowIfCancellationRequested();
             await member.RequireSignInAsync();
-            if ((await member.RequireAsync(Page, Timeout)).KeyValues.Count > 0)
+            if (member.Require(await member.InsistAsync(Page, Timeout)).KeyValues.Count > 0)
             {
                 throw new IOException($"expected no keys under the new prefix {access.Prefix}, but {Name} has some");
             }
@@ -60,9 +60,11 @@ internal sealed class AttachedStore(IReadOnlyList<Uri> urls, StoreAccess access)
         // A user who may only read is refused here, and has nothing to clean up.
         _ownsPrefix = true;
         run.Note($"The run's keys are under {access.Prefix}");
-        RpcResult<OperationResult> first = await _members[0].CallAsync(Traffic.Create("began", "began"), Timeout);
+        RpcResult<OperationResult> first =
+            await _members[0].InsistAsync(Traffic.Create(Traffic.TrialKey, Traffic.TrialKey), Timeout);
         _ownsPrefix = first.Status.Code != StatusCode.PermissionDenied;
-        await _members[0].RequireAsync(Traffic.DeleteAt("began", _members[0].Require(first).Revision), Timeout);
+        Operation removal = Traffic.DeleteAt(Traffic.TrialKey, _members[0].Require(first).Revision);
+        _members[0].Require(await _members[0].InsistAsync(removal, Timeout));
     }
 
     public Leftovers? FindLeftovers() => !_ownsPrefix ? null : new(

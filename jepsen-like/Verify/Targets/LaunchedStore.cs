@@ -38,14 +38,19 @@ internal sealed class LaunchedStore(ServerKind kind, ChaosOptions wanted) : ITar
             "--aim leader or follower",
             [.. MemberFaults.Kinds.Except(MemberFaults.Overlapping)]);
         Keep(repairs || isMeasured, "a server that repairs itself, or --measure-disks", FaultPlan.Damage);
-        Keep(MachineDisk.IsSupported, "root, loop devices and mkfs.ext4", FaultPlan.Delays);
+        FaultKind[] onOwnDisks = [FaultKind.PowerLoss, .. FaultPlan.Delays];
+        Keep(MachineDisk.IsSupported, "root, loop devices and mkfs.ext4", onOwnDisks);
         _possible = _possible with
         {
-            HasDisks = _possible.Faults.Any(FaultPlan.Delays.Contains),
+            HasDisks = _possible.Faults.Any(onOwnDisks.Contains),
             Flags = !isMeasured && _possible.Faults.Any(FaultPlan.Damage.Contains) ? [RandomDiskFaults.Scrubbing] : [],
         };
         _cluster = await Cluster.StartAsync(kind, _possible, stopping);
         Keep(_cluster.Network.CanCut, "root and ip", FaultPlan.Cuts);
+        Keep(
+            _cluster.Members.All(static member => member.Disk is { IsUsed: true }),
+            "a server that keeps its files in {data} or {folder}",
+            [FaultKind.PowerLoss]);
         Keep(ShiftedClock.IsSupported, "Linux on x86-64 with glibc", [FaultKind.ClockJump]);
         if (isMeasured)
         {
