@@ -18,10 +18,10 @@ internal sealed class ClusterService(ClusterStoreOptions options, ILoggerFactory
 
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        var section = new StoreSection(services);
+        var section = new StoreSection(services) { Overrides = options.Settings };
         ClusterStoreOptions complete = options with
         {
-            Store = section.Complete(options.Store),
+            Store = options.Settings is null ? section.Complete(options.Store) : section.Options,
             LoggerFactory = options.LoggerFactory ?? options.Store.LoggerFactory ?? loggers,
         };
         _member = await ClusterStore.StartAsync(complete, cancellationToken);

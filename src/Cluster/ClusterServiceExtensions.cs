@@ -48,7 +48,9 @@ public static class ClusterServiceExtensions
             return services.AddKeelsonCluster(cluster);
         }
 
-        return services.AddKeelsonStore(parsed.Directory, parsed.ForEmbedded);
+        return StoreServiceCollectionExtensions
+            .Add(services, parsed.Directory, ConnectionText.WithDefaultRetention, parsed.Settings)
+            .AddHostedService<SettingsCheck>();
     }
 
     /// <summary>Adds a store that the program has opened, and closes after its host has stopped.</summary>
@@ -59,6 +61,6 @@ public static class ClusterServiceExtensions
             services.AddSingleton(member).AddHostedService<ReplicaSupervisor>();
         }
 
-        return services.AddSingleton(connection.Store).AddHostedService<SettingsCheck>();
+        return services.AddSingleton(connection).AddSingleton(connection.Store).AddHostedService<SettingsCheck>();
     }
 }

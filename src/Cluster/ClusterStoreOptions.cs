@@ -61,6 +61,9 @@ public sealed record ClusterStoreOptions
     /// </summary>
     public long? QuotaBytes { get; init; }
 
+    /// <summary>The settings of the connection string that <see cref="Store"/> was made from.</summary>
+    internal IReadOnlyDictionary<StoreSetting, string>? Settings { get; init; }
+
     /// <summary>The retention if nothing has chosen one.</summary>
     internal TimeSpan? DefaultRetention { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Keelson.Base.Input;
 using Keelson.Base.Net;
 using Keelson.Remote;
@@ -9,13 +10,12 @@ using Keelson.StoreServer.Membership;
 namespace Keelson.Cluster;
 
 /// <summary>A connection string in the syntax of ADO.NET. No error repeats it whole: it may have a password.</summary>
-internal sealed class ConnectionText
+internal sealed partial class ConnectionText
 {
     private static readonly TimeSpan DefaultRetention = TimeSpan.FromHours(1);
 
     private readonly DbConnectionStringBuilder _values;
     private readonly List<string> _known = [];
-    private readonly List<(StoreSetting Setting, string Text)> _settings = [];
 
     /// <exception cref="ArgumentException">The text describes no store.</exception>
     public ConnectionText(string? text)
@@ -29,6 +29,11 @@ internal sealed class ConnectionText
         {
             Directory = TakePath("Directory") ?? throw new ArgumentException(
                 "expected a connection string with Directory=./data or Endpoints=http://host:2379, found neither");
+            if (EmptyBackupSetting().Match(text!) is { Success: true } empty)
+            {
+                throw new ArgumentException($"{empty.Groups["name"].Value}: expected a value, found none");
+            }
+
             TakeSettings();
             Cluster = Take("Replicas") is { } count ? ReadCluster(ParseNumber("Replicas", count)) : null;
             if (Cluster is null && PeersFile.Read(Directory).Count > 0)
@@ -58,12 +63,18 @@ internal sealed class ConnectionText
 
     public string Directory { get; } = "";
 
-    /// <summary>Changes what the text sets.</summary>
-    public StoreOptions ForEmbedded(StoreOptions options) =>
-        Apply(options.HasChosenRetention ? options : options with { HistoryRetention = DefaultRetention });
+    public OrderedDictionary<StoreSetting, string> Settings { get; } = [];
 
-    private StoreOptions Apply(StoreOptions options) =>
-        _settings.Aggregate(options, static (each, next) => next.Setting.Set(each, next.Text));
+    /// <summary>The options that the text alone describes.</summary>
+    public StoreOptions Options =>
+        Settings.Aggregate(new StoreOptions(), static (each, next) => next.Key.Set(each, next.Value));
+
+    public static StoreOptions WithDefaultRetention(StoreOptions options) =>
+        options.HasChosenRetention ? options : options with { HistoryRetention = DefaultRetention };
+
+    /// <summary>ADO.NET drops a key without a value, such as that of a variable which is not set.</summary>
+    [GeneratedRegex(@"(^|;)\s*(?<name>ContinuousBackup:\w+)\s*=\s*(;|$)", RegexOptions.IgnoreCase)]
+    private static partial Regex EmptyBackupSetting();
 
     private void TakeSettings()
     {
@@ -80,7 +91,7 @@ internal sealed class ConnectionText
                 ParseTime(setting.Name, text);
             }
 
-            _settings.Add((setting, text));
+            Settings.Add(setting, text);
         }
     }
 
@@ -133,7 +144,8 @@ internal sealed class ConnectionText
     private ClusterStoreOptions ReadCluster(int count) => new()
     {
         Directory = Directory,
-        Store = Apply(new StoreOptions()),
+        Store = Options,
+        Settings = Settings,
         DefaultRetention = DefaultRetention,
         QuotaBytes = Take("QuotaBytes") is { } quota ? Parse("QuotaBytes", quota, StoreSetting.Size) : null,
         Replicas = new ClusterReplicas(Take("Address") ?? "", count)

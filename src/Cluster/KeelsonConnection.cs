@@ -46,7 +46,8 @@ public sealed class KeelsonConnection : IAsyncDisposable
             return new KeelsonConnection(member.Store, member);
         }
 
-        StoreOptions options = parsed.ForEmbedded(new StoreOptions { LoggerFactory = loggerFactory });
+        StoreOptions options =
+            ConnectionText.WithDefaultRetention(parsed.Options) with { LoggerFactory = loggerFactory };
         var embedded = KeyValueStore.Open(parsed.Directory, options);
         return new KeelsonConnection(embedded, embedded);
     }

@@ -3,16 +3,22 @@ using Microsoft.Extensions.Hosting;
 
 namespace Keelson.Cluster;
 
-/// <summary>Keeps a host from starting whose configuration has settings for a store that it did not open.</summary>
-internal sealed class SettingsCheck(IKeelsonStore store, IServiceProvider services) : IHostedService
+/// <summary>Keeps a host from starting whose store does not open, or lacks settings of the configuration.</summary>
+internal sealed class SettingsCheck(IKeelsonStore store, IServiceProvider services, KeelsonConnection? opened = null)
+    : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken)
     {
         var section = new StoreSection(services);
-        StoreSection.RequireInEffect(section.Options, store);
-        if (store is IConfiguredStore opened)
+        if (opened is not null || store is IServerStore)
         {
-            section.WarnOfUnused(opened);
+            StoreSection.RequireInEffect(section.Options, store);
+        }
+
+        // A store that the host has opened has given these warnings.
+        if (opened is not null)
+        {
+            section.WarnOfUnused(store as IConfiguredStore);
         }
 
         return Task.CompletedTask;

@@ -115,8 +115,11 @@ public static class KeelsonExtensions
         section.Read(StoreSection.DirectoryName, text => options.Directory = StoreSetting.PathOf(text));
         section.Read(StoreSection.InMemoryName, text => options.InMemory = bool.Parse(text));
         // The host applies this retention, also to a store that the program has opened.
-        section.Read(
-            nameof(options.HistoryRetention), text => options.HistoryRetention = StoreSetting.TimeOrNull(text));
+        section.Read(nameof(options.HistoryRetention), text =>
+        {
+            options.HistoryRetention = StoreSetting.TimeOrNull(text);
+            options.HasChosenRetention = false;
+        });
         section.Remove(nameof(options.HistoryRetention));
         options.Store = section.Apply(options.Store);
     }

@@ -24,7 +24,10 @@ public sealed class KeelsonStoreOptions
         set => (field, HasChosenRetention) = (value, true);
     } = TimeSpan.FromHours(1);
 
-    internal bool HasChosenRetention { get; private set; }
+    /// <summary>
+    /// Whether the program's code has set it. The configuration gives way to a store's own retention.
+    /// </summary>
+    internal bool HasChosenRetention { get; set; }
 
     /// <summary>Sizes and limits.</summary>
     public StoreOptions Store { get; set; } = new();

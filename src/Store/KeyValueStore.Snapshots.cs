@@ -1,11 +1,8 @@
-using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Continuous;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
-using Keelson.Store.Mvcc;
 
 namespace Keelson.Store;
 
@@ -88,17 +85,4 @@ public sealed partial class KeyValueStore
 
     /// <inheritdoc cref="StoreEngine.FindRevision"/>
     internal Revision FindRevision(TimeSpan age) => Engine.FindRevision(age);
-
-    /// <inheritdoc cref="RevisionJump"/>
-    private async ValueTask JumpIfRestoredAsync(StoreCaller caller)
-    {
-        // The revision is read first, so that it is from before the jump of another caller.
-        Revision current = Revision;
-        if (Read(static engine => engine.Readers.Settings(RevisionJump.Mark)).Count > 0)
-        {
-            var request = new ProtoBuffer();
-            RevisionJump.Write(request, current, TimeProvider.System.GetUtcNow());
-            await ProposeAsync(RequestKind.Jump, request, response: null, caller);
-        }
-    }
 }

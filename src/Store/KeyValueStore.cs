@@ -276,15 +276,15 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
             return new TransactionResult(await SynchronizeAsync(caller), Succeeded: true, []);
         }
 
-        if (transaction.JoinsLock)
-        {
-            await JumpIfRestoredAsync(caller);
-        }
-
         var request = new ProtoBuffer();
         transaction.Write(request);
         WarnOfPrefix(transaction.FindLikelyPrefix());
         Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits, out int plainPuts));
+        if (PrepareJump(request) is { } jump)
+        {
+            await ProposeAsync(RequestKind.Jump, jump, response: null, caller);
+        }
+
         if (plainPuts > 0)
         {
             // The results are known, so no response is encoded and decoded.

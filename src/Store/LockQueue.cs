@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Base.Identity;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.Store;
 
@@ -34,18 +35,7 @@ internal sealed class LockQueue
     /// <summary>The revision as of which the queue is known.</summary>
     public Revision Revision => _read;
 
-    /// <summary>
-    /// Whether a key is named after its own lease, which tells a lock's key from data beside it. Clients write the ID
-    /// in hexadecimal, but Node's etcd3 in decimal (src/election.ts).
-    /// </summary>
-    public static bool IsCandidate(KeyValue found)
-    {
-        long lease = found.Lease.Value;
-        return lease != 0 && (EndsWith($"/{lease:x}") || EndsWith($"/-{-lease:x}") || EndsWith($"/{lease}"));
-
-        bool EndsWith(FormattableString name) =>
-            found.Key.Span.EndsWith(Encoding.ASCII.GetBytes(FormattableString.Invariant(name)));
-    }
+    public static bool IsCandidate(KeyValue found) => LockKey.Is(found.Key.Span, found.Lease.Value);
 
     /// <summary>A lock's keys, without those of locks whose names begin with this one and a slash.</summary>
     public static IEnumerable<KeyValue> Candidates(IEnumerable<KeyValue> found, Bytes name) =>
@@ -102,7 +92,7 @@ internal sealed class LockQueue
     {
         Operation read = Operation.Get(new RangeQuery { Keys = Below(_name), KeysOnly = !_readsValues });
         TransactionResult result = await _store.TransactAsync(
-            new Transaction { Then = [.. before, read], JoinsLock = before.Length > 0 }, cancellationToken);
+            new Transaction { Then = [.. before, read] }, cancellationToken);
         if (!_readsValues && result.Results[^1].KeyValues.Any(each => each.Key == Key && each.Lease == default))
         {
             // A server that omits leases with the values would make every candidate look like data.

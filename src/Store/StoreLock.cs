@@ -39,7 +39,7 @@ public sealed class StoreLock : IAsyncDisposable
     /// A condition for <see cref="Transaction.When"/> that is true while the lock is held. A write guarded by it cannot
     /// take effect after the lock was lost.
     /// </summary>
-    public Condition StillHeld => Condition.Create(Key, Comparison.Equal, FencingToken);
+    public Condition StillHeld => Condition.Lease(Key, Comparison.Equal, _lease.Id);
 
     /// <summary>Releases the lock.</summary>
     public ValueTask DisposeAsync()

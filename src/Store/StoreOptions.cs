@@ -79,9 +79,6 @@ public sealed record StoreOptions
     /// <summary>Tells "for ever" from no choice, for which a host has a default.</summary>
     internal bool HasChosenRetention { get; private init; }
 
-    /// <summary>What <see cref="Within"/> was given; null for no limit.</summary>
-    internal long? MemoryBytes { get; private init; }
-
     /// <summary>
     /// The interval at which idle watches that requested it are told the current revision (etcd: 10 min, kubeadm: 5 s).
     /// </summary>
@@ -167,7 +164,6 @@ public sealed record StoreOptions
     /// </summary>
     public StoreOptions Within(long memoryBytes) => this with
     {
-        MemoryBytes = memoryBytes,
         TreeCacheBytesMax = Math.Min(TreeCacheBytesMax, Math.Max(1, memoryBytes / 8)),
         ValueCacheBytesMax = Math.Min(ValueCacheBytesMax, Math.Max(1, memoryBytes / 64)),
         TailBytesMax = Math.Min(TailBytesMax, Math.Max(1, memoryBytes / 64)),
@@ -226,12 +222,12 @@ public sealed record StoreOptions
 
         if (ContinuousBackup is { Directory: null or "" } or { Retention.Ticks: <= 0 })
         {
-            errors.Add($"{nameof(ContinuousBackup)} has a directory, and a retention above zero");
+            errors.Add($"{nameof(ContinuousBackup)}: expected a directory, and a retention above zero");
         }
 
         if (ContinuousBackup is { Target: null, Directory: { } path } && path.Contains("://", StringComparison.Ordinal))
         {
-            errors.Add($"{nameof(ContinuousBackup)} has a directory, not a URL: the package Keelson.S3 writes to S3");
+            errors.Add($"{nameof(ContinuousBackup)} takes a directory, not a URL: the package Keelson.S3 writes to S3");
         }
 
         if (errors.Count > 0)

@@ -33,13 +33,16 @@ internal sealed class StoreSection
         }
     }
 
-    /// <summary>The options that the section alone describes.</summary>
+    /// <summary>The options that the section and the overrides describe.</summary>
     /// <exception cref="InvalidOperationException">A name or a value is wrong.</exception>
     public StoreOptions Options => Apply(new StoreOptions());
 
     /// <summary>Changes what the section sets, and leaves the rest.</summary>
     /// <exception cref="InvalidOperationException">A name or a value is wrong.</exception>
     public StoreOptions Apply(StoreOptions options) => Apply(options, StoreSetting.All);
+
+    /// <summary>The settings of a connection string, which replace those of the same names.</summary>
+    public IReadOnlyDictionary<StoreSetting, string>? Overrides { get; init; }
 
     /// <summary>Drops a setting that its reader applies by itself.</summary>
     public void Remove(string name) => _values.Remove(name);
@@ -60,8 +63,14 @@ internal sealed class StoreSection
 
         foreach (StoreSetting setting in settings)
         {
-            Read(setting.Name, text => options = setting.Set(options, text));
-            Read(Inner + setting.Name, text => options = setting.Set(options, text));
+            if (Overrides?.GetValueOrDefault(setting) is { } chosen)
+            {
+                options = setting.Set(options, chosen);
+            }
+            else
+            {
+                Read(NameOf(setting), text => options = setting.Set(options, text));
+            }
         }
 
         return options;
@@ -98,7 +107,8 @@ internal sealed class StoreSection
         }
 
         StoreOptions found = (store as IConfiguredStore)?.Options ?? new StoreOptions();
-        if (StoreSetting.All.FirstOrDefault(
+        // The last one is named, since the memory also changes those before it.
+        if (StoreSetting.All.LastOrDefault(
             each => each != StoreSetting.HistoryRetention && each.IsSetIn(wanted) && !each.IsSetIn(found)) is { } lost)
         {
             string cure = store is IServerStore
@@ -113,15 +123,18 @@ internal sealed class StoreSection
     /// <param name="isCompacted">Whether the host applies the section's retention by itself.</param>
     public void WarnOfUnused(IConfiguredStore? store, bool isCompacted = false)
     {
-        StoreOptions wanted = Options;
-        List<string> unused =
-        [
-            .. UnknownNames,
-            .. from setting in StoreSetting.All
-               where setting.IsSetIn(wanted) && !(isCompacted && setting == StoreSetting.HistoryRetention)
-               where store is null || !Equals(setting.Get(wanted), setting.Get(store.Options))
-               select setting.Name,
-        ];
+        List<string> unused = [.. UnknownNames];
+        foreach (StoreSetting setting in StoreSetting.All.Except(isCompacted ? [StoreSetting.HistoryRetention] : []))
+        {
+            Read(NameOf(setting), text =>
+            {
+                if (store is null || !setting.Holds(store.Options, text))
+                {
+                    unused.Add(setting.Name);
+                }
+            });
+        }
+
         if (store is not { Directory: "" })
         {
             if (_values.GetValueOrDefault(DirectoryName) is { } directory && directory != store?.Directory)
@@ -140,6 +153,9 @@ internal sealed class StoreSection
             _logger?.UnusedSettings(string.Join(", ", unused));
         }
     }
+
+    private string NameOf(StoreSetting setting) =>
+        _values.ContainsKey(Inner + setting.Name) ? Inner + setting.Name : setting.Name;
 
     private IEnumerable<string> UnknownNames => _values.Keys.Where(name => _values[name].Length > 0).Except(
         [

@@ -17,11 +17,18 @@ public static class StoreServiceCollectionExtensions
     /// <c>options => options with { TransactionOperationsMax = 256 }</c>.
     /// </param>
     public static IServiceCollection AddKeelsonStore(
-        this IServiceCollection services, string directory, Func<StoreOptions, StoreOptions>? configure = null)
+        this IServiceCollection services, string directory, Func<StoreOptions, StoreOptions>? configure = null) =>
+        Add(services, directory, configure, overrides: null);
+
+    internal static IServiceCollection Add(
+        IServiceCollection services,
+        string directory,
+        Func<StoreOptions, StoreOptions>? configure,
+        IReadOnlyDictionary<StoreSetting, string>? overrides)
     {
         services.AddSingleton(provider =>
         {
-            var section = new StoreSection(provider);
+            var section = new StoreSection(provider) { Overrides = overrides };
             StoreOptions options = section.Options with { LoggerFactory = provider.GetService<ILoggerFactory>() };
             var store = KeyValueStore.Open(directory, (configure?.Invoke(options) ?? options).SurvivingFailure());
             section.WarnOfUnused(store);

@@ -29,7 +29,7 @@ internal sealed record StoreSetting(
         new(
             nameof(StoreOptions.RequestBytesMax),
             static options => options.RequestBytesMax,
-            static (options, text) => options with { RequestBytesMax = checked((int)Size(text)) }),
+            static (options, text) => options with { RequestBytesMax = SmallSize(text) }),
         new(
             nameof(StoreOptions.TransactionOperationsMax),
             static options => options.TransactionOperationsMax,
@@ -53,7 +53,7 @@ internal sealed record StoreSetting(
         new(
             nameof(StoreOptions.LogSegmentBytes),
             static options => options.LogSegmentBytes,
-            static (options, text) => options with { LogSegmentBytes = checked((int)Size(text)) }),
+            static (options, text) => options with { LogSegmentBytes = SmallSize(text) }),
         new(
             nameof(StoreOptions.HistoryFilesMax),
             static options => options.HistoryFilesMax,
@@ -87,9 +87,12 @@ internal sealed record StoreSetting(
                 options with { ContinuousBackup = BackupOf(options) with { Retention = Time(text) } }),
         new(
             "MemoryBytes",
-            static options => options.MemoryBytes,
-            static (options, text) => options.Within(Size(text))),
+            static options => options.Tuning.ResponseBytesMax,
+            static (options, text) => options.Within(Memory(text))),
     ];
+
+    /// <summary>Whether options have what a text alone would set.</summary>
+    public bool Holds(StoreOptions options, string text) => Equals(Get(options), Get(Set(Defaults, text)));
 
     public bool IsSetIn(StoreOptions options) => !Equals(Get(options), Get(Defaults));
 
@@ -103,6 +106,14 @@ internal sealed record StoreSetting(
         text.Length == 0 || text.Equals(Forever, StringComparison.OrdinalIgnoreCase) ? null : Time(text);
 
     private static ContinuousBackupOptions BackupOf(StoreOptions options) => options.ContinuousBackup ?? NoBackup;
+
+    private static int SmallSize(string text) =>
+        Size(text) is >= 0 and <= int.MaxValue and var size
+            ? (int)size
+            : throw new FormatException("expected under 2GiB");
+
+    private static long Memory(string text) =>
+        Size(text) is >= 1 << 20 and var size ? size : throw new FormatException("expected a size such as 512MiB");
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

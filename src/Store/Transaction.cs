@@ -8,9 +8,6 @@ namespace Keelson.Store;
 /// </summary>
 public sealed class Transaction
 {
-    /// <summary>Whether its revision becomes a <see cref="StoreLock.FencingToken"/>.</summary>
-    internal bool JoinsLock { get; init; }
-
     /// <summary>The conditions. Without any, <see cref="Then"/> always runs.</summary>
     public IReadOnlyList<Condition> When { get; init; } = [];
 

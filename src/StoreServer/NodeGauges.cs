@@ -25,7 +25,7 @@ internal static class NodeGauges
     private static void AddServer(Meter meter, ServedStore store)
     {
         meter.CreateObservableGauge(
-            "etcd_server_quota_backend_bytes", () => store.Quota.Bytes, null,
+            "etcd_server_quota_backend_bytes", () => store.Options.ReplicaQuotaBytes ?? store.Quota.Bytes, null,
             "Current backend storage quota size in bytes.");
         Constant(
             meter, "etcd_server_id", 1, "Server or member ID in hexadecimal format.",

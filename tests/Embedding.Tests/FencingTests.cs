@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Embedding.Tests.Cluster;
+using Keelson.Remote;
 using Keelson.Store;
 using Keelson.Wire;
 
@@ -63,13 +64,14 @@ public sealed class FencingTests : IDisposable
     [Test]
     [RetryOnTakenPort]
     [Category("Long")]
-    public async Task Tokens_OfReplicasThatBeginFromABackup_KeepRising()
+    public async Task Tokens_OfReplicasThatBeginFromABackup_KeepRising([Values] bool isRemote)
     {
         long before = await BackUpAsync();
         await using var replicas = new TestReplicas();
         await KeyValueStore.RestoreAsync(In("backup"), replicas.DirectoryOf(0));
         await replicas.StartAsync(2);
-        long first = await TakeTokenAsync(replicas[1].Store);
+        await using var remote = new RemoteStore(new() { Endpoints = [replicas.ClientsOf(1)] });
+        long first = await TakeTokenAsync(isRemote ? remote : replicas[1].Store);
         await replicas.StartAsync(3, 2);
         Assert.That(first, Is.GreaterThan(before));
         Assert.That(await TakeTokenAsync(replicas[2].Store), Is.EqualTo(first + 2));

@@ -51,7 +51,7 @@ internal static class RemoteErrors
         string detail = $"{StoreDialer.NameOf(server.Address)}: {server.Describe(status)}";
         if (error == StoreError.NoSpace)
         {
-            detail += ". Its quota or its disk is full: delete and compact, then run `etcdctl alarm disarm`";
+            detail += ". Its quota or its disk is full: delete and compact, and end any alarm with etcdctl";
         }
         else if (error == StoreError.AnswerTooLarge)
         {

@@ -23,10 +23,12 @@ internal static class RevisionJump
     /// The jump leads to the time in microseconds. No store keeps up a million revisions a second, so that is also
     /// ahead of every earlier restore of the same backup.
     /// </summary>
-    public static void Write(ProtoBuffer request, Revision current, DateTimeOffset now)
+    public static ProtoBuffer Encode(Revision current, DateTimeOffset now)
     {
         long byClock = (now - Epoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        var request = new ProtoBuffer();
         request.Int64(RevisionField, byClock > current.Value ? byClock : current.Value + DistanceMin);
+        return request;
     }
 
     public static StoreError Apply(ReadOnlySpan<byte> request, WorkingState state, SettingsApplier settings)

@@ -35,15 +35,30 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         var txn = new Store.Requests.TxnRequest(request.Span);
         if (!RequestValidator.IsReadOnly(txn))
         {
-            return gates.IsWideWrite(RequestedKeyCount.Of(txn))
-                ? _admitted.ProposeAsync(call, RequestKind.Txn, request, response)
-                : store.ProposeAsync(call, RequestKind.Txn, request, response);
+            // The restore of a master raises the revision by itself.
+            return !store.Options.IsUnattended && store.Engine.Readers.PrepareJump(request.Span) is { } jump
+                ? JumpAndWriteAsync(jump, call, request, response)
+                : Write(call, request, response);
         }
 
         // No wait if all its ranges are serializable (etcd 3.5, v3_server.go: isTxnSerializable).
         return store.IsCurrentFor(call) || RequestValidator.IsSerializable(txn)
             ? ReadNow(call, request, response)
             : ReadLaterAsync(call, request, response);
+    }
+
+    private ValueTask<RpcStatus> Write(RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response) =>
+        gates.IsWideWrite(RequestedKeyCount.Of(new Store.Requests.TxnRequest(request.Span)))
+            ? _admitted.ProposeAsync(call, RequestKind.Txn, request, response)
+            : store.ProposeAsync(call, RequestKind.Txn, request, response);
+
+    private async ValueTask<RpcStatus> JumpAndWriteAsync(
+        ProtoBuffer jump, RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
+    {
+        StoreError error = (await store.ProposeAsync(RequestKind.Jump, jump.WrittenMemory, body: null)).Error;
+        return error == StoreError.None
+            ? await Write(call, request, response)
+            : ErrorStatus.Of(error, RequestKind.Txn, store.Replica);
     }
 
     private async ValueTask<RpcStatus> ReadLaterAsync(

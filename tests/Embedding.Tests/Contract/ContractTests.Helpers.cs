@@ -25,6 +25,7 @@ public sealed partial class ContractTests
             await _one.DeleteAsync(KeyRange.Single(held.Key));
         }
 
+        Assert.That((await _one.TransactAsync(new Transaction { When = [held.StillHeld] })).Succeeded, Is.False);
         Assert.That(() => held.Lost.IsCancellationRequested, Is.True.After(30_000, 5));
     }
 

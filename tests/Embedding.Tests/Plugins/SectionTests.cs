@@ -74,10 +74,10 @@ public sealed class SectionTests : IDisposable
     }
 
     [Test]
-    public async Task Retention_OfTheStore_IsNotCutShortByTheHostsDefault()
+    public async Task Retention_OfTheStore_IsNotCutShortByTheHost([Values("Other=1", "HistoryRetention=1s")] string set)
     {
         using IHost host = Build(
-            "Other=1", services => services.AddKeelson($"{Embedded};HistoryRetention=forever").AddKeelsonStore());
+            set, services => services.AddKeelson($"{Embedded};HistoryRetention=forever").AddKeelsonStore());
         await host.StartAsync();
         BackgroundService compactor = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().Single();
         Assert.That(() => compactor.ExecuteTask!.IsCompletedSuccessfully, Is.True.After(30_000, 5));

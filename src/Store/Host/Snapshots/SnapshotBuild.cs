@@ -85,8 +85,8 @@ internal sealed class SnapshotBuild : IDisposable
         var settings = new ProtoBuffer();
         UserTransfer.Write(settings, _snapshot.ReadUsers());
         settings.Write(_options.Settings.Span);
-        // Only a program's own store gives out locks that make the revision jump.
-        if (_options.Settings.IsEmpty)
+        // A takeover replays etcd's log, and so loses no revision.
+        if (_options.Replay is null)
         {
             SettingsApplier.Write(settings, RevisionJump.Mark, [1]);
         }
