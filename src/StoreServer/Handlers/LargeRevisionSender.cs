@@ -17,7 +17,7 @@ internal sealed class LargeRevisionSender(
 {
     /// <summary>False when the call is over.</summary>
     /// <exception cref="Store.StoreException">
-    /// The store has stopped, or the client has read nothing for minutes.
+    /// The store has stopped, or the client has paused for too long.
     /// </exception>
     public async Task<bool> SendAsync(
         WatchItem.LargeRevision item, IMessageWriter responses, CancellationToken cancellation)

@@ -274,6 +274,9 @@ internal static partial class LogMessages
     [LoggerMessage(140, LogLevel.Warning, "ended a watch as compacted")]
     public static partial void WatchOverflowed(this ILogger logger, string reason, long readableRevision);
 
+    [LoggerMessage(211, LogLevel.Warning, "ended large responses that were not read, and held up a compaction")]
+    public static partial void EndedPausedReads(this ILogger logger, int count);
+
     [LoggerMessage(210, LogLevel.Warning, "refused a response that is too large")]
     public static partial void RefusedResponse(
         this ILogger logger, string method, string remote, long readableRevision, string? reason);

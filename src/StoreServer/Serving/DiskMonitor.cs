@@ -20,6 +20,10 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
 
     private const int StallElectionTimeouts = 3;
 
+    /// <summary>Writers do not fill so much room within <see cref="ReadPauseMax"/>.</summary>
+    private const long SpareBytes = 1L << 30;
+
+    private static readonly TimeSpan ReadPauseMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private bool _wasLate;
@@ -37,6 +41,7 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
         {
             CheckStall();
             CheckSpace();
+            EndPausedReads();
             if (store.HasDiskOutage)
             {
                 store.Disk.AnnounceOutage();
@@ -52,6 +57,18 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
             {
                 _reporting = Task.Run(ReportLossesAsync, CancellationToken.None);
             }
+        }
+    }
+
+    /// <summary>A client that does not read its large response must not fill the store with old revisions.</summary>
+    private void EndPausedReads()
+    {
+        SpaceUsage usage = store.Usage;
+        long quota = store.Options.ReplicaQuotaBytes ?? usage.QuotaBytes;
+        bool isShort = usage.DiskAvailableBytes < SpareBytes || (quota > 0 && quota - usage.UsedBytes < SpareBytes);
+        if (store.Engine.Snapshots.EndPausedReads(isShort ? Interval : ReadPauseMax) is > 0 and var ended)
+        {
+            logger.EndedPausedReads(ended);
         }
     }
 

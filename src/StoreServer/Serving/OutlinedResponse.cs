@@ -6,7 +6,6 @@ using Keelson.Store;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Serving;
 
@@ -76,7 +75,8 @@ internal sealed class OutlinedResponse : IDisposable
         }
         catch (StoreException exception)
         {
-            return ErrorStatus.Of(exception.Error);
+            // "Compacted" would say that a write has not taken place.
+            return exception.Error == StoreError.Compacted ? EtcdErrors.RequestTimedOut : EtcdErrors.ServerStopped;
         }
         finally
         {

@@ -33,9 +33,10 @@ internal sealed class OutlinedResponseTests
     }
 
     [Test]
-    public async Task Range_CompactedWhileItsClientPauses_ArrivesWhole_AndHoldsLittleMemory()
+    public async Task Range_CompactedWhileItsClientPauses_ArrivesWhole_OrGivesWay([Values] bool isWaitedFor)
     {
-        await using TestNode node = await StartAsync(outlinedBytesMin: 0, valueBytes: 20_000);
+        await using TestNode node =
+            await StartAsync(outlinedBytesMin: 0, valueBytes: 20_000, quota: isWaitedFor ? 1 << 29 : 0);
         byte[] expected = await CallAsync(node, "Range", All);
         byte[] request = All.ToByteArray();
         using var message = new HttpRequestMessage(HttpMethod.Post, new Uri(node.Uri, "/etcdserverpb.KV/Range"))
@@ -49,6 +50,15 @@ internal sealed class OutlinedResponseTests
 
         var deleted = DeleteRangeResponse.Parser.ParseFrom(
             await CallAsync(node, "DeleteRange", new DeleteRangeRequest { Key = All.Key, RangeEnd = All.RangeEnd }));
+        if (isWaitedFor)
+        {
+            // The compaction ends only once the response has given way, which a small quota hastens.
+            await CallAsync(
+                node, "Compact", new CompactionRequest { Revision = deleted.Header.Revision, Physical = true });
+            await Assert.ThatAsync(() => paused.Content.ReadAsByteArrayAsync(), Throws.Exception);
+            return;
+        }
+
         await CallAsync(node, "Compact", new CompactionRequest { Revision = deleted.Header.Revision });
         AdmissionGate memory = node.Node.UnsentAnswers;
         Assert.That(memory.Capacity - memory.Free, Is.LessThan(expected.Length / 3));
@@ -89,9 +99,9 @@ internal sealed class OutlinedResponseTests
         yield return ("DeleteRange", new DeleteRangeRequest { Key = All.Key, RangeEnd = All.RangeEnd, PrevKv = true });
     }
 
-    private static async Task<TestNode> StartAsync(long outlinedBytesMin, int valueBytes)
+    private static async Task<TestNode> StartAsync(long outlinedBytesMin, int valueBytes, int quota = 0)
     {
-        TestNode node = await TestNode.StartAsync();
+        TestNode node = await TestNode.StartAsync($"--quota-backend-bytes={quota}");
         var random = new Random(1);
         foreach (int[] some in Enumerable.Range(0, Keys).OrderBy(_ => random.Next()).Chunk(50))
         {

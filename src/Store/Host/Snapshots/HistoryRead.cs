@@ -10,7 +10,7 @@ namespace Keelson.Store.Host.Snapshots;
 
 /// <summary>
 /// A read of the history in many steps, at a client's pace. It sees the history as it was at its start, whatever is
-/// compacted meanwhile, unless a step takes as long as <see cref="RevisionPins.MillisecondsMax"/>.
+/// compacted meanwhile, unless it pauses for too long (<see cref="RevisionPins.EndPaused"/>).
 /// </summary>
 internal sealed class HistoryRead : IDisposable
 {
@@ -23,6 +23,7 @@ internal sealed class HistoryRead : IDisposable
     {
         (_parts, _readers, _published) = (parts, readers, published);
         _pin = pins.Pin();
+        _pin.GivesWay = true;
         CompactRevision = new Revision(published().Whole.CompactRevision);
         _pin.RetainFrom(CompactRevision.Value);
     }

@@ -16,6 +16,9 @@ internal sealed class RevisionPin(RevisionPins owner) : IDisposable
     private long _deadlineMilliseconds = owner.NextDeadline;
     private int _expired;
 
+    /// <summary>Whether it is for a response, which its client can ask for again at little cost.</summary>
+    public bool GivesWay { get; set; }
+
     /// <summary>The oldest revision that is retained.</summary>
     public long Revision => Volatile.Read(ref _revision);
 

@@ -69,6 +69,31 @@ internal sealed class RevisionPins(IClock clock)
         return oldest;
     }
 
+    /// <summary>Expires the pins of responses that have paused, and hold up a compaction. Returns how many.</summary>
+    public int EndPaused(long compactRevision, TimeSpan pause)
+    {
+        if (Volatile.Read(ref _count) == 0)
+        {
+            return 0;
+        }
+
+        long deadline = NextDeadline - (long)pause.TotalMilliseconds;
+        List<RevisionPin> paused;
+        lock (_lock)
+        {
+            paused = _open.FindAll(
+                pin => pin.GivesWay && pin.Revision < compactRevision && pin.DeadlineMilliseconds <= deadline);
+        }
+
+        foreach (RevisionPin pin in paused)
+        {
+            pin.Expire();
+            Release(pin);
+        }
+
+        return paused.Count;
+    }
+
     internal void Release(RevisionPin reader)
     {
         lock (_lock)

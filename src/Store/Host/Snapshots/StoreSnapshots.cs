@@ -25,6 +25,9 @@ internal sealed class StoreSnapshots(
 
     public HistoryRead BeginHistoryRead() => new(parts, readers, revisionPins, published);
 
+    /// <inheritdoc cref="RevisionPins.EndPaused"/>
+    public int EndPausedReads(TimeSpan pause) => revisionPins.EndPaused(published().CompactRevision, pause);
+
     /// <summary>Starts a backup of the current state; reads the history once before it returns.</summary>
     /// <param name="members">The cluster's members, to be listed in the backup.</param>
     /// <param name="adapt">Changes the backup's content other than the keys.</param>
