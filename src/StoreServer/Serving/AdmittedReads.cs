@@ -51,7 +51,7 @@ internal sealed class AdmittedReads(ServedStore store, ReadGates gates)
             return store.Errors.Refuse(call, RpcStatus.MessageTooLarge(size.Bytes));
         }
 
-        using IDisposable? memory = await gates.EnterWideAsync(size, call.CancellationToken);
+        using IDisposable? memory = await gates.EnterWideAsync(size, response, call.CancellationToken);
         using IDisposable? turn = memory is null
             ? null
             : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);

@@ -37,7 +37,7 @@ internal sealed class AdmittedWrites(ServedStore store, ReadGates gates)
                 return store.Errors.Refuse(call, RpcStatus.MessageTooLarge(size.Bytes));
             }
 
-            using IDisposable? turn = await gates.EnterWideAsync(size, call.CancellationToken);
+            using IDisposable? turn = await gates.EnterWideAsync(size, response, call.CancellationToken);
             if (turn is null)
             {
                 return EtcdErrors.TooManyRequests;

@@ -93,6 +93,21 @@ internal sealed class ReadGates(AdmissionGate responses)
     }
 
     /// <summary>
+    /// A response that will be streamed asks for little more than half the budget, to build its outline. If it asked
+    /// for all, it would wait for the slowest client to finish, and so would every request behind it.
+    /// </summary>
+    public ValueTask<IDisposable?> EnterWideAsync(
+        ResponseSize size, IBufferWriter<byte> response, CancellationToken cancellation)
+    {
+        if (size.Bytes >= OutlinedBytesMin && new LongMessage(response, this).IsStreamed)
+        {
+            size = size with { Bytes = Math.Min(size.Bytes, (responses.Capacity / 2 / CopiesOfResponse) + 1) };
+        }
+
+        return EnterWideAsync(size, cancellation);
+    }
+
+    /// <summary>
     /// A slot to measure or read this many keys, to be released right afterwards; null when too many wait already.
     /// </summary>
     public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>

@@ -4,6 +4,7 @@ using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
+using Keelson.Rpc.Framing;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer.Serving;
 using Keelson.Wire;
@@ -63,6 +64,17 @@ internal sealed class OutlinedResponseTests
         AdmissionGate memory = node.Node.UnsentAnswers;
         Assert.That(memory.Capacity - memory.Free, Is.LessThan(expected.Length / 3));
         Assert.That((await paused.Content.ReadAsByteArrayAsync()).AsSpan(5).SequenceEqual(expected));
+    }
+
+    [Test]
+    public async Task Response_AboveTheBudget_IsAdmittedBesideASlowClient_IfItIsStreamed()
+    {
+        var gates = new ReadGates(new AdmissionGate(capacity: 64 << 20, waitingMax: 0));
+        var size = new Store.Mvcc.ResponseSize(90 << 20, IsExact: true);
+        gates.Responses.Take(2 << 20);
+        Assert.That(await gates.EnterWideAsync(size, new ProtoBuffer(), default), Is.Null);
+        Assert.That(await gates.EnterWideAsync(size, new FrameWriter(), default), Is.Not.Null);
+        Assert.That(await gates.EnterWideAsync(size, new FrameWriter(), default), Is.Null, "one outline at a time");
     }
 
     [TestCase(100 << 20, ExpectedResult = true)]
