@@ -21,7 +21,7 @@ namespace Keelson.Store.Host.Checks;
 internal sealed class StoreVerification
 {
     private const int FramesPerReport = 100_000;
-    private const int LeavesPerEviction = 1024;
+    private const int LeavesPerEviction = 256;
 
     private static readonly string[] TreeNames = ["keys", "leases", "lease keys", "lease deadlines", "settings"];
 
@@ -176,25 +176,26 @@ internal sealed class StoreVerification
         var cursor = new HistoryCursor(history) { IncludeBatchEnds = true };
         cursor.Seek(from);
         long frames = 0;
+        long nextReport = FramesPerReport;
         bool more = true;
         while (more)
         {
             using (EpochPin pin = history.Epochs.Enter())
             {
-                int read = 0;
-                while (read < FramesPerReport
+                long bytes = 0;
+                while (bytes < TreeHistoryComparison.BytesPerPin && frames < nextReport
                     && (more = cursor.TryNext(history.Position.Revision, out HistoryFrame frame)))
                 {
                     Chain(chain, frame, cursor.Segment);
-                    read++;
+                    bytes += frame.KeyValue.Length;
+                    frames++;
                 }
-
-                frames += read;
             }
 
             history.Epochs.Collect();
-            if (more)
+            if (frames == nextReport)
             {
+                nextReport += FramesPerReport;
                 _progress($"root {root.Sequence}, history: {chain.Checked + chain.Skipped} batches so far");
             }
         }

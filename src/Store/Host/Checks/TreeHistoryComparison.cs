@@ -19,10 +19,13 @@ internal sealed class TreeHistoryComparison
     /// <summary>Entries per slice; the tree is walked once for each slice.</summary>
     public const int SliceEntriesDefault = 1 << 20;
 
+    /// <summary>Blocks that leave the cache stay in memory until the pin ends.</summary>
+    public const int BytesPerPin = 4 << 20;
+
     /// <summary>A store that lost a file has very many errors; the first ones are enough.</summary>
     private const int ErrorsMax = 100;
 
-    private const int EntriesPerPin = 16 * 1024;
+    private const int EntriesPerPin = 4 * 1024;
 
     private readonly PageStore _pages;
     private readonly HistoryStore _history;
@@ -106,12 +109,14 @@ internal sealed class TreeHistoryComparison
         {
             using (EpochPin pin = _history.Epochs.Enter())
             {
-                for (int count = 0; more && count < EntriesPerPin; count++)
+                long bytes = 0;
+                for (int count = 0; more && count < EntriesPerPin && bytes < BytesPerPin; count++)
                 {
                     more = TryNextFrame(out HistoryFrame frame);
                     if (more)
                     {
                         at = CompareFrame(frame, at);
+                        bytes += frame.KeyValue.Length;
                     }
                 }
             }
