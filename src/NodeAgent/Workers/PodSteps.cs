@@ -90,8 +90,7 @@ internal sealed class PodSteps
             case PodStep.RunSandbox run:
                 return await _sandbox.RunAsync(now.Pod, run.Attempt, cancellation);
             case PodStep.StopSandbox stop:
-                await _agent.Runtime.StopPodSandboxAsync(stop.Id, cancellation);
-                _remember(state => state with { StoppedSandbox = stop.Id });
+                await _sandbox.StopAsync(now, stop.Id, cancellation);
                 return true;
             case PodStep.RemoveSandbox remove:
                 await _agent.Runtime.RemovePodSandboxAsync(remove.Id, cancellation);

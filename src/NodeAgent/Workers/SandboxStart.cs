@@ -57,16 +57,30 @@ internal sealed class SandboxStart(
         {
             agent.Events.Warning(pod, "", Failed, $"Failed to create pod sandbox: {exception.Message}");
             error = new StartError(Failed, exception.Message, agent.Clock.Now + StartError.RetryDelay);
-            // A pod with its own handler or kernel settings may fail where all others start.
-            if (exception is RuntimeException && string.IsNullOrEmpty(pod.Spec.RuntimeClassName)
-                && pod.Spec.SecurityContext?.Sysctls is null or [])
+            if (exception is RuntimeException)
             {
-                agent.Logger.SandboxFailed(PodIdentity.Of(pod).ToString(), exception.Message);
+                Report(pod, exception.Message);
             }
         }
 
         remember(state => state with { SandboxError = error });
         return error is null;
+    }
+
+    /// <summary>A sandbox whose network plugin has failed cannot be stopped either, and no other is tried.</summary>
+    public async Task StopAsync(PodSituation now, string id, CancellationToken cancellation)
+    {
+        try
+        {
+            await agent.Runtime.StopPodSandboxAsync(id, cancellation);
+        }
+        catch (RuntimeException exception) when (now.State.SandboxError is not null)
+        {
+            Report(now.Pod, exception.Message);
+            throw;
+        }
+
+        remember(state => state with { StoppedSandbox = id });
     }
 
     /// <summary>The runtime gets the same configuration for the sandbox and for each of its containers.</summary>
@@ -149,6 +163,15 @@ internal sealed class SandboxStart(
             {
                 agent.Events.Warning(pod, "", reason, message);
             }
+        }
+    }
+
+    private void Report(Pod pod, string reason)
+    {
+        // A pod with its own handler or kernel settings may fail where all others start.
+        if (string.IsNullOrEmpty(pod.Spec.RuntimeClassName) && pod.Spec.SecurityContext?.Sysctls is null or [])
+        {
+            agent.Logger.SandboxFailed(PodIdentity.Of(pod).ToString(), reason);
         }
     }
 }

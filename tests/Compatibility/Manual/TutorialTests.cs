@@ -155,6 +155,16 @@ internal sealed partial class TutorialTests : PageFixture
         machine.Await("keelson status");
     }
 
+    [Test]
+    public void Machine_WithALeftoverNetworkPlugin_SaysThatNoPodCanStart()
+    {
+        const string Leftover = """{"cniVersion":"0.3.1","name":"cbr0","plugins":[{"type":"flannel"}]}""";
+        PageMachine machine = BootOffline();
+        machine.Run("keelson setup", $"echo '{Leftover}' >/etc/cni/net.d/00-a.conflist");
+        machine.Await("kubectl --kubeconfig /var/lib/keelson/admin.kubeconfig run web --image web");
+        machine.Await("(keelson status || true) | grep 'no pod can start: .*flannel'");
+    }
+
     /// <summary>The machine is left as 0.3.0 leaves it: a copied program, and no record of its runtime.</summary>
     [Test]
     [Follows(Upgrading, "To the package")]
