@@ -30,6 +30,12 @@ internal sealed class ServiceStart(string directory, HostContext context)
         await _systemd.RunAsync("enable", Unit);
         // Not "restart": without waiting for that, the old process would pass for the new one.
         await _systemd.RunAsync("stop", Unit);
+        // A unit that was stopped between two restarts keeps their count, which says nothing about this start.
+        if (await _systemd.ShowAsync(Unit, "NRestarts") is not ("" or "0"))
+        {
+            await _systemd.RunAsync("reset-failed", Unit);
+        }
+
         _stoppedAt = context.Time.GetUtcNow();
         await _systemd.RunAsync("start", "--no-block", Unit);
         long started = context.Time.GetTimestamp();
