@@ -18,6 +18,11 @@ internal sealed class AwsConnections(HttpClient http) : HttpClientFactory
     /// <param name="caFile">Replaces the system's CAs; null to keep them.</param>
     public static AwsConnections Trusting(string? caFile)
     {
+        if (caFile is not null && !File.Exists(caFile))
+        {
+            throw new AmazonClientException($"expected a file at {caFile}, found none: see AWS_CA_BUNDLE or ca_bundle");
+        }
+
         string pem = caFile is null ? "" : File.ReadAllText(caFile);
         return caFile is null || pem.Contains("BEGIN CERTIFICATE", StringComparison.Ordinal)
             ? Shared.GetOrAdd(pem, Create)

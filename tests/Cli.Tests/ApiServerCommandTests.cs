@@ -21,7 +21,7 @@ internal sealed class ApiServerCommandTests
     [TestCase("--bind-address takes an IP address, not \"here\"", "--bind-address", "here")]
     [TestCase("--advertise-address takes an IP address, not \"there\"", "--advertise-address", "there")]
     [TestCase("--secure-port takes 0 (any that is free) to 65535", "--secure-port", "70000")]
-    [TestCase("--event-ttl takes 0 or a duration of at least 1s", "--event-ttl", "1 hour")]
+    [TestCase("--event-ttl takes 0 or a duration of at least 1s", "--event-ttl", "soon")]
     [TestCase("--etcd-compaction-interval takes 0 or a duration", "--etcd-compaction-interval", "5ms")]
     [TestCase("--max-requests-inflight takes a number of at least 1", "--max-requests-inflight", "0")]
     [TestCase("--service-cluster-ip-range takes a network", "--service-cluster-ip-range", "10.0.0.0/30")]

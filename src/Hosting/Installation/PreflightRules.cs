@@ -62,7 +62,8 @@ internal static partial class PreflightRules
                 let text = $"{range} overlaps {route.Network} on {route.Link}, whose machines would be cut off"
                 orderby !isFault
                 select isFault ? Finding.Error("addresses", text, Advice) : Finding.Warn("addresses", text, Advice))
-            .FirstOrDefault() ?? Finding.Ok("addresses", $"free for the cluster: {string.Join(", ", ranges)}");
+            .FirstOrDefault() ?? Finding.Ok(
+                "addresses", ranges.Count == 0 ? "no new ones" : $"free for the cluster: {string.Join(", ", ranges)}");
     }
 
     /// <summary>The node opens a firewall for its pods, but which machines may connect is the owner's choice.</summary>

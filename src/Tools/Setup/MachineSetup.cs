@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
@@ -72,6 +73,14 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
                 RunsContainerd = RunsContainerd,
                 IsRunning = await ServicePause.IsRunningAsync(),
             });
+        if (Environment.GetEnvironmentVariable("HTTPS_PROXY") is [_, ..]
+            || Environment.GetEnvironmentVariable("https_proxy") is [_, ..])
+        {
+            // The proxy is not copied, since its URL may have a password, and everyone can read a unit.
+            const string Advice = "if they need it, add Environment=HTTPS_PROXY=URL to [Service] with `systemctl edit`";
+            findings = [.. findings, Finding.Warn("proxy", "the services do not get this shell's proxy", Advice)];
+        }
+
         await Console.Out.WriteLineAsync($"{string.Join('\n', findings)}\n");
         if (!ignoresFaults && findings.Any(static finding => finding.Severity == FindingSeverity.Fault))
         {
@@ -101,7 +110,10 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     {
         if (_settings.Join is not { } join)
         {
-            return new MachineNeeds(PortsOf(_settings.Cluster), _settings.Cluster.Ranges);
+            string address = _settings.Address ?? _settings.Own.Find(FlagNames.BindAddress) ?? "0.0.0.0";
+            FlagSet ranges = ClusterFamily.FindRanges(_directory, _settings.Own, IPText.Parse(IPText.Expand(address)));
+            var cluster = new ClusterSettings(_settings.Merged.WithDefaults(ranges));
+            return new MachineNeeds(PortsOf(cluster), cluster.Ranges);
         }
 
         MachineFile? machine = MachineFile.Find(_directory);
