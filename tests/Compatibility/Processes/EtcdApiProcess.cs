@@ -1,4 +1,3 @@
-using Keelson.Wire;
 
 namespace Keelson.Compatibility.Processes;
 

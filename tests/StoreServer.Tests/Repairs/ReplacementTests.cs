@@ -1,7 +1,6 @@
 using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
-using Keelson.Wire;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 
 namespace Keelson.StoreServer.Tests.Repairs;
