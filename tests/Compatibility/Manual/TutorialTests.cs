@@ -162,7 +162,7 @@ internal sealed partial class TutorialTests : PageFixture
         PageMachine machine = BootOffline();
         machine.Run("keelson setup", $"echo '{Leftover}' >/etc/cni/net.d/00-a.conflist");
         machine.Await("kubectl --kubeconfig /var/lib/keelson/admin.kubeconfig run web --image web");
-        machine.Await("(keelson status || true) | grep 'no pod can start: .*flannel'");
+        machine.Await("(keelson status || true) | grep 'fails to start pods: .*flannel'");
     }
 
     /// <summary>The machine is left as 0.3.0 leaves it: a copied program, and no record of its runtime.</summary>
