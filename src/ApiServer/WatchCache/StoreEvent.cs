@@ -10,7 +10,11 @@ namespace Keelson.ApiServer.WatchCache;
 internal sealed class StoreEvent
 {
     private readonly WatchEvent _change;
-    private bool? _changesView;
+
+    // A bool? would be two fields without an order. On ARM, another watch could then see the flag without the value,
+    // and skip the event.
+    private volatile bool _isViewCompared;
+    private bool _changesView;
 
     public StoreEvent(WatchEvent change, string? keyText = null)
     {
@@ -119,17 +123,13 @@ internal sealed class StoreEvent
     /// <summary>False if the kind's <see cref="WatchScope.View"/> is known to be the same before and after.</summary>
     public bool Changes(ServedKind kind, Func<StoredObject, StoredObject> view)
     {
-        try
+        if (!_isViewCompared)
         {
-            return _changesView ??= IsDelete || IsEncrypted || WasEncrypted || _change.Previous is not { } previous
-                || !view(new StoredObject(kind, previous.Value, previous.ModRevision)).Value.Span
-                    .SequenceEqual(view(ObjectOf(kind)).Value.Span);
+            _changesView = HasOtherView(kind, view);
+            _isViewCompared = true;
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
-        {
-            // An unreadable object must not stop the watch cache. The watches report it.
-            return _changesView ??= true;
-        }
+
+        return _changesView;
     }
 
     /// <summary>Reads the attributes before and after. Safe for concurrent callers, which compute the same.</summary>
@@ -148,6 +148,21 @@ internal sealed class StoreEvent
         if (!IsDelete)
         {
             Attributes ??= reader.Read(KeyText, ObjectOf(kind));
+        }
+    }
+
+    private bool HasOtherView(ServedKind kind, Func<StoredObject, StoredObject> view)
+    {
+        try
+        {
+            return IsDelete || IsEncrypted || WasEncrypted || _change.Previous is not { } previous
+                || !view(new StoredObject(kind, previous.Value, previous.ModRevision)).Value.Span
+                    .SequenceEqual(view(ObjectOf(kind)).Value.Span);
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // An unreadable object must not stop the watch cache. The watches report it.
+            return true;
         }
     }
 }
