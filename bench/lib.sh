@@ -12,8 +12,9 @@ failed=()
 # The tool handles Ctrl+C itself, so without this the next part would begin.
 trap 'exit 130' INT
 
-# $1: the path of an etcd. Prints it as NAME=COMMAND.
-etcd_at() { echo "etcd-$("$1" --version | sed -n 's/^etcd Version: //p')=$1"; }
+# $1: the path of an etcd. Prints it as NAME=COMMAND. etcd keeps its log in memory until a snapshot, so its guide to
+# maintenance advises frequent ones where memory counts. This number is kubeadm's, and a tenth of the default of 3.5.
+etcd_at() { echo "etcd-$("$1" --version | sed -n 's/^etcd Version: //p')=$1 --snapshot-count 10000"; }
 
 # Sets servers, the array of NAME=COMMAND that the functions below run. The first is the yardstick.
 beside_etcd() {
@@ -37,10 +38,13 @@ verify() {
     dotnet "$tool" "$@" "${servers[@]/#/--server=}" --report "$report" || [ $? = 1 ] || failed+=("$*")
 }
 
-compare() { verify bench "$@" --rounds "$rounds" --seconds "$seconds" --results "$results"; }
+compare() { verify bench "$@" --control --rounds "$rounds" --seconds "$seconds" --results "$results"; }
 
 # The tail of puts under the same load. A round is long enough for several new log segments.
 paced() { seconds=12 compare put --rate 1000 --warmup-seconds 1 "$@"; }
+
+# The load of an ordinary cluster, without a saturated warm-up.
+everyday() { seconds=12 compare put --rate 100 --warmup-seconds 1 "$@"; }
 
 # Sets program, and work: a folder that is removed at the end, when all background jobs are stopped too.
 prepare_work() {

@@ -40,6 +40,34 @@ internal sealed class LoadTests
         Assert.That(values.Results.Points.Select(static point => point.IsServed), Is.EqualTo([true, true, false]));
     }
 
+    [TestCase(120, 0)]
+    [TestCase(50, 1)]
+    [TestCase(200, 1)]
+    public void Control_ThatDiffersMuch_IsNamed(double restarted, int doubts)
+    {
+        CallCost[] costs =
+            [new("get", "a", 100), new("get", "b", 9), new("put", "a", 900), new("get", "a-restarted", restarted)];
+
+        Assert.That(Control.FindDoubts(costs), Has.Exactly(doubts).Items.And.All.StartWith("In get, a took 100"));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Control_MeasuresASecondProcess_WithTheKeysOfTheFirst()
+    {
+        string starts = Path.GetTempFileName();
+        string server = $"a=sh -c \"echo $* >>{starts}; exec {string.Join(' ', ChaosRunTests.Program)} $*\" sh";
+
+        // A get fails if its key is missing.
+        ToolRun run = await ToolRun.OfAsync(
+            ["bench", "get", $"--server={server}", "--control", "--keys=100", "--rounds=1", "--seconds=0.1"]);
+
+        string[] lines = await File.ReadAllLinesAsync(starts);
+        File.Delete(starts);
+        Assert.That(run.Report!.Bench.Costs.Select(static cost => cost.Server), Is.EqualTo(["a", "a-restarted"]));
+        Assert.That(lines.Count(static line => line.Contains("a-restarted", StringComparison.Ordinal)), Is.EqualTo(2));
+    }
+
     private sealed class StallingServer : ILoadTarget
     {
         private int _rounds;

@@ -45,6 +45,7 @@ internal static class CompactionScenario
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(server.Target, plan);
         Session.Complete(server.Target, new PutWorkload(keys, KeyOrder.Random), FillShape, Revisions);
+        server.EndLoading();
         SessionOptions paced = values.Session with
         {
             Rate = Rate(values),

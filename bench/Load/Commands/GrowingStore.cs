@@ -54,6 +54,16 @@ internal sealed class GrowingStore(ClusterProcess cluster, Values values)
         Session.Verify(Leader, Keys(Count));
         Add("most memory of a member, MB", _memoryBytesMax / 1e6);
         Add("most disk of a member, MB", _diskBytesMax / 1e6);
+        MeasureControl();
+    }
+
+    /// <summary>The same keys without what their loading has left in memory: see <see cref="Control"/>.</summary>
+    private void MeasureControl()
+    {
+        cluster.Restart();
+        Measure("get after a restart, CPU us", new GetWorkload(Keys(Count), serializable: false), values.Session);
+        long memoryBytes = cluster.Members.Max(static member => member.Sample().AnonymousBytes);
+        Add("memory of a member after a restart, MB", memoryBytes / 1e6);
     }
 
     private void Load(int size)
@@ -79,13 +89,13 @@ internal sealed class GrowingStore(ClusterProcess cluster, Values values)
             $"put to one of {watches:N0} watches, CPU us",
             new WatchWorkload(Keys(watches), streams) { WatchesEachKey = true },
             values.Session with { WarmUpSeconds = Patience.TotalSeconds, WarmUpOperations = 1 });
+    }
 
-        void Measure(string name, IWorkload workload, SessionOptions options)
-        {
-            Measurement round = Session.Measure(Leader, workload, options, NotePeaks);
-            values.Results.Warnings.UnionWith(round.FindWarnings());
-            Add(name, round.CpuMicrosPerOperation);
-        }
+    private void Measure(string name, IWorkload workload, SessionOptions options)
+    {
+        Measurement round = Session.Measure(Leader, workload, options, NotePeaks);
+        values.Results.Warnings.UnionWith(round.FindWarnings());
+        Add(name, round.CpuMicrosPerOperation);
     }
 
     private void MeasureRecovery(int missed)

@@ -84,6 +84,7 @@ internal static class LargeRequests
         KeySpace keys = plan.MakeKeys();
         Session.Call(server.Target, RpcMethod.LeaseGrant, EtcdRequest.Number(TimeToLiveSeconds, Lease));
         Session.Prepare(server.Target, plan, request.Lease);
+        server.EndLoading();
         Session.Verify(server.Target, keys);
         using WriteProbe probe = new([server.Target.EndPoint]);
         probe.Observe(Quiet);

@@ -35,6 +35,7 @@ internal sealed class LaunchedLoad(ServerKind kind, Values values) : ILoadTarget
         {
             _cluster = ClusterProcess.StartFresh(kind, values.DataRoot, Math.Max(values.Members, 1));
             Session.Prepare(_cluster.Target(Route.Leader), plan);
+            _cluster.EndLoading();
         }
 
         T result = measure(_cluster.Target(values.Through));

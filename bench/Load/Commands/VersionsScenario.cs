@@ -29,6 +29,7 @@ internal static class VersionsScenario
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(server.Target, plan);
         Session.Complete(server.Target, new PutWorkload(keys, KeyOrder.First), FillShape, Versions);
+        server.EndLoading();
         // Measure gets first, because the puts would add versions to the other keys too.
         Cost get = Compare(values, server, order => new GetWorkload(keys, serializable: false, order));
         Cost put = Compare(values, server, order => new PutWorkload(keys, order));

@@ -73,6 +73,25 @@ internal sealed class ClusterProcess : IDisposable
         };
     }
 
+    /// <inheritdoc cref="ServerProcess.EndLoading"/>
+    public void EndLoading()
+    {
+        if (_kind.IsControl)
+        {
+            Restart();
+        }
+    }
+
+    public void Restart()
+    {
+        foreach (ServerProcess member in Members)
+        {
+            member.Stop();
+        }
+
+        Start();
+    }
+
     public void Dispose()
     {
         foreach (ServerProcess member in Members)

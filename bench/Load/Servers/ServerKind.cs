@@ -12,6 +12,9 @@ internal sealed record ServerKind(string Name, string Program, IReadOnlyList<str
     /// <summary>The memory of each member, its page cache included; null for no limit.</summary>
     public long? MemoryBytes { get; init; }
 
+    /// <summary>Whether its members are restarted between their loading and the measurement.</summary>
+    public bool IsControl { get; init; }
+
     /// <summary>The scheme of peer URLs: https if the flags name peer certificates.</summary>
     public string PeerScheme =>
         Arguments.Any(flag => flag.Split('=')[0] is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";

@@ -31,7 +31,15 @@ internal sealed class BenchCommand : TargetCommand
         ["catch-up"] = CatchUpScenario.Run,
     };
 
+    /// <summary>These restart their servers anyway, or load nothing. A curve's calls have their own case.</summary>
+    private static readonly string[] WithoutControl = ["memory", "large", "restart", "failover", "handover", Curve];
+
     private readonly Settings _settings = new();
+    private readonly Option<bool> _control = new("--control")
+    {
+        Description = "add a round with servers that were restarted after their loading",
+    };
+
     private readonly Option<string> _results = Text("--results", "also append the rounds to files in this folder");
     private readonly Option<int> _budget = Settings.Number("--write-mib", 256, "attached, stop after so much", 1);
     private readonly Argument<string[]> _cases = new("case")
@@ -45,7 +53,7 @@ internal sealed class BenchCommand : TargetCommand
     {
         Arguments.Add(_cases);
         _settings.AddTo(this);
-        AddAll(_budget, _results);
+        AddAll(_budget, _control, _results);
     }
 
     protected override Func<CancellationToken, Task> Prepare(ParseResult line, TargetChoice targets, RunRecord run)
@@ -65,7 +73,7 @@ internal sealed class BenchCommand : TargetCommand
         }
 
         Require(line, targets.Attached is not null, "an attached server", _budget);
-        Require(line, targets.Attached is null, "--server", _settings.OfLaunched);
+        Require(line, targets.Attached is null, "--server", [_control, .. _settings.OfLaunched]);
         run.Bench = new BenchResults { Folder = line.GetValue(_results) };
         Values values = _settings.Read(line, targets.Kinds, targets.Folder, run.Bench);
         values = values with { Members = line.GetValue(Members), IsSubset = targets.IsSubset };
@@ -88,6 +96,12 @@ internal sealed class BenchCommand : TargetCommand
             foreach (string name in cases)
             {
                 await RunAsync(values, name, write);
+                if (line.GetValue(_control) && !WithoutControl.Contains(name))
+                {
+                    await RunAsync(Control.Of(values), name, write);
+                    Control.WarnOfDoubts(values.Results);
+                }
+
                 run.Save();
             }
         }

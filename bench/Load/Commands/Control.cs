@@ -1,0 +1,41 @@
+using Keelson.Bench.Load.Reports;
+using Keelson.Bench.Load.Servers;
+
+namespace Keelson.Bench.Load.Commands;
+
+/// <summary>
+/// The control of a case is one more round, on servers that were restarted after they were loaded. They have the same
+/// data, but nothing that the loading left in their memory. A figure that differs there describes the benchmark.
+/// </summary>
+internal static class Control
+{
+    private const string Suffix = "-restarted";
+
+    /// <summary>Single rounds of one server differ by up to a third.</summary>
+    private const double FactorMax = 1.5;
+
+    public static Values Of(Values values) => values with
+    {
+        Rounds = 1,
+        Kinds = [.. values.Kinds.Select(static kind => kind with { Name = kind.Name + Suffix, IsControl = true })],
+    };
+
+    public static void WarnOfDoubts(BenchResults results)
+    {
+        foreach (string doubt in FindDoubts(results.Costs))
+        {
+            if (results.Warnings.Add(doubt))
+            {
+                Screen.Progress(doubt);
+            }
+        }
+    }
+
+    /// <summary>Returns a warning for each CPU time that its control does not confirm.</summary>
+    public static IEnumerable<string> FindDoubts(IReadOnlyList<CallCost> costs) =>
+        from cost in costs
+        join control in costs on (cost.Workload, cost.Server + Suffix) equals (control.Workload, control.Server)
+        where Math.Max(cost.CpuMicros, control.CpuMicros) > FactorMax * Math.Min(cost.CpuMicros, control.CpuMicros)
+        select $"In {cost.Workload}, {cost.Server} took {Screen.Number(cost.CpuMicros)} us of CPU a call, but "
+            + $"{Screen.Number(control.CpuMicros)} after a restart: the figure may come from the way it was loaded.";
+}
