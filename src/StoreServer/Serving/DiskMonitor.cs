@@ -20,12 +20,9 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
 
     private const int StallElectionTimeouts = 3;
 
-    /// <summary>Writers do not fill so much room within <see cref="ReadPauseMax"/>.</summary>
-    private const long SpareBytes = 1L << 30;
-
-    private static readonly TimeSpan ReadPauseMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    private readonly ReadPatience _patience = new();
     private bool _wasLate;
     private volatile bool _hasCaughtUp;
     private long _disarmedRecoveries;
@@ -65,8 +62,8 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
     {
         SpaceUsage usage = store.Usage;
         long quota = store.Options.ReplicaQuotaBytes ?? usage.QuotaBytes;
-        bool isShort = usage.DiskAvailableBytes < SpareBytes || (quota > 0 && quota - usage.UsedBytes < SpareBytes);
-        if (store.Engine.Snapshots.EndPausedReads(isShort ? Interval : ReadPauseMax) is > 0 and var ended)
+        long room = Math.Min(usage.DiskAvailableBytes, quota > 0 ? quota - usage.UsedBytes : long.MaxValue);
+        if (store.Engine.Snapshots.EndPausedReads(_patience.Observe(room)) is > 0 and var ended)
         {
             logger.EndedPausedReads(ended);
         }

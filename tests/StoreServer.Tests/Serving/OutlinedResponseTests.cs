@@ -36,8 +36,8 @@ internal sealed class OutlinedResponseTests
     [Test]
     public async Task Range_CompactedWhileItsClientPauses_ArrivesWhole_OrGivesWay([Values] bool isWaitedFor)
     {
-        await using TestNode node =
-            await StartAsync(outlinedBytesMin: 0, valueBytes: 20_000, quota: isWaitedFor ? 1 << 29 : 0);
+        int quota = isWaitedFor ? (Keys * 20_000) + (48 << 20) : 0;
+        await using TestNode node = await StartAsync(outlinedBytesMin: 0, valueBytes: 20_000, quota);
         byte[] expected = await CallAsync(node, "Range", All);
         byte[] request = All.ToByteArray();
         using var message = new HttpRequestMessage(HttpMethod.Post, new Uri(node.Uri, "/etcdserverpb.KV/Range"))
