@@ -77,7 +77,10 @@ internal sealed class AwsSettings
         bool.TryParse(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), out bool isIgnored) && isIgnored
             ? null
             : Variable($"AWS_ENDPOINT_URL_{service}") ?? Variable("AWS_ENDPOINT_URL")
-                ?? (_logins == _usual ? null : _logins[_profile, "endpoint_url"]);
+                ?? (_logins == _usual && !MisleadsSdk(service) ? null : _logins[_profile, "endpoint_url"]);
+
+    /// <summary>Compose files and charts pass empty variables, which the SDK would take for an endpoint.</summary>
+    public bool MisleadsSdk(string service) => IsEmpty($"AWS_ENDPOINT_URL_{service}") || IsEmpty("AWS_ENDPOINT_URL");
 
     private static AWSCredentials? KeysOf(Func<string, string?> find) =>
         (find("aws_access_key_id"), find("aws_secret_access_key") ?? find("aws_secret_key")) switch
@@ -101,6 +104,8 @@ internal sealed class AwsSettings
 
     /// <summary>A value from a Kubernetes Secret often ends with a line feed.</summary>
     private string? Variable(string name) => _place.ReadVariable(name)?.Trim() is [_, ..] value ? value : null;
+
+    private bool IsEmpty(string name) => _place.ReadVariable(name)?.Trim() is "";
 
     private string? VariableFor(string setting) => Variable(setting.ToUpperInvariant());
 
@@ -134,7 +139,7 @@ internal sealed class AwsSettings
 
     private AmazonSecurityTokenServiceConfig ConfigureSts()
     {
-        var config = new AmazonSecurityTokenServiceConfig();
+        var config = new AmazonSecurityTokenServiceConfig { IgnoreConfiguredEndpointUrls = MisleadsSdk("STS") };
         Connections.Configure(config, EndpointOf("STS"), UsualRegion ?? Region);
         return config;
     }

@@ -137,6 +137,7 @@ internal sealed partial class S3Service(S3Location place, TimeSpan patience)
             // Many other services refuse the checksums that the SDK adds by default. Each copy is read back instead.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
+            IgnoreConfiguredEndpointUrls = settings.MisleadsSdk("S3"),
         };
         settings.Connections.Configure(config, url, region);
         bool triesPath = settings.Style == S3AddressingStyle.Auto && config.ServiceURL != null && !_asksForVirtualHost;

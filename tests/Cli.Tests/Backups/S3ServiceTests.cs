@@ -55,6 +55,19 @@ internal sealed class S3ServiceTests : IDisposable
     }
 
     [Test]
+    public void EndpointVariable_ThatIsEmpty_GivesWayToTheProfile(
+        [Values("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")] string name)
+    {
+        WriteLogin($"endpoint_url = {_service.Url}");
+        _variables.Remove("AWS_ENDPOINT_URL");
+        (_variables[name], _variables["AWS_CONFIG_FILE"]) = ("", _place.CredentialsFile!);
+
+        var settings = new AwsSettings(_place with { CredentialsFile = null });
+
+        Assert.That(settings.EndpointOf("S3"), Is.EqualTo($"{_service.Url}"));
+    }
+
+    [Test]
     public async Task Read_OfAnObjectThatIsReplaced_MixesNothing()
     {
         _service.BytesUntilBreak = 10_000;
