@@ -158,6 +158,35 @@ internal sealed class StoreToolsTests
     }
 
     [Test]
+    public async Task View_OfACopyOfLostWrites_HasTheTimeOfTheLoss()
+    {
+        await File.WriteAllTextAsync(Path.Combine(Data, "lost-writes"), "2026-01-02T03:04:05Z\na cause\n");
+
+        using KeelsonProcess view = KeelsonProcess.Start("restore", Data, "--data-dir", $"{Data}.none", "--serve");
+
+        Assert.That(() => view.Text, Does.Contain("as of 2026-01-02 03:04:05Z").After(60_000, 10));
+        view.Terminate();
+        await view.WaitForExitAsync();
+    }
+
+    [Test]
+    public async Task List_WithoutTheBackupsKey_WarnsThatARestoreWouldFail()
+    {
+        (string folder, string key) = (Path.Combine(_directory, "moments"), Path.Combine(_directory, "key"));
+        await File.WriteAllTextAsync(key, new string('k', 32));
+        await using (KeyValueStore.Open(Data, new() { ContinuousBackup = new(folder) { KeyFile = key } }))
+        {
+            Assert.That(
+                () => Directory.GetFiles(_directory, "*.base", SearchOption.AllDirectories),
+                Is.Not.Empty.After(60_000, 10));
+        }
+
+        string[] list = ["store", "snapshot", "restore", folder, "--list"];
+        Assert.That(await RunAsync(0, list), Does.Contain("would fail").And.Contain("no key file"));
+        Assert.That(await RunAsync(0, [.. list, "--backup-key-file", key]), Does.Not.Contain("would fail"));
+    }
+
+    [Test]
     public async Task Notes_BesideARunningStore_AcknowledgeALossButAskForNoRejoin()
     {
         string folder = Directory.CreateDirectory(Path.Combine(Data, "lost-writes-1")).FullName;

@@ -16,7 +16,7 @@ internal static class MachineDirectory
             ? null
             : throw new IOException(
                 $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
-                + "--data-dir (`systemctl cat keelson` shows that of an installed one)"));
+                + "--data-dir (`systemctl cat keelson` shows that of an installed one), or mount its volume"));
 
     /// <summary>The shared flags of the last start. An unreadable file is an error: a backup would lack them.</summary>
     public static ClusterSettings ReadSettings(string directory) => HintFile.Flags.IsIn(directory)

@@ -116,6 +116,10 @@ internal static class LostWrites
         ? [.. Directory.GetDirectories(Path.GetFullPath(directory), Prefix + "*").Order(StringComparer.Ordinal)]
         : [];
 
+    /// <summary>When the writes of a folder were set aside; null if it has no note that says so.</summary>
+    public static DateTimeOffset? FindTime(string folder) => NoteFile.Read(folder, NoteName) is [var line, ..]
+        && DateTimeOffset.TryParse(line, CultureInfo.InvariantCulture, out DateTimeOffset time) ? time : null;
+
     /// <summary>The mark is empty, so that it fits on a full disk and counts whoever owns it.</summary>
     public static void Acknowledge(WriteLoss loss)
     {

@@ -87,6 +87,11 @@ internal sealed class RestoreInput(
         {
             await Console.Out.WriteLineAsync(head.Revision == 0 ? name : $"{name}\n  revision {head.Revision}");
         }
+
+        if (spans.Length > 0)
+        {
+            await WarnIfUnreadableAsync(folder, stop);
+        }
     }
 
     /// <summary>Calls the function with the backup of a cluster.</summary>
@@ -125,6 +130,19 @@ internal sealed class RestoreInput(
                orderby head.Revision
                select (file.Name, head),
         ];
+    }
+
+    /// <summary>A list comes from the names of files, which need no key, but its reader counts on a restore.</summary>
+    private async Task WarnIfUnreadableAsync(BackupLocation folder, CancellationToken stop)
+    {
+        try
+        {
+            RestoreOf(folder, stop).Check();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            await Console.Error.WriteLineAsync($"warning: a restore with these flags would fail: {exception.Message}");
+        }
     }
 
     private FormatException RefuseFile() =>

@@ -4,6 +4,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer;
+using Keelson.StoreServer.Repairs;
 using Keelson.Tools.Stores;
 
 namespace Keelson.Tools.Backups;
@@ -29,14 +30,17 @@ internal static class StoppedCluster
         {
             File.Copy(SecretsKeyFile.PathIn(machine), SecretsKeyFile.PathIn(folder));
         }
+        else if (MachineFile.Find(machine) is { IsArbiter: true })
+        {
+            await Console.Error.WriteLineAsync(
+                $"An arbiter has no key for Secrets. If yours are encrypted, serve a copy of {store} on a master");
+        }
 
         var manifest = new BackupManifest
         {
             Format = BackupManifest.NewestFormat,
             Program = ServedVersion.Program,
-            Created = new DirectoryInfo(store).GetFiles()
-                .Where(static file => DamagedFiles.HasData(file.Name) || file.Name == LogLink.InData)
-                .Max(static file => file.LastWriteTimeUtc),
+            Created = FindLastWrite(store),
             Revision = revision.Value,
             AcceptsMachines = false,
             SimulatedNodes = 0,
@@ -44,4 +48,13 @@ internal static class StoppedCluster
         };
         return (manifest, 0L);
     });
+
+    /// <summary>The files of a copy may have the time of the copying, so the note of a loss limits it.</summary>
+    private static DateTimeOffset FindLastWrite(string store)
+    {
+        DateTimeOffset changed = new DirectoryInfo(store).GetFiles()
+            .Where(static file => DamagedFiles.HasData(file.Name) || file.Name == LogLink.InData)
+            .Max(static file => file.LastWriteTimeUtc);
+        return LostWrites.FindTime(store) is { } kept && kept < changed ? kept : changed;
+    }
 }
