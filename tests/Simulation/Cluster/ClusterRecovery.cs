@@ -3,6 +3,7 @@ using Keelson.Raft.Membership;
 using Keelson.Simulation.Checking;
 using Keelson.Simulation.Model;
 using Keelson.Simulation.Network;
+using Keelson.Simulation.OneNode;
 using Keelson.Store.Host.Checks;
 using Keelson.StoreServer.Replication;
 
@@ -115,7 +116,8 @@ internal sealed class ClusterRecovery(ClusterStage stage)
 
     /// <summary>Checks the disks with other code than the scrub's.</summary>
     private string? FindRemainingRot() => Core.Where(static node => node is { HasRot: true, IsDownForGood: false })
-        .SelectMany(node => StoreVerification.Run(node.Disk.Clone(_random), static _ => { })
+        .SelectMany(node => StoreVerification
+            .Run(node.Disk.Clone(_random), static _ => { }, tuning: NodeSettings.LargestPages)
             .Select(damage => $"{node.Name} keeps damage: {damage}"))
         .FirstOrDefault();
 

@@ -47,6 +47,9 @@ internal sealed record NodeSettings
     /// <summary>Either minimal segments, with a header and a few batches, or large ones.</summary>
     public int LogSegmentBytes { get; init; } = LogSegmentBytesMin;
 
+    /// <summary>A disk may have pages of any size that a start can draw, which exceeds the default.</summary>
+    public static EngineTuning LargestPages { get; } = EngineTuning.Default with { PageSplitBytes = 2304 };
+
     public static NodeSettings Draw(SeededRandom random)
     {
         int clients = 1 + random.Below(12);
@@ -90,7 +93,7 @@ internal sealed record NodeSettings
         KeptLogBytes = 3 * LogOptions.SegmentBytesMin,
         HistorySegmentBytes = (2 << 10) + random.Below(256 << 10),
         HistoryChunkBytes = 512 + random.Below(16 << 10),
-        PageSplitBytes = 256 + random.Below(2048),
+        PageSplitBytes = 256 + random.Below(LargestPages.PageSplitBytes - 256),
         TreeSegmentBytes = (4 << 10) + random.Below(256 << 10),
         TreePieceBytes = 256 + random.Below(64 << 10),
         SparseTreeSegmentBytesMin = 256 + random.Below(16 << 10),

@@ -28,23 +28,29 @@ internal sealed class StoreVerification
     private readonly IDisk _disk;
     private readonly Action<string> _progress;
     private readonly int _sliceEntries;
+    private readonly EngineTuning _tuning;
     private readonly List<string> _damages = [];
 
-    private StoreVerification(IDisk disk, Action<string> progress, int sliceEntries)
+    private StoreVerification(IDisk disk, Action<string> progress, int sliceEntries, EngineTuning tuning)
     {
         _disk = disk;
         _progress = progress;
         _sliceEntries = sliceEntries;
+        _tuning = tuning;
     }
 
     /// <summary>Returns a description of each error; none when the store is sound.</summary>
     /// <param name="progress">Notified of what was read.</param>
     /// <param name="sliceEntries">How many tree entries are compared at a time; bounds the memory.</param>
+    /// <param name="tuning">With which the store was written, if that was not the default.</param>
     /// <exception cref="DiskException">The disk failed.</exception>
     public static IReadOnlyList<string> Run(
-        IDisk disk, Action<string> progress, int sliceEntries = TreeHistoryComparison.SliceEntriesDefault)
+        IDisk disk,
+        Action<string> progress,
+        int sliceEntries = TreeHistoryComparison.SliceEntriesDefault,
+        EngineTuning? tuning = null)
     {
-        var verification = new StoreVerification(disk, progress, sliceEntries);
+        var verification = new StoreVerification(disk, progress, sliceEntries, tuning ?? EngineTuning.Default);
         verification.Verify();
         return verification._damages;
     }
@@ -68,8 +74,8 @@ internal sealed class StoreVerification
     {
         StoreOptions sizes = new StoreOptions().WithinProcess();
         using var epochs = new EpochGate();
-        using var pages =
-            new PageStore(new PageStoreOptions { ResidentBytesMax = sizes.TreeCacheBytesMax }, epochs, _disk);
+        using var pages = new PageStore(
+            new() { ResidentBytesMax = sizes.TreeCacheBytesMax, SplitBytes = _tuning.PageSplitBytes }, epochs, _disk);
         int damages = _damages.Count;
         StoreState? state = null;
         Guard(() =>
