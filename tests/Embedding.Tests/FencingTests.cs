@@ -62,6 +62,31 @@ public sealed class FencingTests : IDisposable
     }
 
     [Test]
+    public async Task Watch_ThatResumesAfterALostWrite_EndsAsCompacted_AlsoAfterAJump([Values] bool isOpenedAgain)
+    {
+        long lost = await BackUpAsync();
+        RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), In("store"));
+        await using var first = KeyValueStore.Open(In("store"));
+        long token = await TakeTokenAsync(first);
+        if (isOpenedAgain)
+        {
+            await first.DisposeAsync();
+        }
+
+        await using KeyValueStore store = isOpenedAgain ? KeyValueStore.Open(In("store")) : first;
+        async Task<long> ResumeAsync(long seen)
+        {
+            WatchBatch batch = await store.WatchAsync(KeyRange.All, new Revision(seen + 1)).FirstAsync();
+            return batch.Changes[0].KeyValue.ModRevision.Value;
+        }
+
+        await Assert.ThatAsync(
+            () => ResumeAsync(lost), Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted));
+        Assert.That(await ResumeAsync(restored.Revision.Value), Is.EqualTo(token));
+        Assert.That(await ResumeAsync(token - 1), Is.EqualTo(token));
+    }
+
+    [Test]
     [RetryOnTakenPort]
     [Category("Long")]
     public async Task Tokens_OfReplicasThatBeginFromABackup_KeepRising([Values] bool isRemote)

@@ -8,7 +8,7 @@ internal static class LockKey
 {
     /// <summary>Clients write the ID in hexadecimal, but Node's etcd3 in decimal (src/election.ts).</summary>
     public static bool Is(ReadOnlySpan<byte> key, long lease) => lease != 0
-        && (EndsWith(key, $"/{lease:x}") || EndsWith(key, $"/-{-lease:x}") || EndsWith(key, $"/{lease}"));
+        && (EndsWith(key, $"/{lease:x}") || EndsWith(key, $"/-{unchecked(-lease):x}") || EndsWith(key, $"/{lease}"));
 
     /// <summary>Whether a validated transaction joins a lock's queue, so that its revision is a token.</summary>
     public static bool IsPutBy(TxnRequest txn)

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
@@ -16,8 +17,11 @@ internal static class RevisionJump
 
     private static readonly DateTimeOffset Epoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>The name of the setting that exists from a restore until the jump.</summary>
+    /// <summary>The name of the setting that exists from a restore or a forced start until the jump.</summary>
     public static ReadOnlySpan<byte> Mark => "restored"u8;
+
+    /// <summary>Adds the mark to a request for settings.</summary>
+    public static void Announce(ProtoBuffer settings) => SettingsApplier.Write(settings, Mark, [1]);
 
     /// <summary>
     /// The jump leads to the time in microseconds. No store keeps up a million revisions a second, so that is also
@@ -40,10 +44,19 @@ internal static class RevisionJump
             return StoreError.Malformed;
         }
 
+        // Of several first locks at once, one jumps.
+        if (!SettingsApplier.TryFind(state.Cursor, state.Settings.Root, Mark))
+        {
+            return StoreError.None;
+        }
+
         // A restore to a revision that was skipped ends there.
-        state.MoveTo(new Revision(Math.Max(state.Revision.Value, Math.Min(revision, state.LastRevision))));
-        var removal = new ProtoBuffer();
-        SettingsApplier.Write(removal, Mark, value: null);
-        return settings.Apply(removal.Written);
+        long from = state.Revision.Value;
+        state.Skipped = new SkippedRevisions(from, Math.Max(from, Math.Min(revision, state.LastRevision)));
+        state.MoveTo(new Revision(state.Skipped.To));
+        var changes = new ProtoBuffer();
+        SettingsApplier.Write(changes, Mark, value: null);
+        SettingsApplier.Write(changes, SkippedRevisions.Name, state.Skipped.Encode());
+        return settings.Apply(changes.Written);
     }
 }

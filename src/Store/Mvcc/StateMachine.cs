@@ -5,6 +5,7 @@ using Keelson.Base.Memory;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
 using Keelson.Store.Tree;
+using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
@@ -149,14 +150,18 @@ internal sealed class StateMachine
     }
 
     /// <summary>
-    /// Completes an opened state with whether authentication is enabled, which follows from its settings. Called before
-    /// the first batch, inside an epoch.
+    /// Completes an opened state with what follows from its settings. Called before the first batch, inside an epoch.
     /// </summary>
-    public StoreState ReadProtection(StoreState opened)
+    public StoreState ReadSettings(StoreState opened)
     {
         _state.IsProtected = SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, AuthSettings.Enabled);
         _state.AuthIndex = opened.AppliedIndex;
-        return opened with { IsProtected = _state.IsProtected, AuthIndex = _state.AuthIndex };
+        if (SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, SkippedRevisions.Name))
+        {
+            _state.Skipped = SkippedRevisions.Decode(_state.Cursor.Payload);
+        }
+
+        return opened with { IsProtected = _state.IsProtected, AuthIndex = _state.AuthIndex, Skipped = _state.Skipped };
     }
 
     /// <summary>Writes a slice of the large deletions, in a store that has no readers yet.</summary>

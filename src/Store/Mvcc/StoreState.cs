@@ -1,6 +1,7 @@
 using Keelson.Base.Identity;
 using Keelson.Store.Requests;
 using Keelson.Store.Tree;
+using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
@@ -77,6 +78,9 @@ internal sealed record StoreState
     /// opened. It is not stored, and members may have different ones.
     /// </summary>
     public LogIndex AuthIndex { get; init; }
+
+    /// <summary>Null unless the revision has jumped. It follows from the settings.</summary>
+    public SkippedRevisions? Skipped { get; init; }
 
     /// <summary>Whether a read with this <see cref="AccessPermit"/> may see this state.</summary>
     public bool Admits(long permit) => !IsProtected || permit == AuthIndex.Value || permit == AccessPermit.Owner;

@@ -3,6 +3,7 @@ using Keelson.Base.Identity;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
 using Keelson.Store.Tree;
+using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
@@ -43,6 +44,7 @@ internal sealed class WorkingState
         Alarms = state.Alarms;
         IsProtected = state.IsProtected;
         AuthIndex = state.AuthIndex;
+        Skipped = state.Skipped;
         pages.Revisions.Add(state.Revision, pages.Batch - 1);
     }
 
@@ -96,6 +98,9 @@ internal sealed class WorkingState
 
     /// <inheritdoc cref="StoreState.AuthIndex"/>
     public LogIndex AuthIndex { get; set; }
+
+    /// <inheritdoc cref="StoreState.Skipped"/>
+    public SkippedRevisions? Skipped { get; set; }
 
     /// <summary>Whether the batch changes <see cref="AuthSettings"/>.</summary>
     public bool HasAuthChanges { get; set; }
@@ -377,6 +382,7 @@ internal sealed class WorkingState
             Alarms = Alarms,
             IsProtected = IsProtected,
             AuthIndex = AuthIndex,
+            Skipped = Skipped,
         };
         return _published;
     }

@@ -70,6 +70,9 @@ internal sealed partial class WatchHub
     /// <summary>The revision that was published last.</summary>
     public Revision Current => new(_next - 1);
 
+    /// <summary>Null unless the revision has jumped.</summary>
+    public SkippedRevisions? Skipped { get; set; }
+
     /// <summary>
     /// The newest revision that clients know of; ahead of <see cref="Current"/> while a large deletion is written.
     /// </summary>
@@ -138,6 +141,11 @@ internal sealed partial class WatchHub
         stream.Watchers.Add(watcher.Id, watcher);
         Queue(stream, new WatchItem.Created(watcher.Id, Acknowledged));
         Enter(watcher);
+        if (Skipped?.IsAfterLostWrite(watcher.Next) == true)
+        {
+            End(watcher, new Revision(Math.Max(Skipped.To, CompactRevision.Value)), reason: "");
+        }
+
         return watcher.Id;
     }
 

@@ -109,7 +109,7 @@ internal sealed class ChainReplay : IDisposable
         _load = new BulkLoad(_parts, working);
         using (_parts.Epochs.Enter())
         {
-            State = _machine.ReadProtection(_parts.State);
+            State = _machine.ReadSettings(_parts.State);
         }
 
         (Time, _hasEnded) = (piece.Time, working.HasReachedEnd);

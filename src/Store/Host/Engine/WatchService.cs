@@ -173,6 +173,7 @@ internal sealed class WatchService
         StoreState whole = state.Whole;
         hub.Publish(whole.Revision, new Revision(whole.CompactRevision));
         hub.Acknowledged = state.Revision;
+        hub.Skipped = state.Skipped;
     }
 
     /// <summary>Calls the hub for a stream; returns the default value if the stream has ended.</summary>

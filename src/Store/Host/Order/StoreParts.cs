@@ -130,7 +130,7 @@ internal sealed class StoreParts : IDisposable
         {
             IdentityHeader.RefuseNewer(disk);
             parts = OpenNewestRoot(disk, options);
-            parts.ReadProtection();
+            parts.ReadSettings();
             options.Batches?.Opened(parts.State);
             parts.Machine.Observer = options.Batches;
             var log = new LogOptions
@@ -218,10 +218,10 @@ internal sealed class StoreParts : IDisposable
         return new StoreParts(disk, options, roots, history, SegmentNumbers.First.Tree);
     }
 
-    private void ReadProtection()
+    private void ReadSettings()
     {
         using EpochPin pin = Epochs.Enter();
-        State = Machine.ReadProtection(State);
+        State = Machine.ReadSettings(State);
     }
 
     private static PageStoreOptions PageOptions(StoreOptions options) => new()

@@ -88,7 +88,7 @@ internal sealed class SnapshotBuild : IDisposable
         // A takeover replays etcd's log, and so loses no revision.
         if (_options.Replay is null)
         {
-            SettingsApplier.Write(settings, RevisionJump.Mark, [1]);
+            RevisionJump.Announce(settings);
         }
 
         StoreError error = new SettingsApplier(_state).Apply(settings.Written);

@@ -158,7 +158,7 @@ internal sealed class StoreReaders(
     /// <summary>The <see cref="RevisionJump"/> that must precede a validated transaction; null for none.</summary>
     public ProtoBuffer? PrepareJump(ReadOnlySpan<byte> txn)
     {
-        // Only a restore sets the mark, so one look suffices for most stores.
+        // The mark is set only before a store serves, so one look suffices for most stores.
         if (_needsNoJump || (_wasRestored && !LockKey.IsPutBy(new TxnRequest(txn))))
         {
             return null;
