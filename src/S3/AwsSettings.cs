@@ -77,7 +77,8 @@ internal sealed class AwsSettings
         bool.TryParse(Variable("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), out bool isIgnored) && isIgnored
             ? null
             : Variable($"AWS_ENDPOINT_URL_{service}") ?? Variable("AWS_ENDPOINT_URL")
-                ?? (_logins == _usual && !MisleadsSdk(service) ? null : _logins[_profile, "endpoint_url"]);
+                ?? (_logins == _usual ? null : _logins[_profile, "endpoint_url"])
+                ?? (MisleadsSdk(service) ? _usual[UsualProfile, "endpoint_url"] : null);
 
     /// <summary>Compose files and charts pass empty variables, which the SDK would take for an endpoint.</summary>
     public bool MisleadsSdk(string service) => IsEmpty($"AWS_ENDPOINT_URL_{service}") || IsEmpty("AWS_ENDPOINT_URL");

@@ -56,13 +56,13 @@ internal sealed class S3ServiceTests : IDisposable
 
     [Test]
     public void EndpointVariable_ThatIsEmpty_GivesWayToTheProfile(
-        [Values("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")] string name)
+        [Values("AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3")] string name, [Values] bool namesLogin)
     {
-        WriteLogin($"endpoint_url = {_service.Url}");
+        File.WriteAllText($"{_root}/config", $"[default]\nendpoint_url = {_service.Url}\n");
         _variables.Remove("AWS_ENDPOINT_URL");
-        (_variables[name], _variables["AWS_CONFIG_FILE"]) = ("", _place.CredentialsFile!);
+        (_variables[name], _variables["AWS_CONFIG_FILE"]) = ("", $"{_root}/config");
 
-        var settings = new AwsSettings(_place with { CredentialsFile = null });
+        var settings = new AwsSettings(namesLogin ? _place : _place with { CredentialsFile = null });
 
         Assert.That(settings.EndpointOf("S3"), Is.EqualTo($"{_service.Url}"));
     }
