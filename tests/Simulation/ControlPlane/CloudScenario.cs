@@ -118,7 +118,16 @@ internal sealed class CloudScenario(ClusterUser user, Verdict verdict) : IScenar
         private async Task CallAsync(Action effect, CancellationToken cancellation)
         {
             await Task.Delay(Latency, caller.Time, cancellation);
-            await Task.Delay(caller.Death.IsCompleted ? Timeout.InfiniteTimeSpan : Latency, caller.Time, cancellation);
+            long began;
+            do
+            {
+                // A pause may also begin during this wait, and the program then needs another to notice it.
+                began = caller.Time.GetTimestamp();
+                TimeSpan wait = caller.Death.IsCompleted ? Timeout.InfiniteTimeSpan : Latency;
+                await Task.Delay(wait, caller.Time, cancellation);
+            }
+            while (caller.Time.GetElapsedTime(began) > TimeSpan.FromSeconds(1));
+
             effect();
             (TimeSpan delay, bool isLost) = cloud.DrawOutcome();
             await Task.Delay(delay, caller.Time, cancellation);
