@@ -37,7 +37,7 @@ test: ## Run the tests that need only the .NET SDK (under ten minutes)
 	@eng/test.sh
 
 test-all: ## Run all tests and the linters (needs Debian and root)
-## PART=basic,lint,system,slow,simulation,portable,wine,native,packages
+## PART=basic,lint,system,slow,simulation,portable,wine,native,arm64,packages
 	@eng/test.sh "$(or $(PART),all)"
 
 check: ## Check the formatting of uncommitted files, then run `make test`
@@ -109,7 +109,7 @@ test-connections: ## Test a store with thousands of watch connections
 
 ##@ Benchmarks
 
-bench: ## Compare the store with etcd and write a report (ten minutes), or run another case
+bench: ## Compare the store with etcd and write a report (half an hour), or run another case
 ## CASE=name (list shows all, with their variables) SERVER=path ETCD=path
 	@test -f "bench/cases/$(or $(CASE),store).sh" || { echo "there is no case $(CASE), only:"; bench/cases/list.sh; exit 1; }
 	@ROUND_SECONDS="$(SECONDS)" exec "bench/cases/$(or $(CASE),store).sh"

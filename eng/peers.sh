@@ -7,6 +7,7 @@
 #   eng/peers.sh           everything; returns at once when it is there already
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
 #   eng/peers.sh --wine    only Wine of Debian 13
+#   eng/peers.sh --arm64   only QEMU's emulator of processes, and the libraries of arm64, of Debian 13
 #   eng/peers.sh --etcd-servers   only etcd of Debian 12 and 14, for benchmarks
 #
 # Packages come through apt from the sources that this system already uses; only the suite is another one, read into
@@ -59,8 +60,8 @@ private_apt() {
         -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts="$private/sources" \
         -o Dir::Etc::PreferencesParts=/dev/null \
         -o Dir::State::Lists="$private/lists" -o Dir::Cache="$private/cache" \
-        -o APT::Sandbox::User=root -o Debug::NoLocking=1 -o Acquire::Languages=none \
-        -o Acquire::Retries=3 -o Acquire::http::Timeout=30 "$@"
+        -o APT::Architectures="$architectures" -o APT::Sandbox::User=root -o Debug::NoLocking=1 \
+        -o Acquire::Languages=none -o Acquire::Retries=3 -o Acquire::http::Timeout=30 "$@"
 }
 
 # $1: folder with .deb files, $2: where to. Unpacked beside and moved at the end: never half a peer.
@@ -210,12 +211,22 @@ install_wine() {
     ln -sf usr/lib/wine/wine64 "$peers/wine/wine"
 }
 
+# Unpacked and not installed, since QEMU's package would register itself with the kernel for the whole machine.
+fetch_arm64() {
+    architectures="$architectures,arm64"
+    fetch_packages "$suite" "$peers/arm64" qemu-user libc6:arm64 libgcc-s1:arm64 libstdc++6:arm64 libssl3t64:arm64 \
+        libzstd1:arm64 zlib1g:arm64
+    # Programs look for their loader in /lib, which no package has.
+    ln -s usr/lib "$peers/arm64/lib"
+}
+
 begin_work() {
     for tool in apt-get dpkg-deb sed; do
         command -v "$tool" > /dev/null || die "$tool is missing: the programs come from Debian packages"
     done
     codename=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
     [ -n "$codename" ] || die "this system does not name its Debian suite"
+    architectures=$(dpkg --print-architecture)
     mkdir -p "$peers"
     work="$peers/work"
     rm -rf "$work"
@@ -225,6 +236,14 @@ if [ "${1:-}" = --wine ]; then
     if [ ! -x "$peers/wine/wine" ]; then
         begin_work
         fetch_wine
+        rm -rf "$work"
+    fi
+    exit 0
+fi
+if [ "${1:-}" = --arm64 ]; then
+    if [ ! -d "$peers/arm64" ]; then
+        begin_work
+        fetch_arm64
         rm -rf "$work"
     fi
     exit 0

@@ -64,7 +64,7 @@ part_portable() {
 }
 
 part_wine() {
-    if ! can_run_wine; then
+    if ! is_debian_x64; then
         warn "the tests under Wine are skipped, because they need Debian on x86-64"
         return
     fi

@@ -7,7 +7,7 @@ essential=()
 # eng/peers.sh takes its programs from other releases in the same apt sources, which only Debian itself has.
 is_debian() { grep -qx 'ID=debian' /etc/os-release 2>/dev/null; }
 
-can_run_wine() { is_debian && [ "$(uname -m)" = x86_64 ]; }
+is_debian_x64() { is_debian && [ "$(uname -m)" = x86_64 ]; }
 
 is_root() { [ "$(id -u)" -eq 0 ]; }
 
@@ -25,7 +25,7 @@ need() {
     fi
 }
 
-starts_peers() { has_part system || has_part slow || has_part native; }
+starts_peers() { has_part system || has_part slow || has_part native || has_part arm64; }
 
 find_missing() {
     if has_part lint || starts_peers; then
@@ -35,6 +35,9 @@ find_missing() {
         is_installed clang || need gcc gcc libc6-dev
         need readelf binutils
         need git git
+    fi
+    if has_part arm64 && is_debian_x64; then
+        need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross
     fi
     starts_peers || return 0
     need curl curl
@@ -81,9 +84,13 @@ provide_prerequisites() {
     require_sdk
     find_missing
     [ "${#missing[@]}" -eq 0 ] || install_missing
-    if has_part wine && can_run_wine; then
+    if has_part wine && is_debian_x64; then
         say "fetching Wine into .peers"
         with_progress eng/peers.sh --wine
+    fi
+    if has_part arm64 && is_debian_x64; then
+        say "fetching QEMU and the libraries of arm64 into .peers"
+        with_progress eng/peers.sh --arm64
     fi
     starts_peers || return 0
     is_root || warn "without root, the tests with containers, networks and mounts are skipped"

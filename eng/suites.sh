@@ -7,6 +7,8 @@ suite_seconds_max=2400
 # The same for one test: see tests/HangDetector.cs.
 export KEELSON_HANG_SECONDS=${KEELSON_HANG_SECONDS:-600}
 declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
+# Further settings of the test adapter, which a part may have for its suites.
+suite_settings=()
 passed=0 failed=0 skipped=0
 # What failed without being a test: a linter, a host that crashed, an unexpected skip.
 broken=()
@@ -67,6 +69,7 @@ run_suite() {
     [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
     command+=(dotnet test "$(output_folder "$1")/$1.dll" --results-directory "$logs")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$1.trx" -- "NUnit.Where=$selection")
+    command+=("${suite_settings[@]}")
     # timeout makes a process group of its own, which Ctrl+C does not reach.
     trap 'kill $(jobs -p) 2>/dev/null' TERM HUP
     "${command[@]}" &

@@ -9,8 +9,9 @@ source "$(dirname "$0")/environment.sh"
 source eng/prerequisites.sh
 source eng/suites.sh
 source eng/portable.sh
+source eng/arm64.sh
 
-all_parts=(basic lint system slow simulation portable wine native packages)
+all_parts=(basic lint system slow simulation portable wine native arm64 packages)
 
 has_part() { [[ " ${parts[*]} " = *" $1 "* ]]; }
 
@@ -39,7 +40,8 @@ part_lint() {
 part_system() {
     local suites
     mapfile -t suites < <(suites_with 'Category\("(Long|System)"\)')
-    run_suites '(cat == Long || cat == System) && cat != Basic && cat != Slow && cat != Simulation' "${suites[@]}"
+    local others='cat == Basic || cat == Slow || cat == Simulation || cat == Arm64'
+    run_suites "(cat == Long || cat == System) && !($others)" "${suites[@]}"
 }
 
 part_slow() {
@@ -63,7 +65,7 @@ part_native() {
     fi
     [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
     mapfile -t suites < <(suites_with 'Category\("Native"\)|KEELSON_PROGRAM')
-    run_suites 'cat == Native || cat == Basic || cat == Long || cat == System' "${suites[@]}"
+    run_suites '(cat == Native || cat == Basic || cat == Long || cat == System) && cat != Arm64' "${suites[@]}"
 }
 
 part_packages() {

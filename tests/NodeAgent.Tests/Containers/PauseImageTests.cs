@@ -54,24 +54,32 @@ public sealed class PauseImageTests
     }
 
     [Test]
-    public async Task Program_AsTheFirstProcess_ReapsOrphans_AndEndsOnASignal([Values("TERM", "INT")] string signal)
+    public Task Program_AsTheFirstProcess_ReapsOrphans_AndEndsOnASignal([Values("TERM", "INT")] string signal) =>
+        AssertReapsAndEndsAsync(RuntimeInformation.OSArchitecture, signal);
+
+    [Test]
+    [Category("Arm64")]
+    public Task Program_OfArm64_DoesTheSame([Values("TERM", "INT")] string signal) =>
+        AssertReapsAndEndsAsync(Architecture.Arm64, signal, Environment.GetEnvironmentVariable("KEELSON_QEMU_ARM64"));
+
+    private static async Task AssertReapsAndEndsAsync(Architecture processor, string signal, string? emulator = null)
     {
         // The shell becomes the program, whose child waits until an orphan's zombie is gone.
         const string Script = """
             chmod +x "$0"
             (
-                until [ /proc/1/exe -ef "$0" ]; do sleep 0.01; done
+                until [ /proc/1/exe -ef "${2:-$0}" ]; do sleep 0.01; done
                 orphan=$(sleep 0.05 >/dev/null & echo $!)
                 while [ -e /proc/$orphan ]; do sleep 0.01; done
                 echo reaped
                 kill -$1 1
             ) &
-            exec "$0"
+            exec ${2:+"$2"} "$0"
             """;
         string file = Path.GetTempFileName();
-        await File.WriteAllBytesAsync(file, PauseProgram.Link(RuntimeInformation.OSArchitecture));
+        await File.WriteAllBytesAsync(file, PauseProgram.Link(processor));
         ProcessResult result = await Subprocess.RunAsync(
-            "unshare", "--pid", "--mount-proc", "--kill-child", "sh", "-c", Script, file, signal);
+            "unshare", "--pid", "--mount-proc", "--kill-child", "sh", "-c", Script, file, signal, emulator ?? "");
         File.Delete(file);
         Assert.That((result.ExitCode, result.Text.Trim()), Is.EqualTo((0, "reaped")));
     }
