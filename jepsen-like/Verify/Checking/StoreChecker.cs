@@ -30,7 +30,7 @@ internal sealed class StoreChecker(
     {
         PlaceUnanswered();
         FindHorizon(findings);
-        PlaceDeletions();
+        PlaceValueless();
         findings.Anomalies.AddRange(calls.Where(call => !isSubset && call.Request is Operation.Txn
             && call.Error.StartsWith(MemberCalls.Malformed, StringComparison.Ordinal)).Select(static call =>
                 Anomaly.Of(Guarantee.Transactions, "the responses do not fit the branch", call, call.Error)));
@@ -78,7 +78,15 @@ internal sealed class StoreChecker(
         _ => [],
     };
 
-    private static bool IsWide(Call? call) => BranchOf(call).Count(static each => each is not Operation.Range) > 1;
+    private static bool IsSweep(Call? call) => BranchOf(call) is [Operation.Txn, ..];
+
+    private static bool IsWide(Call? call) =>
+        !IsSweep(call) && BranchOf(call).Count(static each => each is not Operation.Range) > 1;
+
+    /// <summary>Whether a transaction and those nested in it have taken the same branches in both results.</summary>
+    private static bool HasSameBranches(OperationResult expected, OperationResult? came) =>
+        expected.Succeeded == came?.Succeeded
+        && expected.Responses.Zip(came.Responses).All(static inner => HasSameBranches(inner.First, inner.Second));
 
     private void Cover(Findings findings, Call[] judged)
     {
@@ -96,6 +104,7 @@ internal sealed class StoreChecker(
         (int, int, string)[] otherTransactions =
         [
             (Traffic.Comparisons.Min(compared.GetValueOrDefault), 1, "of the rarest comparison"),
+            (judged.Count(IsSweep), Traffic.SweepKinds, "with all comparisons"),
             (unmet.Count(RevisionOrder.IsKnownChange), 5, "else branches that wrote"),
             (judged.Count(IsWide), 10, "with two writes"),
         ];
@@ -151,20 +160,27 @@ internal sealed class StoreChecker(
         }
     }
 
-    /// <summary>Plain deletions of a key are all alike, and the earliest fits the most orders.</summary>
-    private void PlaceDeletions()
+    /// <summary>
+    /// Plain deletions of a key are all alike, as are its puts without a value. The earliest fits the most orders.
+    /// </summary>
+    private void PlaceValueless()
     {
         HashSet<long> explained = [.. calls.Where(RevisionOrder.IsKnownChange).Select(static call => call.Revision)];
-        List<Call> open = [.. FindUnplaced().Where(static call => call.Request is Operation.DeleteRange)];
-        foreach (KeyValue gone in watches.SelectMany(static watch => watch.Log.Changes)
-            .Where(static change => change.Deleted).Select(static change => change.KeyValue)
-            .Where(gone => gone.ModRevision <= Horizon && explained.Add(gone.ModRevision))
-            .OrderBy(static gone => gone.ModRevision))
+        List<Call> open = [.. FindUnplaced().Where(static call => !ValuesOf(call.Request).Any())];
+        foreach (WatchEvent change in watches.SelectMany(static watch => watch.Log.Changes)
+            .Where(change => change.KeyValue.ModRevision <= Horizon && explained.Add(change.KeyValue.ModRevision))
+            .OrderBy(static change => change.KeyValue.ModRevision))
         {
-            Call? cause = open.Find(call => call is { PlacedRevision: 0, Request: Operation.DeleteRange keys }
-                && KeyInterval.Contains(keys.Key, keys.RangeEnd, gone.Key));
-            cause?.PlacedRevision = gone.ModRevision;
+            Call? cause = open.Find(call => call.PlacedRevision == 0 && CanCause(call.Request, change));
+            cause?.PlacedRevision = change.KeyValue.ModRevision;
         }
+
+        static bool CanCause(Operation request, WatchEvent change) => request switch
+        {
+            Operation.DeleteRange keys =>
+                change.Deleted && KeyInterval.Contains(keys.Key, keys.RangeEnd, change.KeyValue.Key),
+            _ => !change.Deleted && request is Operation.Put put && put.Key == change.KeyValue.Key,
+        };
     }
 
     /// <summary>A write without an answer may hide in revisions that no watch of all keys has covered.</summary>
@@ -226,7 +242,7 @@ internal sealed class StoreChecker(
             return Anomaly.Of(Guarantee.Transactions, "a transaction that must fail was applied", evidence);
         }
 
-        if (call.Request is Operation.Txn && expected.Succeeded != call.Result?.Succeeded)
+        if (call.Request is Operation.Txn && !HasSameBranches(expected, call.Result))
         {
             return Anomaly.Of(Guarantee.Transactions, "a transaction took the wrong branch", evidence);
         }
