@@ -28,6 +28,7 @@ internal sealed class LeaseHolder(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(125);
 
     private readonly Random _random = new(seed);
+    private uint _detachments = (uint)seed;
 
     public required int TtlSeconds { get; init; }
 
@@ -38,12 +39,16 @@ internal sealed class LeaseHolder(
 
     public List<LeaseLife> Ended { get; } = [];
 
+    public bool HasRenewed { get; private set; }
+
     /// <summary>The violation that it is if the present lease, whose time is over, never ends.</summary>
     public Anomaly? Overdue { get; private set; }
 
     /// <param name="lasting">A lease that outlives all of these, or 0.</param>
     public async Task RunAsync(long lasting, CancellationToken calling, CancellationToken watching)
     {
+        // A store may sweep up a lease's keys some time after its end, so the key that has left stays for a round.
+        Holding? previous = null;
         while (await Polling.SleepAsync(Interval, calling))
         {
             long id = leases.Take();
@@ -58,11 +63,18 @@ internal sealed class LeaseHolder(
                 leases.Forget(id);
                 Overdue = null;
                 await RequireEndedAsync(lease);
+                await RemoveDetachedAsync(previous);
+                previous = lease;
             }
-
-            Overdue = null;
-            await CallAsync(new Operation.DeleteRange(lease.Detached, ""));
+            else
+            {
+                Overdue = null;
+                await CallAsync(new Operation.DeleteRange(lease.Detached, ""));
+            }
         }
+
+        await Task.Delay(2 * Interval, CancellationToken.None);
+        await RemoveDetachedAsync(previous);
     }
 
     private static double SecondsBetween(Call earlier, Call later) =>
@@ -89,7 +101,7 @@ internal sealed class LeaseHolder(
             return false;
         }
 
-        Operation[] detachment = _random.Next(3) switch
+        Operation[] detachment = (_detachments++ % 3) switch
         {
             0 => [Put(lease.Detached, 0)],
             1 => [Put(lease.Detached, lasting)],
@@ -223,7 +235,7 @@ internal sealed class LeaseHolder(
             "a live lease is not renewed for its TTL");
         if (renewal.Succeeded && renewal.Result!.TtlSeconds >= lease.Ttl)
         {
-            (lease.Promise, Overdue) = (renewal, null);
+            (lease.Promise, Overdue, HasRenewed) = (renewal, null, true);
         }
     }
 
@@ -264,6 +276,20 @@ internal sealed class LeaseHolder(
         await ExpectAsync(lease, put, static call => !call.Succeeded, Summary);
 
         static bool IsOver(Call call) => call.Result!.TtlSeconds <= 0;
+    }
+
+    private async Task RemoveDetachedAsync(Holding? ended)
+    {
+        if (ended is null)
+        {
+            return;
+        }
+
+        Call removal = await CallAsync(new Operation.DeleteRange(ended.Detached, ""));
+        if (removal is { Succeeded: true, Result.Deleted: 0 })
+        {
+            Report("a key ended after a lease that it had left", ended.Last, removal);
+        }
     }
 
     /// <summary>
