@@ -18,10 +18,23 @@ internal sealed class LockTakers(
     private const int Takers = 3;
     private const int TtlSeconds = 10;
 
+    /// <summary>One of so many turns is long. The first of them comes early, so that a short run has it.</summary>
+    private const int TurnsPerCycle = 100;
+    private const int LongTurn = 12;
+
     private static readonly TimeSpan HoldingTime = TimeSpan.FromMilliseconds(60);
+
+    /// <summary>
+    /// In a long turn the others give up, one after the other. Neither a long wait nor the leaving of the waiter before
+    /// it may give a client the lock.
+    /// </summary>
+    private static readonly TimeSpan LongHoldingTime = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1.4);
+    private static readonly TimeSpan WaitStep = TimeSpan.FromSeconds(0.3);
 
     private readonly ConcurrentQueue<Turn> _turns = [];
     private string? _refusal;
+    private int _taken;
 
     public Task RunAsync(CancellationToken stopping) =>
         Task.WhenAll(Enumerable.Range(0, Takers).Select(number => TakeTurnsAsync(number, stopping)));
@@ -34,11 +47,14 @@ internal sealed class LockTakers(
             new Anomaly(
                 Guarantee.Locks, pair.Second.From, "two clients held one lock", [$"{pair.First}", $"{pair.Second}"])));
         int contended = pairs.Count(static pair => pair.Second.Asked < pair.First.To);
-        findings.Cover(Guarantee.Locks, _refusal, (contended, 10, "contended turns"));
+        int outlasting = turns.Count(static turn => turn.IsLong);
+        findings.Cover(
+            Guarantee.Locks, _refusal, (contended, 10, "contended turns"), (outlasting, 1, "that outlasted a wait"));
     }
 
     private async Task TakeTurnsAsync(int number, CancellationToken stopping)
     {
+        TimeSpan wait = ShortestWait + (number * WaitStep);
         for (; await Polling.SleepAsync(HoldingTime / 2, stopping); number++)
         {
             long lease = leases.Take();
@@ -46,7 +62,7 @@ internal sealed class LockTakers(
             Call grant = await recorder.CallAsync(member, new Operation.LeaseGrant(lease, TtlSeconds));
             if (grant.Succeeded)
             {
-                await TakeAsync(member, lease, TimeSpan.FromTicks(grant.Invoked));
+                await TakeAsync(member, lease, TimeSpan.FromTicks(grant.Invoked), wait);
             }
             else if (grant.Outcome == CallOutcome.Refused)
             {
@@ -70,12 +86,12 @@ internal sealed class LockTakers(
         }
     }
 
-    private async Task TakeAsync(MemberCalls member, long lease, TimeSpan granted)
+    private async Task TakeAsync(MemberCalls member, long lease, TimeSpan granted, TimeSpan wait)
     {
         string prefix = member.Access.Prefix + KeyPrefix;
         var request = new LockRequest { Name = ByteString.CopyFromUtf8(prefix[..^1]), Lease = lease };
         TimeSpan asked = clock.Now;
-        RpcResult<LockResponse> taken = await member.CallAsync<LockResponse>(Service, request, 2 * Recorder.Timeout);
+        RpcResult<LockResponse> taken = await member.CallAsync<LockResponse>(Service, request, wait);
         if (MemberCalls.IsRefusal(taken.Status))
         {
             _refusal = $"{taken.Status.Code} {taken.Status.Message}";
@@ -85,8 +101,9 @@ internal sealed class LockTakers(
         if (taken.IsOK && taken.Value.Key.ToStringUtf8().StartsWith(prefix, StringComparison.Ordinal))
         {
             TimeSpan from = clock.Now;
-            await Task.Delay(HoldingTime);
-            var turn = new Turn(member.Name, lease, asked, from, clock.Now);
+            bool isLong = Interlocked.Increment(ref _taken) % TurnsPerCycle == LongTurn;
+            await Task.Delay(isLong ? LongHoldingTime : HoldingTime);
+            var turn = new Turn(member.Name, lease, asked, from, clock.Now) { IsLong = isLong };
             if ((turn.To - granted).TotalSeconds < TtlSeconds - 1)
             {
                 _turns.Enqueue(turn);
@@ -99,6 +116,8 @@ internal sealed class LockTakers(
 
     private sealed record Turn(string Member, long Lease, TimeSpan Asked, TimeSpan From, TimeSpan To)
     {
+        public bool IsLong { get; init; }
+
         public override string ToString() => $"{Asked.TotalSeconds:0.000} to {From.TotalSeconds:0.000} s at {Member}: "
             + $"Lock with the new lease {Lease} of {TtlSeconds} s -> held; Unlock sent at {To.TotalSeconds:0.000} s";
     }
