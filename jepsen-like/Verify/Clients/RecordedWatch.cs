@@ -13,7 +13,7 @@ internal sealed class RecordedWatch(string member, TimeSpan began, WatchLog requ
 
     public bool IsFromNow { get; } = request.Start == 0;
 
-    /// <summary>A revision that the member had sent to another watch before this one was asked for.</summary>
+    /// <summary>A revision that the member had sent or acknowledged before this watch was asked for.</summary>
     public long Floor { get; init; }
 
     public bool SharesStream { get; init; }

@@ -14,11 +14,13 @@ internal sealed class Roamer(
     private const int WatchesMax = 4;
     private const int RequestsMax = 15;
     private const int RevisionsBack = 100;
+    private const int RevisionsDropped = 20;
 
     /// <summary>More than the 1,000 revisions that etcd sends in one response (watchBatchMaxRevs).</summary>
     private const int RevisionsFarBack = 1500;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan EdgeInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(20);
 
     /// <summary>It is short, so that the next fault seldom ends a stuck watch before it is noticed.</summary>
@@ -43,6 +45,57 @@ internal sealed class Roamer(
                 await using var stream = new WatchStream(observer.Member, clock, History, watching);
                 await VisitAsync(stream, observer, 1 + (round % WatchesMax), calling);
             }
+        }
+    }
+
+    /// <summary>
+    /// Instead of roaming, watches from the oldest revision that is kept, and from before it. Random starts seldom meet
+    /// that edge. It goes there after each compaction, and again when the history has grown.
+    /// </summary>
+    public async Task RunAtEdgeAsync(
+        IReadOnlyList<Observer> observers,
+        long first,
+        Func<long> findCompacted,
+        CancellationToken calling,
+        CancellationToken watching)
+    {
+        (long visited, TimeSpan next) = (first, clock.Now + EdgeInterval);
+        while (await Polling.SleepAsync(Interval, calling))
+        {
+            long edge = findCompacted();
+            if (edge == visited && clock.Now < next)
+            {
+                continue;
+            }
+
+            Observer observer = observers[_random.Next(observers.Count)];
+            long[] starts = edge == visited
+                ? [Math.Max(edge, observer.Seen - RevisionsFarBack)]
+                : [edge, edge - 1, edge - RevisionsDropped];
+            (visited, next) = (edge, clock.Now + EdgeInterval);
+            foreach (long start in starts)
+            {
+                var log = new WatchLog(stretch.FirstKey, stretch.AfterLastKey, Math.Max(first + 1, start));
+                await FollowAsync(observer, log, observer.Seen, FindDue, watching);
+
+                Task<long> FindDue() => Task.FromResult(observer.FindOwed(log)?.KeyValue.ModRevision ?? 0);
+            }
+        }
+    }
+
+    /// <summary>Opens one watch on a stream of its own, and stays until that has ended or caught up.</summary>
+    /// <param name="floor">See <see cref="RecordedWatch.Floor"/>.</param>
+    /// <param name="findDue">Called after the confirmation. It returns the revision of an event that must come.</param>
+    public async Task FollowAsync(
+        Observer observer, WatchLog log, long floor, Func<Task<long>> findDue, CancellationToken watching)
+    {
+        var watch = new RecordedWatch(observer.Member.Name, clock.Now, log with { IsCut = true }) { Floor = floor };
+        await using var stream = new WatchStream(observer.Member, clock, History, watching);
+        await stream.CreateAsync(watch);
+        if (await AwaitAsync(stream, watch, () => watch.IsConfirmed, "its confirmation"))
+        {
+            long due = await findDue();
+            await AwaitAsync(stream, watch, () => watch.HasEnded || watch.Reached >= due, $"revision {due}");
         }
     }
 
@@ -126,7 +179,7 @@ internal sealed class Roamer(
         long start = (++_turn % 3) switch
         {
             0 => 0,
-            1 => Math.Max(_first + 1, seen - (_random.Next(20) == 0 ? RevisionsFarBack : _random.Next(RevisionsBack))),
+            1 => Math.Max(_first + 1, seen - (_random.Next(40) == 0 ? RevisionsFarBack : _random.Next(RevisionsBack))),
             _ => chooseStart(_random),
         };
         int key = _random.Next(7);

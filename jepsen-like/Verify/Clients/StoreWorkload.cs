@@ -13,6 +13,10 @@ internal sealed class StoreWorkload : IChaosWorkload
     private const int RevisionsAround = 100;
     private const int RevisionsKept = 200;
 
+    /// <summary>Of so many rounds only the first ones compact, so that some watches have a long way to go.</summary>
+    private const int CompactionCycle = 8;
+    private const int CompactionsPerCycle = 5;
+
     private static readonly int[] LeaseSeconds = [2, 2, 3, 4, RevokedSeconds];
     private static readonly TimeSpan CallDelay = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
@@ -31,6 +35,8 @@ internal sealed class StoreWorkload : IChaosWorkload
     /// <summary>One for each member, which it never leaves: every member must deliver all changes in the end.</summary>
     private readonly Observer[] _observers;
     private readonly Roamer[] _roamers;
+    private readonly Roamer _edgeWatcher;
+    private readonly Roamer _quietWatcher;
     private readonly LeaseHolder[] _holders;
     private readonly LockTakers? _locks;
     private Task _holding = Task.CompletedTask;
@@ -47,8 +53,10 @@ internal sealed class StoreWorkload : IChaosWorkload
     {
         (_options, _members, _stretch, _recorder, _leaseRecorder) = (options, members, stretch, new(clock), new(clock));
         _leases = leases;
-        _observers = [.. members.Select(member => new Observer(member, clock))];
+        _observers = [.. members.Select(member => new Observer(member, clock, stretch))];
         _roamers = [.. Enumerable.Range(0, Roamers).Select(at => new Roamer(at, options, clock, stretch, ChooseStart))];
+        _edgeWatcher = new Roamer(Roamers, options, clock, stretch, ChooseStart);
+        _quietWatcher = new Roamer(Roamers + 1, options, clock, stretch, ChooseStart);
         _holders =
         [
             .. (options.IsSubset ? [] : LeaseSeconds).Select((seconds, at) =>
@@ -72,7 +80,11 @@ internal sealed class StoreWorkload : IChaosWorkload
         _compacted = _first = (await RetryAsync(_members[0], () => Contended, calling)).Revision;
         _lasting = _options.IsSubset ? 0 : await GrantLastingAsync();
         Task observing = Task.WhenAll(_observers.Select(observer => observer.RunAsync(_first, watching)));
-        _roaming = Task.WhenAll(_roamers.Select(roamer => roamer.RunAsync(_observers, _first, calling, watching)));
+        _roaming = Task.WhenAll(
+        [
+            .. _roamers.Select(roamer => roamer.RunAsync(_observers, _first, calling, watching)),
+            _edgeWatcher.RunAtEdgeAsync(_observers, _first, () => Volatile.Read(ref _compacted), calling, watching),
+        ]);
         _holding = Task.WhenAll(_holders.Select(holder => holder.RunAsync(_lasting, calling, watching)));
         Task calls = Task.WhenAll(
         [
@@ -89,6 +101,12 @@ internal sealed class StoreWorkload : IChaosWorkload
         // The last write comes after the end of the last lease, so that watches cover that too.
         await AwaitAsync(() => _holding.IsCompleted, stopping);
         _findings.Anomalies.AddRange(_holders.Select(static holder => holder.Overdue).OfType<Anomaly>());
+        foreach (Observer observer in _observers)
+        {
+            await RequireLeasesAsync(observer.Member, stopping);
+            await WatchFromNowAsync(observer, stopping);
+        }
+
         Call last = await RetryAsync(_members[0], NextProbe, stopping);
         foreach (MemberCalls member in _members)
         {
@@ -113,7 +131,8 @@ internal sealed class StoreWorkload : IChaosWorkload
     public Findings Check()
     {
         WatchHistory[] observed = [.. _observers.Select(static each => each.History)];
-        WatchHistory[] histories = [.. observed, .. _roamers.Select(static each => each.History)];
+        WatchHistory[] histories =
+            [.. observed, .. _roamers.Select(static each => each.History), _edgeWatcher.History, _quietWatcher.History];
         RecordedWatch[] watches = [.. histories.SelectMany(static each => each.Watches)];
         var checker = new StoreChecker(_recorder.Calls, watches, _first, _options.IsSubset);
         checker.Check(_findings, _options.IsOnlyCompactor);
@@ -172,6 +191,42 @@ internal sealed class StoreWorkload : IChaosWorkload
         {
             await Task.Delay(CallDelay, stopping);
         }
+    }
+
+    /// <summary>
+    /// Calls of leases that fail count for nothing, so those from before a fault would hide that a member serves none
+    /// after it. Only what the store has served before is demanded.
+    /// </summary>
+    private async Task RequireLeasesAsync(MemberCalls member, CancellationToken stopping)
+    {
+        if (_lasting == 0)
+        {
+            return;
+        }
+
+        await RequireAsync("grants a lease", () => new Operation.LeaseGrant(_leases.Take(), LeaseSeconds[0]));
+        if (_holders.Any(static holder => holder.HasRenewed))
+        {
+            await RequireAsync("renews a lease", () => new Operation.LeaseKeepAlive(_lasting));
+        }
+
+        Task RequireAsync(string what, Func<Operation> next) => Polling.UntilAsync(
+            $"{member.Name} {what}",
+            async _ => (await member.CallAsync(next(), 5 * Recorder.Timeout)).IsOK,
+            _options.Patience,
+            stopping);
+    }
+
+    /// <summary>
+    /// While others write, "now" may be any of several revisions. Between two writes in a quiet store it is exactly
+    /// one. The writes also show that this member still takes them.
+    /// </summary>
+    private async Task WatchFromNowAsync(Observer observer, CancellationToken stopping)
+    {
+        var probes = new WatchLog($"{_stretch.Prefix}probe", $"{_stretch.Prefix}probe0", Start: 0);
+        await _quietWatcher.FollowAsync(observer, probes, await WriteAsync(), WriteAsync, stopping);
+
+        async Task<long> WriteAsync() => (await RetryAsync(observer.Member, NextProbe, stopping)).Revision;
     }
 
     /// <summary>The lease of contended keys, which must survive every fault; 0 if the store grants none.</summary>
@@ -259,14 +314,36 @@ internal sealed class StoreWorkload : IChaosWorkload
     {
         for (int round = 0; _options.MayCompact && await Polling.SleepAsync(CompactionInterval, stopping); round++)
         {
-            if (Seen - RevisionsKept is var revision && revision > _first)
+            // A slow store keeps fewer revisions, or a short run would never compact it.
+            long seen = Seen;
+            long revision = seen - Math.Min(RevisionsKept, (seen - _first) / 2);
+
+            // A compaction drops deleted keys, and must still keep the event of a deletion at its own revision.
+            long deletion = _observers.Max(observer => observer.FindDeletion(revision));
+            if (round % 2 == 0 && deletion > _compacted)
             {
-                await _recorder.CallAsync(_members[round % _members.Count], new Operation.Compact(revision));
-                Volatile.Write(ref _compacted, revision);
-                MemberCalls next = _members[(round + 1) % _members.Count];
-                await _recorder.CallAsync(next, Contended with { Revision = revision });
-                await _recorder.CallAsync(next, Contended with { Revision = revision - 1 });
+                revision = deletion;
             }
+
+            if (round % CompactionCycle < CompactionsPerCycle && revision > _first)
+            {
+                MemberCalls reader = _members[(round + 1) % _members.Count];
+                await CompactAtAsync(revision, _members[round % _members.Count], reader);
+            }
+        }
+    }
+
+    private async Task CompactAtAsync(long revision, MemberCalls member, MemberCalls reader)
+    {
+        await _recorder.CallAsync(member, new Operation.Compact(revision));
+        Volatile.Write(ref _compacted, revision);
+        Call kept = await _recorder.CallAsync(reader, Contended with { Revision = revision });
+        await _recorder.CallAsync(reader, Contended with { Revision = revision - 1 });
+        if (kept.Result?.Error == EtcdError.Compacted)
+        {
+            // Somebody else may have compacted further. If so, the store must refuse this one too.
+            await _recorder.CallAsync(member, new Operation.Compact(revision + 1));
+            Volatile.Write(ref _compacted, revision + 1);
         }
     }
 }
