@@ -82,6 +82,43 @@ internal sealed class AttachedTests
         Assert.That(run.Files, Does.Not.Contain("private"));
     }
 
+    /// <summary>Each has a store of its own, because it compacts, and because some need a quiet one.</summary>
+    [TestCase("one filter at most", Guarantee.Linearizable, "not the state")]
+    [TestCase("targets need an order", Guarantee.Linearizable, "not the state")]
+    [TestCase("collated keys", Guarantee.Linearizable, "not the state")]
+    [TestCase("forgotten leases", Guarantee.Linearizable, "not the state")]
+    [TestCase("forgotten values", Guarantee.Linearizable, "not the state")]
+    [TestCase("equal values are no change", Guarantee.WatchCompleteness, "skipped")]
+    [TestCase("no limits in transactions", Guarantee.Linearizable, "not the state")]
+    [TestCase("no past in transactions", Guarantee.Linearizable, "not the state")]
+    [TestCase("two conditions at most", Guarantee.Transactions, "wrong branch")]
+    [TestCase("values less or equal", Guarantee.Transactions, "wrong branch")]
+    [TestCase("nested conditions see writes", Guarantee.Transactions, "wrong branch")]
+    [TestCase("events in the order of keys", Guarantee.WatchCompleteness, "skipped")]
+    [TestCase("now includes the last write", Guarantee.WatchCompleteness, "in the past")]
+    [TestCase("short history", Guarantee.WatchCompleteness, "skipped")]
+    [TestCase("batches split revisions", Guarantee.WatchCompleteness, "broke off")]
+    [TestCase("the compacted revision is refused", Guarantee.Linearizable, "revisions kept")]
+    [TestCase("compacted watches skip ahead", Guarantee.WatchCompleteness, "skipped")]
+    [TestCase("compactions drop their deletion", Guarantee.WatchCompleteness, "skipped")]
+    [TestCase("old leases sweep late", Guarantee.Leases, "had left")]
+    [TestCase("waiters lose patience", Guarantee.Locks, "two clients")]
+    [TestCase("waiters follow who gives up", Guarantee.Locks, "two clients")]
+    [TestCase("grants stop", Guarantee.Converges, "did not recover")]
+    [Category("Native")]
+    public async Task Error_InARareCase_ViolatesItsGuarantee(string lie, Guarantee broken, string summary)
+    {
+        using var store = ServerProcess.StartFresh(ServerKind.Parse(ChaosRunTests.Server), Path.GetTempPath());
+        await using var proxy = new LyingProxy(store.Client);
+        RareLies.All[lie](proxy);
+        string[] words = ["chaos", "--seconds=7", "--recovery-seconds=5", "--seed=1", "--compact"];
+
+        ToolRun run = await ToolRun.OfAsync([.. words, "--endpoints", await proxy.StartAsync()]);
+
+        Anomaly[] found = [.. run.Report!.Chaos.Single().Violations.Where(each => each.Guarantee == broken)];
+        Assert.That(found.Select(static each => each.Summary), Has.Some.Contains(summary));
+    }
+
     [TestCase(false)]
     [TestCase(true)]
     [Category("Native")]

@@ -137,12 +137,12 @@ internal static class Lies
     public static bool IsTraffic(RangeResponse read) =>
         read.Kvs.Count > 0 && read.Kvs.All(static each => each.Key.Span.IndexOf("/k/"u8) > 0);
 
-    private static bool IsLeased(ByteString key) => key.Span.IndexOf("/lease/"u8) > 0;
+    public static bool IsLeased(ByteString key) => key.Span.IndexOf("/lease/"u8) > 0;
 
     private static void EditComparisons(LyingProxy proxy, Action<Compare> edit) =>
         proxy.Edit<TxnRequest>(static _ => true, txn => txn.Compare.ToList().ForEach(edit));
 
-    private static void EditWatches(
+    public static void EditWatches(
         LyingProxy proxy, Func<WatchCreateRequest, bool> when, Action<WatchCreateRequest> edit) =>
         proxy.Edit<WatchRequest>(
             each => each.CreateRequest is { } watch && when(watch), each => edit(each.CreateRequest));
@@ -152,10 +152,10 @@ internal static class Lies
             ? [new() { Header = each.Header, WatchId = 1, Canceled = true, CompactRevision = compacted(each) }]
             : [each]);
 
-    private static void DropEvents(LyingProxy proxy, Func<Event, bool> isDropped) =>
+    public static void DropEvents(LyingProxy proxy, Func<Event, bool> isDropped) =>
         proxy.Replace<WatchResponse>(each => WithEvents(each, [.. each.Events.Where(change => !isDropped(change))]));
 
-    private static WatchResponse[] WithEvents(WatchResponse response, Event[] events)
+    public static WatchResponse[] WithEvents(WatchResponse response, Event[] events)
     {
         bool isEmptied = response.Events.Count > 0 && events.Length == 0;
         response.Events.Clear();

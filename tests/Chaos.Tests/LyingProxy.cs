@@ -18,6 +18,7 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
 
     private readonly EtcdChannel _store = new(new() { Endpoints = [new Uri($"http://{store}")] });
     private readonly Dictionary<string, Func<byte[], IEnumerable<byte[]>>> _lies = [];
+    private readonly Dictionary<string, Func<byte[], CancellationToken, Task<IMessage>>> _rivals = [];
     private WebApplication? _server;
 
     /// <summary>The names of the methods that were called.</summary>
@@ -44,6 +45,11 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         where T : IMessage<T>, new() =>
         Edit(when ?? (static _ => true), _ => throw new RpcException(new Status(code, "<script>no</script>")));
 
+    /// <summary>Answers in the store's place, if that is slower. The token tells when the call has ended.</summary>
+    public void Preempt<T>(Func<T, CancellationToken, Task<IMessage>> answer)
+        where T : IMessage<T>, new() => _rivals[typeof(T).Name] =
+            (bytes, ended) => answer(new MessageParser<T>(static () => new T()).ParseFrom(bytes), ended);
+
     /// <summary>Returns its URL.</summary>
     public async Task<string> StartAsync()
     {
@@ -65,6 +71,13 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         await _server!.DisposeAsync();
     }
 
+    private static async Task WriteAsync(HttpContext context, byte[] message)
+    {
+        byte[] frame = [0, 0, 0, 0, 0, .. message];
+        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), message.Length);
+        await context.Response.Body.WriteAsync(frame);
+    }
+
     private IEnumerable<byte[]> Alter(string type, byte[] message) =>
         _lies.TryGetValue(type, out var lie) ? lie(message) : [message];
 
@@ -73,11 +86,12 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         string[] path = context.Request.Path.Value!.Split('/');
         Methods[path[2]] = true;
         context.Response.ContentType = "application/grpc";
-        using AsyncDuplexStreamingCall<byte[], byte[]> call = _store.AsyncDuplexStreamingCall(
-            new Method<byte[], byte[]>(MethodType.DuplexStreaming, path[1], path[2], Bytes, Bytes),
-            null,
-            new CallOptions(cancellationToken: context.RequestAborted));
+        var method = new Method<byte[], byte[]>(MethodType.DuplexStreaming, path[1], path[2], Bytes, Bytes);
+        using AsyncDuplexStreamingCall<byte[], byte[]> call =
+            _store.AsyncDuplexStreamingCall(method, null, new CallOptions(cancellationToken: context.RequestAborted));
         Status status = Status.DefaultSuccess;
+        string requestType = path[2] == "Compact" ? "CompactionRequest" : $"{path[2]}Request";
+        Task<IMessage>? rival = null;
         try
         {
             Task responding = RespondAsync();
@@ -88,7 +102,14 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
                 await first;
             }
 
-            await responding;
+            if (rival is not null && await Task.WhenAny(responding, rival) == rival)
+            {
+                await WriteAsync(context, (await rival).ToByteArray());
+            }
+            else
+            {
+                await responding;
+            }
         }
         catch (RpcException failure)
         {
@@ -109,7 +130,8 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
             {
                 var request = new byte[BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1))];
                 await body.ReadExactlyAsync(request);
-                foreach (byte[] altered in Alter($"{path[2]}Request", request))
+                rival = _rivals.GetValueOrDefault(requestType)?.Invoke(request, context.RequestAborted);
+                foreach (byte[] altered in Alter(requestType, request))
                 {
                     await call.RequestStream.WriteAsync(altered);
                 }
@@ -124,9 +146,7 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
             {
                 foreach (byte[] altered in Alter($"{path[2]}Response", call.ResponseStream.Current))
                 {
-                    byte[] frame = [0, 0, 0, 0, 0, .. altered];
-                    BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(1), altered.Length);
-                    await context.Response.Body.WriteAsync(frame);
+                    await WriteAsync(context, altered);
                 }
             }
         }
