@@ -28,6 +28,7 @@ need() {
 starts_peers() { has_part system || has_part slow || has_part native || has_part arm64; }
 
 find_missing() {
+    find_missing_for_kernel
     if has_part lint || starts_peers; then
         need npm npm
     fi
@@ -92,6 +93,7 @@ provide_prerequisites() {
         say "fetching QEMU and the libraries of arm64 into .peers"
         with_progress eng/peers.sh --arm64
     fi
+    fetch_for_kernel
     starts_peers || return 0
     is_root || warn "without root, the tests with containers, networks and mounts are skipped"
     if is_debian; then

@@ -10,8 +10,9 @@ source eng/prerequisites.sh
 source eng/suites.sh
 source eng/portable.sh
 source eng/arm64.sh
+source eng/kernel.sh
 
-all_parts=(basic lint system slow simulation portable wine native arm64 packages)
+all_parts=(basic lint system slow simulation portable wine native arm64 packages kernel)
 
 has_part() { [[ " ${parts[*]} " = *" $1 "* ]]; }
 
@@ -28,7 +29,7 @@ part_basic() {
     local marked='cat == Long || cat == System || cat == Slow || cat == Native || cat == Simulation || cat == Packages'
     local suites
     mapfile -t suites < <(suites_with '\[(Test|TestCase|TestCaseSource)\b')
-    run_suites "cat == Basic || !($marked || cat == Wine)" "${suites[@]}"
+    run_suites "cat == Basic || !($marked || cat == Wine || cat == Kernel)" "${suites[@]}"
 }
 
 # The analyzers have run with the build.

@@ -1,4 +1,4 @@
-# The parts are described in docs/tests.md. The slow ones run each night, and on request.
+# The parts are described in docs/tests.md. The slow ones run each night, and on request; kernel never does.
 name: test
 
 on:

@@ -1,0 +1,33 @@
+# Sourced by eng/test.sh. The part that boots Debian's kernels under QEMU: see tests/Kernel.Tests.
+
+boots_kernels() { has_part kernel && is_root && is_debian && [ "$(uname -m)" = x86_64 ]; }
+
+find_missing_for_kernel() {
+    boots_kernels || return 0
+    need qemu-system-x86_64 qemu-system-x86
+    need mmdebstrap mmdebstrap
+    need mkfs.ext4 e2fsprogs
+    need ip iproute2
+    # The guests get native programs.
+    is_installed clang || need gcc gcc libc6-dev
+}
+
+fetch_for_kernel() {
+    boots_kernels || return 0
+    eng/guests.sh
+}
+
+part_kernel() {
+    if ! boots_kernels; then
+        warn "the tests on real kernels are skipped, because they need root and Debian on x86-64"
+        return
+    fi
+    # Under emulation on a busy machine, one test can take longer than any other suite.
+    local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson KEELSON_HANG_SECONDS=7200
+    local suite_seconds_max=14400
+    is_program_current || eng/build.sh
+    if [ -e out/keelson/keelson.dll ]; then
+        fail "the guests need native programs: \`make build\` says why there are none"
+    fi
+    run_suites 'cat == Kernel' Keelson.Kernel.Tests
+}
