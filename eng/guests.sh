@@ -43,7 +43,28 @@ build_amd64() {
     finish guest-amd64
 }
 
-for system in amd64; do
+# The kernel with pages of 16 KiB, and an initrd with busybox, the program's libraries and the drivers for QEMU.
+# The packages are only unpacked, so none of their programs has to run here.
+build_arm64_16k() {
+    local drivers='virtio[^/]*|(net_)?failover|ext4|jbd2|mbcache|crc16|crc32c_generic'
+    bootstrap linux-image-arm64-16k,busybox-static,libssl3t64,libstdc++6 --variant=extract --architectures=arm64 \
+        --skip=check/qemu
+    cp "$work"/root/boot/vmlinuz-* "$work/kernel"
+    cp tests/Kernel.Tests/testdata/init-16k "$work/root/init"
+    (
+        cd "$work/root"
+        ln -sfnT usr/lib lib
+        {
+            printf '%s\n' init lib usr usr/bin usr/bin/busybox
+            find usr/lib -type d
+            find usr/lib/ld-* usr/lib/aarch64-linux-gnu -maxdepth 1 ! -type d
+            find usr/lib/modules -regextype posix-extended -regex ".*/($drivers)\.ko.*" -o -name 'modules.*'
+        } | LC_ALL=C sort | busybox cpio -o -H newc >../initrd 2>/dev/null
+    )
+    finish guest-arm64-16k
+}
+
+for system in amd64 arm64-16k; do
     if [ ! -d ".peers/guest-$system" ]; then
         say "building Debian 13 for QEMU in .peers/guest-$system"
         with_progress "build_${system//-/_}"

@@ -5,11 +5,14 @@ boots_kernels() { has_part kernel && is_root && is_debian && [ "$(uname -m)" = x
 find_missing_for_kernel() {
     boots_kernels || return 0
     need qemu-system-x86_64 qemu-system-x86
+    need qemu-system-aarch64 qemu-system-arm
     need mmdebstrap mmdebstrap
+    need /usr/share/doc/busybox-static busybox-static
     need mkfs.ext4 e2fsprogs
     need ip iproute2
     # The guests get native programs.
     is_installed clang || need gcc gcc libc6-dev
+    need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross
 }
 
 fetch_for_kernel() {
@@ -26,7 +29,10 @@ part_kernel() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson KEELSON_HANG_SECONDS=7200
     local suite_seconds_max=14400
     is_program_current || eng/build.sh
-    if [ -e out/keelson/keelson.dll ]; then
+    if [ "$(cat out/linux-arm64.sources 2>/dev/null)" != "$(source_hash)" ]; then
+        PLATFORM=linux-arm64 eng/build.sh
+    fi
+    if [ -e out/keelson/keelson.dll ] || [ -e out/linux-arm64/keelson.dll ]; then
         fail "the guests need native programs: \`make build\` says why there are none"
     fi
     run_suites 'cat == Kernel' Keelson.Kernel.Tests
