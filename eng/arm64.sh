@@ -9,6 +9,15 @@ arm64_classes=(
     OurSnapshotTests RealSnapshotTests KubectlScriptTests WorkloadScriptTests CustomResourceTests
 )
 
+# Builds out/linux-arm64/keelson, unless it is of these sources.
+provide_arm64_program() {
+    if [ "$(cat out/linux-arm64.sources 2>/dev/null)" != "$(source_hash)" ]; then
+        PLATFORM=linux-arm64 eng/build.sh
+    fi
+    [ ! -e out/linux-arm64/keelson.dll ] ||
+        fail "out/linux-arm64 is no native program: \`make build PLATFORM=linux-arm64\` says why"
+}
+
 # $1: the program. Writes a script that starts it under QEMU to KEELSON_PROGRAM. The processor is that of a
 # Raspberry Pi 5. QEMU's default one also signs pointers, which is slow to emulate.
 write_emulated_program() {
@@ -23,13 +32,10 @@ part_arm64() {
         warn "the tests of the arm64 program are skipped, because they need Debian on x86-64"
         return
     fi
-    local folder=$PWD/out/linux-arm64 classes
-    if [ "$(cat "$folder.sources" 2>/dev/null)" != "$(source_hash)" ]; then
-        PLATFORM=linux-arm64 eng/build.sh
-    fi
-    [ ! -e "$folder/keelson.dll" ] || fail "$folder is no native program: \`make build PLATFORM=linux-arm64\` says why"
+    provide_arm64_program
+    local classes
     local -x KEELSON_QEMU_ARM64=$PWD/.peers/arm64/usr/bin/qemu-aarch64 KEELSON_PROGRAM=$PWD/out/emulated/keelson
-    write_emulated_program "$folder/keelson"
+    write_emulated_program "$PWD/out/linux-arm64/keelson"
     classes=$(IFS='|' && echo "${arm64_classes[*]}")
     # Emulation is ten times slower, so the tests keep their time limits only if they run one after the other.
     local suite suite_settings=(NUnit.NumberOfTestWorkers=0)

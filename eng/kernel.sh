@@ -1,6 +1,6 @@
 # Sourced by eng/test.sh. The part that boots Debian's kernels under QEMU: see tests/Kernel.Tests.
 
-boots_kernels() { has_part kernel && is_root && is_debian && [ "$(uname -m)" = x86_64 ]; }
+boots_kernels() { has_part kernel && is_root && is_debian_x64; }
 
 find_missing_for_kernel() {
     boots_kernels || return 0
@@ -29,11 +29,7 @@ part_kernel() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson KEELSON_HANG_SECONDS=7200
     local suite_seconds_max=14400
     is_program_current || eng/build.sh
-    if [ "$(cat out/linux-arm64.sources 2>/dev/null)" != "$(source_hash)" ]; then
-        PLATFORM=linux-arm64 eng/build.sh
-    fi
-    if [ -e out/keelson/keelson.dll ] || [ -e out/linux-arm64/keelson.dll ]; then
-        fail "the guests need native programs: \`make build\` says why there are none"
-    fi
+    [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
+    provide_arm64_program
     run_suites 'cat == Kernel' Keelson.Kernel.Tests
 }
