@@ -1,5 +1,4 @@
 using Keelson.Bench.Load.Reports;
-using Keelson.Bench.Load.Servers;
 
 namespace Keelson.Bench.Load.Commands;
 
