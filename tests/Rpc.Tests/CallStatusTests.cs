@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Grpc.Core;
 using Keelson.Etcd.Client;
 
@@ -16,6 +17,15 @@ public sealed class CallStatusTests
         Assert.That(
             CallStatus.Of(new RpcException(status)).Message,
             Does.StartWith("connection error: the server closed the connection: its log says why"));
+    }
+
+    [TestCase(SocketError.Shutdown)]
+    [TestCase(SocketError.ConnectionReset)]
+    public void Status_OfAWriteAfterTheServerHasClosed_SaysTheSame(SocketError error)
+    {
+        var write = new IOException("Unable to write data", new SocketException((int)error));
+        var status = new Status(Grpc.Core.StatusCode.Unavailable, "", new HttpRequestException("An error", write));
+        Assert.That(CallStatus.Of(new RpcException(status)).Message, Does.Contain("that it expects https://"));
     }
 
     [Test]

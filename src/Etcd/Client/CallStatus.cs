@@ -83,10 +83,12 @@ public static class CallStatus
 
     /// <summary>
     /// A server that expects TLS closes plain connections. One that refuses or requires a client certificate closes the
-    /// connection after the handshake, and .NET reports only that the stream is gone.
+    /// connection after the handshake, and .NET reports only that the stream is gone. If the server closes before
+    /// the client has written its request, that write fails instead.
     /// </summary>
     private static bool WasClosed(Exception exception) =>
         exception.GetBaseException() is ObjectDisposedException
+            or SocketException { SocketErrorCode: SocketError.Shutdown or SocketError.ConnectionReset }
         || exception.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
 
     /// <summary>
