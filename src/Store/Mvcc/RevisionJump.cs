@@ -52,11 +52,11 @@ internal static class RevisionJump
 
         // A restore to a revision that was skipped ends there.
         long from = state.Revision.Value;
-        state.Skipped = new SkippedRevisions(from, Math.Max(from, Math.Min(revision, state.LastRevision)));
+        state.Skipped = new RevisionGap(from, Math.Max(from, Math.Min(revision, state.LastRevision)));
         state.MoveTo(new Revision(state.Skipped.To));
         var changes = new ProtoBuffer();
         SettingsApplier.Write(changes, Mark, value: null);
-        SettingsApplier.Write(changes, SkippedRevisions.Name, state.Skipped.Encode());
+        SettingsApplier.Write(changes, RevisionGap.Name, state.Skipped.Encode());
         return settings.Apply(changes.Written);
     }
 }

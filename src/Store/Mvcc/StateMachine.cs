@@ -156,9 +156,9 @@ internal sealed class StateMachine
     {
         _state.IsProtected = SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, AuthSettings.Enabled);
         _state.AuthIndex = opened.AppliedIndex;
-        if (SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, SkippedRevisions.Name))
+        if (SettingsApplier.TryFind(_state.Cursor, _state.Settings.Root, RevisionGap.Name))
         {
-            _state.Skipped = SkippedRevisions.Decode(_state.Cursor.Payload);
+            _state.Skipped = RevisionGap.Decode(_state.Cursor.Payload);
         }
 
         return opened with { IsProtected = _state.IsProtected, AuthIndex = _state.AuthIndex, Skipped = _state.Skipped };

@@ -80,7 +80,7 @@ internal sealed record StoreState
     public LogIndex AuthIndex { get; init; }
 
     /// <summary>Null unless the revision has jumped. It follows from the settings.</summary>
-    public SkippedRevisions? Skipped { get; init; }
+    public RevisionGap? Skipped { get; init; }
 
     /// <summary>Whether a read with this <see cref="AccessPermit"/> may see this state.</summary>
     public bool Admits(long permit) => !IsProtected || permit == AuthIndex.Value || permit == AccessPermit.Owner;

@@ -100,7 +100,7 @@ internal sealed class WorkingState
     public LogIndex AuthIndex { get; set; }
 
     /// <inheritdoc cref="StoreState.Skipped"/>
-    public SkippedRevisions? Skipped { get; set; }
+    public RevisionGap? Skipped { get; set; }
 
     /// <summary>Whether the batch changes <see cref="AuthSettings"/>.</summary>
     public bool HasAuthChanges { get; set; }

@@ -71,7 +71,7 @@ internal sealed partial class WatchHub
     public Revision Current => new(_next - 1);
 
     /// <summary>Null unless the revision has jumped.</summary>
-    public SkippedRevisions? Skipped { get; set; }
+    public RevisionGap? Skipped { get; set; }
 
     /// <summary>
     /// The newest revision that clients know of; ahead of <see cref="Current"/> while a large deletion is written.

@@ -5,12 +5,12 @@ namespace Keelson.Store.Watch;
 /// <summary>The revisions between two others, which the jump after a restore has left out.</summary>
 /// <param name="From">The revision before the jump.</param>
 /// <param name="To">The revision after it.</param>
-internal sealed record SkippedRevisions(long From, long To)
+internal sealed record RevisionGap(long From, long To)
 {
     /// <summary>The name of the setting that keeps them.</summary>
     public static ReadOnlySpan<byte> Name => "skipped"u8;
 
-    public static SkippedRevisions Decode(ReadOnlySpan<byte> value) => new(
+    public static RevisionGap Decode(ReadOnlySpan<byte> value) => new(
         BinaryPrimitives.ReadInt64BigEndian(value), BinaryPrimitives.ReadInt64BigEndian(value[sizeof(long)..]));
 
     public byte[] Encode()
