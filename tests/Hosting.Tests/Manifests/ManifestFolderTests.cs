@@ -115,7 +115,8 @@ internal sealed class ManifestFolderTests : HostFixture
         Write("h-good.yaml", MapWith(""));
         string[] causes =
         [
-            "may have 32 MiB", "is not UTF-8", "policy/v1beta1 is not served; this cluster has PodDisruptionBudget in "
+            $"may have {ManifestFiles.BytesMax >> 20} MiB", "is not UTF-8",
+            "policy/v1beta1 is not served; this cluster has PodDisruptionBudget in "
             + "policy/v1", "has Ingress in networking.k8s.io/v1", "lower case", "not a regular file", "deep",
             "surrogate", "",
         ];
