@@ -40,11 +40,8 @@ verify() {
 
 compare() { verify bench "$@" --control --rounds "$rounds" --seconds "$seconds" --results "$results"; }
 
-# The tail of puts under the same load. A round is long enough for several new log segments.
-paced() { seconds=12 compare put --rate 1000 --warmup-seconds 1 "$@"; }
-
-# The load of an ordinary cluster, without a saturated warm-up.
-everyday() { seconds=12 compare put --rate 100 --warmup-seconds 1 "$@"; }
+# $1: puts a second, which all servers get alike. At 1,000, a round is long enough for several new log segments.
+paced() { seconds=12 compare put --rate "$1" --warmup-seconds 1 "${@:2}"; }
 
 # Sets program, and work: a folder that is removed at the end, when all background jobs are stopped too.
 prepare_work() {

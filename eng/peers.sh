@@ -232,29 +232,26 @@ begin_work() {
     rm -rf "$work"
 }
 
+# $1: a path that exists once the command after it has fetched its programs.
+fetch_once() {
+    [ ! -e "$1" ] || return 0
+    shift
+    begin_work
+    "$@"
+    rm -rf "$work"
+}
+
 if [ "${1:-}" = --wine ]; then
-    if [ ! -x "$peers/wine/wine" ]; then
-        begin_work
-        fetch_wine
-        rm -rf "$work"
-    fi
+    fetch_once "$peers/wine/wine" fetch_wine
     exit 0
 fi
 if [ "${1:-}" = --arm64 ]; then
-    if [ ! -d "$peers/arm64" ]; then
-        begin_work
-        fetch_arm64
-        rm -rf "$work"
-    fi
+    fetch_once "$peers/arm64" fetch_arm64
     exit 0
 fi
 if [ "${1:-}" = --etcd-servers ]; then
     for release in "$old_suite" "$new_suite"; do
-        if [ ! -d "$peers/etcd-server-$release" ]; then
-            begin_work
-            fetch_packages "$release" "$peers/etcd-server-$release" etcd-server
-            rm -rf "$work"
-        fi
+        fetch_once "$peers/etcd-server-$release" fetch_packages "$release" "$peers/etcd-server-$release" etcd-server
     done
     exit 0
 fi

@@ -5,7 +5,7 @@ source "$(dirname "$0")/../lib.sh"
 
 beside_etcd
 compare memory
-everyday --members 3
+paced 100 --members 3
 [ -n "${ETCD:-}" ] || servers+=("$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)")
 compare get put
 compare curve --warmup-seconds 1
