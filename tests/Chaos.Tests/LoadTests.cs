@@ -43,29 +43,33 @@ internal sealed class LoadTests
     [TestCase(120, 0)]
     [TestCase(50, 1)]
     [TestCase(200, 1)]
-    public void Control_ThatDiffersMuch_IsNamed(double restarted, int doubts)
+    public void Control_ThatDiffersMuch_IsNamed(double control, int doubts)
     {
         CallCost[] costs =
-            [new("get", "a", 100), new("get", "b", 9), new("put", "a", 900), new("get", "a-restarted", restarted)];
+            [new("get", "a", 100), new("get", "b", 9), new("put", "a", 900), new("get", "a-control", control)];
 
         Assert.That(Control.FindDoubts(costs), Has.Exactly(doubts).Items.And.All.StartWith("In get, a took 100"));
     }
 
-    [Test]
+    [TestCase("get", 2, 1)]
+    [TestCase("put", 1, 2)]
     [Category("Native")]
-    public async Task Control_MeasuresASecondProcess_WithTheKeysOfTheFirst()
+    public async Task Control_RestartsItsServer_OnlyIfTheCaseDoesNot(string workload, int own, int control)
     {
         string starts = Path.GetTempFileName();
         string server = $"a=sh -c \"echo $* >>{starts}; exec {string.Join(' ', ChaosRunTests.Program)} $*\" sh";
 
         // A get fails if its key is missing.
         ToolRun run = await ToolRun.OfAsync(
-            ["bench", "get", $"--server={server}", "--control", "--keys=100", "--rounds=1", "--seconds=0.1"]);
+            ["bench", workload, $"--server={server}", "--control", "--keys=100", "--rounds=1", "--seconds=0.1"]);
 
         string[] lines = await File.ReadAllLinesAsync(starts);
         File.Delete(starts);
-        Assert.That(run.Report!.Bench.Costs.Select(static cost => cost.Server), Is.EqualTo(["a", "a-restarted"]));
-        Assert.That(lines.Count(static line => line.Contains("a-restarted", StringComparison.Ordinal)), Is.EqualTo(2));
+        Assert.That(run.Report!.Bench.Costs.Select(static cost => cost.Server), Is.EqualTo(["a", "a-control"]));
+        IEnumerable<bool> members = lines
+            .Where(static line => line.Contains("--data-dir", StringComparison.Ordinal))
+            .Select(static line => line.Contains("a-control", StringComparison.Ordinal));
+        Assert.That(members, Is.EqualTo([.. Enumerable.Repeat(false, own), .. Enumerable.Repeat(true, control)]));
     }
 
     private sealed class StallingServer : ILoadTarget

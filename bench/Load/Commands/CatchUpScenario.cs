@@ -52,7 +52,7 @@ internal static class CatchUpScenario
         using ClusterProcess cluster = ClusterProcess.StartFresh(kind, values.DataRoot, values.MembersOfCluster);
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(cluster.Target(Route.Leader), plan);
-        cluster.EndLoading();
+        cluster.EndLoading(measuresReads: false);
         SessionOptions paced = values.Session with
         {
             Rate = Rate(values),

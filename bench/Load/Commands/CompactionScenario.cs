@@ -41,11 +41,12 @@ internal static class CompactionScenario
 
     private static Facts Round(Values values, WorkloadPlan plan, ServerKind kind)
     {
-        using ServerProcess server = ServerProcess.StartFresh(kind, values.DataRoot);
+        using var cluster = ClusterProcess.StartFresh(kind, values.DataRoot, members: 1);
+        ServerProcess server = cluster.Members[0];
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(server.Target, plan);
         Session.Complete(server.Target, new PutWorkload(keys, KeyOrder.Random), FillShape, Revisions);
-        server.EndLoading();
+        cluster.EndLoading(measuresReads: false);
         SessionOptions paced = values.Session with
         {
             Rate = Rate(values),

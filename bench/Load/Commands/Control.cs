@@ -3,12 +3,12 @@ using Keelson.Bench.Load.Reports;
 namespace Keelson.Bench.Load.Commands;
 
 /// <summary>
-/// The control of a case is one more round, on servers that were restarted after they were loaded. They have the same
-/// data, but nothing that the loading left in their memory. A figure that differs there describes the benchmark.
+/// The control of a case is one more round, which differs in whether the servers are restarted after their loading.
+/// They have the same data either way, so a figure that differs there depends on what the loading left in memory.
 /// </summary>
 internal static class Control
 {
-    private const string Suffix = "-restarted";
+    private const string Suffix = "-control";
 
     /// <summary>Single rounds of one server differ by up to a third.</summary>
     private const double FactorMax = 1.5;
@@ -36,5 +36,5 @@ internal static class Control
         join control in costs on (cost.Workload, cost.Server + Suffix) equals (control.Workload, control.Server)
         where Math.Max(cost.CpuMicros, control.CpuMicros) > FactorMax * Math.Min(cost.CpuMicros, control.CpuMicros)
         select $"In {cost.Workload}, {cost.Server} took {Screen.Number(cost.CpuMicros)} us of CPU a call, but "
-            + $"{Screen.Number(control.CpuMicros)} after a restart: the figure may come from the way it was loaded.";
+            + $"{Screen.Number(control.CpuMicros)} in the control: its cost depends on a restart after the loading.";
 }

@@ -24,7 +24,7 @@ internal static class FollowerReadScenario
         Facts facts = new(kind.Name);
         using ClusterProcess cluster = ClusterProcess.StartFresh(kind, values.DataRoot, values.MembersOfCluster);
         Session.Prepare(cluster.Target(Route.Leader), plan);
-        cluster.EndLoading();
+        cluster.EndLoading(measuresReads: true);
         for (int round = 1; round <= values.Rounds; round++)
         {
             Screen.Progress($"follower-reads, {kind.Name}, round {round} of {values.Rounds}: leader, then follower");

@@ -80,11 +80,12 @@ internal static class LargeRequests
 
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind, LargeRequest request)
     {
-        using ServerProcess server = ServerProcess.StartFresh(kind, values.DataRoot);
+        using var cluster = ClusterProcess.StartFresh(kind, values.DataRoot, members: 1);
+        ServerProcess server = cluster.Members[0];
         KeySpace keys = plan.MakeKeys();
         Session.Call(server.Target, RpcMethod.LeaseGrant, EtcdRequest.Number(TimeToLiveSeconds, Lease));
         Session.Prepare(server.Target, plan, request.Lease);
-        server.EndLoading();
+        cluster.EndLoading(measuresReads: false);
         Session.Verify(server.Target, keys);
         using WriteProbe probe = new([server.Target.EndPoint]);
         probe.Observe(Quiet);

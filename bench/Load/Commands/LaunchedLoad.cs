@@ -35,7 +35,7 @@ internal sealed class LaunchedLoad(ServerKind kind, Values values) : ILoadTarget
         {
             _cluster = ClusterProcess.StartFresh(kind, values.DataRoot, Math.Max(values.Members, 1));
             Session.Prepare(_cluster.Target(Route.Leader), plan);
-            _cluster.EndLoading();
+            _cluster.EndLoading(measuresReads: !plan.Make().ChangesData);
         }
 
         T result = measure(_cluster.Target(values.Through));

@@ -25,11 +25,12 @@ internal static class VersionsScenario
     private static Facts Measure(Values values, WorkloadPlan plan, ServerKind kind)
     {
         Screen.Progress($"versions: {kind.Name} gets {Versions:N0} versions of one key");
-        using ServerProcess server = ServerProcess.StartFresh(kind, values.DataRoot);
+        using var cluster = ClusterProcess.StartFresh(kind, values.DataRoot, members: 1);
+        ServerProcess server = cluster.Members[0];
         KeySpace keys = plan.MakeKeys();
         Session.Prepare(server.Target, plan);
         Session.Complete(server.Target, new PutWorkload(keys, KeyOrder.First), FillShape, Versions);
-        server.EndLoading();
+        cluster.EndLoading(measuresReads: true);
         // Measure gets first, because the puts would add versions to the other keys too.
         Cost get = Compare(values, server, order => new GetWorkload(keys, serializable: false, order));
         Cost put = Compare(values, server, order => new PutWorkload(keys, order));

@@ -73,10 +73,14 @@ internal sealed class ClusterProcess : IDisposable
         };
     }
 
-    /// <inheritdoc cref="ServerProcess.EndLoading"/>
-    public void EndLoading()
+    /// <summary>
+    /// Called when the members have the data of their case. Reads are measured after a restart, because a burst of
+    /// writes slows them for good in etcd 3.4: each read copies the buffer that the burst has enlarged
+    /// (mvcc/backend/tx_buffer.go). A control does the opposite of its case.
+    /// </summary>
+    public void EndLoading(bool measuresReads)
     {
-        if (_kind.IsControl)
+        if (measuresReads != _kind.IsControl)
         {
             Restart();
         }

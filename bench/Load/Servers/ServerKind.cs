@@ -12,7 +12,7 @@ internal sealed record ServerKind(string Name, string Program, IReadOnlyList<str
     /// <summary>The memory of each member, its page cache included; null for no limit.</summary>
     public long? MemoryBytes { get; init; }
 
-    /// <summary>Whether its members are restarted between their loading and the measurement.</summary>
+    /// <summary>Whether it stands for the control of a case: see <see cref="ClusterProcess.EndLoading"/>.</summary>
     public bool IsControl { get; init; }
 
     /// <summary>The scheme of peer URLs: https if the flags name peer certificates.</summary>

@@ -169,16 +169,6 @@ internal sealed class ServerProcess : IDisposable
         return Stopwatch.GetElapsedTime(began);
     }
 
-    /// <summary>Called when the server has the data of its case.</summary>
-    public void EndLoading()
-    {
-        if (_kind.IsControl)
-        {
-            Stop();
-            Start();
-        }
-    }
-
     /// <summary>SIGKILL: what a crash leaves behind.</summary>
     public void Kill() => Current().Kill();
 

@@ -37,7 +37,7 @@ internal sealed class BenchCommand : TargetCommand
     private readonly Settings _settings = new();
     private readonly Option<bool> _control = new("--control")
     {
-        Description = "add a round with servers that were restarted after their loading",
+        Description = "add a round that shows whether a restart after the loading changes a figure",
     };
 
     private readonly Option<string> _results = Text("--results", "also append the rounds to files in this folder");
