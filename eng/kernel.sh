@@ -13,10 +13,15 @@ find_missing_for_kernel() {
     # The guests get native programs.
     is_installed clang || need gcc gcc libc6-dev
     need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+    # eng/peers.sh, which brings kubectl and Traefik, needs these.
+    need npm npm
+    need /usr/bin/python3 python3
 }
 
 fetch_for_kernel() {
     boots_kernels || return 0
+    say "fetching kubectl and Traefik into .peers"
+    with_progress eng/peers.sh
     eng/guests.sh
 }
 
@@ -25,7 +30,7 @@ part_kernel() {
         warn "the tests on real kernels are skipped, because they need root and Debian on x86-64"
         return
     fi
-    # Under emulation on a busy machine, one test can take longer than any other suite.
+    # Under emulation on a busy machine, setting up one node can take longer than any other suite.
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson KEELSON_HANG_SECONDS=7200
     local suite_seconds_max=14400
     is_program_current || eng/build.sh

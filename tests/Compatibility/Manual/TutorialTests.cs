@@ -1,4 +1,3 @@
-using System.Formats.Tar;
 using System.Text.RegularExpressions;
 using Keelson.Compatibility.Processes;
 
@@ -16,10 +15,6 @@ internal sealed partial class TutorialTests : PageFixture
     private const string Upgrading = "docs/operations/upgrading.md";
     private const string OwnSocket = "/run/keelson/containerd/containerd.sock";
     private const string VirtualIP = "10.0.0.100";
-
-    /// <summary>Debian's nginx would make the image a hundred times larger, so busybox serves its folder.</summary>
-    private const string NginxStandIn = "busybox mkdir -p /usr/share/nginx/html; cd /usr/share/nginx/html; "
-        + "echo '<title>Welcome to nginx!</title>' >index.html; trap exit TERM; httpd -f -vv & wait";
 
     /// <summary>All that a machine may have more of while Keelson is installed.</summary>
     private static readonly string[] Survey =
@@ -46,7 +41,7 @@ internal sealed partial class TutorialTests : PageFixture
         }
 
         Directory.CreateDirectory($"{_files}/images");
-        TestImage.Write($"{_files}/images/nginx.tar", "docker.io/library/nginx:1.28", "/bin/sh", "-c", NginxStandIn);
+        TutorialImages.WriteNginx($"{_files}/images/nginx.tar");
     }
 
     [TearDown]
@@ -57,7 +52,7 @@ internal sealed partial class TutorialTests : PageFixture
     public void Commands_OnThreeMachines_PrintWhatThePageShows()
     {
         ManualPage page = ManualPage.Read(Tutorial);
-        TestImage.Write($"{_files}/traefik.tar", "docker.io/library/traefik:v3.7.1", ReadTraefik(), ["/traefik"]);
+        TutorialImages.WriteTraefik($"{_files}/traefik.tar", PeerPrograms.FromCondaForge("traefik"));
         PageMachine[] machines = [BootOffline(), BootOffline(), BootOffline()];
         PageMachine first = machines[0];
         string[] install = [.. page.Section("Install").Commands];
@@ -239,30 +234,6 @@ internal sealed partial class TutorialTests : PageFixture
     private static void Follow(PageMachine machine, ManualPage page, params string[] sections) =>
         Array.ForEach(sections, heading => machine.Follow(page.Section(heading)));
 
-    /// <summary>It needs the system's loader and C library.</summary>
-    private static byte[] ReadTraefik()
-    {
-        string program = PeerPrograms.FromCondaForge("traefik");
-        using var layer = new MemoryStream();
-        using (var tar = new TarWriter(layer, TarEntryFormat.Gnu, leaveOpen: true))
-        {
-            string libraries = RunningCommand.Run("ldd", ["/bin/sh"]).RequireSuccess();
-            string libc = Library().Matches(libraries).First(static path => path.Value.Contains("/libc.")).Value;
-            IEnumerable<string> paths = Library().Matches(libraries).Select(static match => match.Value).Concat(
-                ((string[])["libpthread.so.0", "libdl.so.2", "libresolv.so.2"])
-                    .Select(name => Path.Combine(Path.GetDirectoryName(libc)!, name)));
-            foreach ((string path, string name) in paths.Select(static path => (path, path[1..]))
-                .Append((program, "traefik")))
-            {
-                using FileStream content = File.OpenRead(path);
-                tar.WriteEntry(
-                    new GnuTarEntry(TarEntryType.RegularFile, name) { DataStream = content, Mode = (UnixFileMode)493 });
-            }
-        }
-
-        return layer.ToArray();
-    }
-
     /// <summary>The first master has held it. A process that is killed releases nothing.</summary>
     private static void RequireVirtualIPToMove(PageMachine holder, PageMachine other)
     {
@@ -274,9 +245,6 @@ internal sealed partial class TutorialTests : PageFixture
         holder.Run("systemctl kill --kill-who main --signal CONT keelson");
         holder.Await("kubectl --request-timeout 2s get nodes");
     }
-
-    [GeneratedRegex(@"/\S+")]
-    private static partial Regex Library();
 
     [GeneratedRegex("keelson setup join .*")]
     private static partial Regex JoinLine();
