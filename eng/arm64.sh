@@ -9,6 +9,8 @@ arm64_classes=(
     OurSnapshotTests RealSnapshotTests KubectlScriptTests WorkloadScriptTests CustomResourceTests
 )
 
+need_cross_compiler() { need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross; }
+
 # Builds out/linux-arm64/keelson, unless it is of these sources.
 provide_arm64_program() {
     if [ "$(cat out/linux-arm64.sources 2>/dev/null)" != "$(source_hash)" ]; then

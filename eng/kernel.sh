@@ -12,7 +12,7 @@ find_missing_for_kernel() {
     need ip iproute2
     # The guests get native programs.
     is_installed clang || need gcc gcc libc6-dev
-    need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+    need_cross_compiler
     # eng/peers.sh, which brings kubectl and Traefik, needs these.
     need npm npm
     need /usr/bin/python3 python3

@@ -38,7 +38,7 @@ find_missing() {
         need git git
     fi
     if has_part arm64 && is_debian_x64; then
-        need aarch64-linux-gnu-gcc gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+        need_cross_compiler
     fi
     starts_peers || return 0
     need curl curl

@@ -227,6 +227,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
         };
+        _agent.Pressure.Changed = _reports.Hasten;
         await _reports.RegisterAsync(cancellation);
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();

@@ -212,6 +212,7 @@ internal sealed class NodeTests
         string script = $"busybox fallocate -l {bytes} /v/file && sleep 9999";
         Start("hoarder", script, "{}", $$"""{"emptyDir": {{emptyDir}} }""");
 
+        _guest.Run($"{Wait} node/m1 --for condition={condition}");
         AwaitPhase("hoarder", "Failed");
         Assert.That(
             Read("hoarder", "{.status.reason}: {.status.message}"),

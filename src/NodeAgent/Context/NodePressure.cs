@@ -16,6 +16,12 @@ internal sealed class NodePressure(TimeSpan holdMax)
     public IReadOnlyList<string> Conditions => Volatile.Read(ref _conditions);
 
     /// <summary>
+    /// Called when <see cref="Conditions"/> has changed. Until the scheduler knows of a shortage, it sends pods that the
+    /// node must refuse, such as the successor of the one that was just evicted.
+    /// </summary>
+    public Action Changed { get; set; } = static () => { };
+
+    /// <summary>
     /// A condition outlasts its cause, to prevent flapping. The kubelet always holds it for the longest time; here that
     /// is reached only by one that keeps coming back, so that a single incident ends soon.
     /// </summary>
@@ -30,6 +36,11 @@ internal sealed class NodePressure(TimeSpan holdMax)
 
         IEnumerable<string> held =
             from item in _seen where now - item.Value.At < item.Value.Hold || item.Value.At == now select item.Key;
-        Volatile.Write(ref _conditions, [.. held.Order()]);
+        string[] current = [.. held.Order()];
+        if (!current.SequenceEqual(Conditions))
+        {
+            Volatile.Write(ref _conditions, current);
+            Changed();
+        }
     }
 }

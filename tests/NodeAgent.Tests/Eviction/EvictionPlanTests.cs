@@ -58,6 +58,21 @@ public sealed class EvictionPlanTests
         Assert.That(calms.Select(HeldAfter).ToArray(), Is.EqualTo([15, 30, 60, 120, 240, 300, 300, 15]));
     }
 
+    [Test]
+    public void Pressure_ThatBeginsOrEnds_IsToldOnce_WhenItCanBeRead()
+    {
+        List<string> told = [];
+        var pressure = new NodePressure(TimeSpan.FromMinutes(5));
+        pressure.Changed = () => told.Add(string.Join(',', pressure.Conditions));
+
+        for (int second = 0; second < 60; second += 10)
+        {
+            pressure.Observe(second is 10 or 20 ? ["MemoryPressure"] : [], TestPods.Start.AddSeconds(second));
+        }
+
+        Assert.That(told, Is.EqualTo(["MemoryPressure", ""]));
+    }
+
     /// <summary>The threshold is 10,000 MiB. Each pod has so many MiB in a volume.</summary>
     [TestCase(9_900, "0 60 50", "60 50", TestName = "Pods that together have what is lacking")]
     [TestCase(2_000, "0 60 50", "", TestName = "None if other files have filled the disk")]
