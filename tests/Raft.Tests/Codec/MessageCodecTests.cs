@@ -144,5 +144,47 @@ public sealed class MessageCodecTests
         Assert.That(IsRead(longer), Is.False);
     }
 
+    [Test]
+    public void Write_IntoALargerBuffer_ReturnsTheSizeOfTheMessage() =>
+        Assert.That(MessageCodec.Write(Full, new byte[1000]), Is.EqualTo(MessageCodec.Size(Full)));
+
+    [Test]
+    public void Entry_CountsAgainstLimits_WithItsSizeInAMessage()
+    {
+        Entry entry = Full.Entries[0];
+        int added = MessageCodec.Size(Full with { Entries = [entry, entry] }) - MessageCodec.Size(Full);
+        Assert.That(entry.Bytes, Is.EqualTo(added));
+    }
+
+    [TestCase(new byte[0], false)]
+    [TestCase(new byte[] { MessageLayout.Version - 1 }, false)]
+    [TestCase(new byte[] { MessageLayout.Version }, false)]
+    [TestCase(new byte[] { MessageLayout.Version + 1 }, true)]
+    public void Message_IsFromANewerProgram_OnlyWithAHigherVersion(byte[] bytes, bool isNewer) =>
+        Assert.That(MessageCodec.IsNewer(bytes), Is.EqualTo(isNewer));
+
+    /// <summary>The count of entries and the lower half of this index, read as one number, are negative.</summary>
+    [Test]
+    public void Number_Negative_IsRefused_EvenIfItsBytesWouldFitTheNextField()
+    {
+        Entry entry = Full.Entries[0] with { Index = new LogIndex(0x8000_0000) };
+        byte[] bytes = MessageRoundTrip.Write(Full with { Configuration = null, Entries = [entry] });
+        bytes[MessageLayout.FieldsOffset] |= (byte)MessageLayout.CommitField;
+        Assert.That(IsRead(bytes), Is.False);
+    }
+
+    [Test]
+    public void Entries_MoreThanTheirHeadersHaveRoomFor_AreRefusedBeforeMemoryIsAllocated()
+    {
+        const int Bytes = 10_000;
+        Entry entry = Full.Entries[0] with { Payload = new byte[Bytes] };
+        byte[] bytes = MessageRoundTrip.Write(Full with { Entries = [entry] });
+        BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(^(entry.Bytes + MessageLayout.CountBytes)), Bytes);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        bool isRead = IsRead(bytes);
+        Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(Bytes));
+        Assert.That(isRead, Is.False);
+    }
+
     private static bool IsRead(byte[] bytes) => MessageCodec.TryRead(bytes, out _);
 }
