@@ -103,12 +103,11 @@ public sealed partial class RaftCore
     // Example: the leader's entry 9 is of term 3, but entries 5 to 9 here are of term 4. The hint is entry 4.
     private void Reject(Message message)
     {
-        LogIndex index = message.Previous.Index < _log.Last ? message.Previous.Index : _log.Last;
         Send(Make(MessageKind.AppendResponse, message.From) with
         {
             Rejected = true,
             Index = message.Previous.Index,
-            Hint = _log.LastAtMost(index, message.Previous.Term),
+            Hint = _log.LastAtMost(message.Previous.Index, message.Previous.Term),
         });
     }
 

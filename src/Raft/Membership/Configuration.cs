@@ -63,7 +63,8 @@ public sealed record Configuration
     {
         bool? incoming = Decide(Voters, vote);
         bool? outgoing = IsJoint ? Decide(Outgoing, vote) : true;
-        return incoming == false || outgoing == false ? false : incoming & outgoing;
+        // This is false if either is, even while the other is open.
+        return incoming & outgoing;
     }
 
     public bool Equals(Configuration? other) => other is not null

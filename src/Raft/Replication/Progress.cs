@@ -118,33 +118,32 @@ internal sealed class Progress(MemberId member, LogIndex next, int messagesMax, 
     }
 
     /// <summary>
-    /// Records that the member lacks <paramref name="rejected"/> and may match at <paramref name="hint"/>. Returns
-    /// false for a response to an outdated message.
+    /// Records that the member lacks <paramref name="rejected"/> and may match at <paramref name="hint"/>. A response
+    /// to an outdated message is ignored.
     /// </summary>
-    public bool Reject(LogIndex rejected, LogIndex hint)
+    public void Reject(LogIndex rejected, LogIndex hint)
     {
         if (State == ProgressState.Replicate)
         {
             if (rejected <= Match)
             {
-                return false;
+                return;
             }
 
             BecomeProbe();
             Next = Match.Next;
-            return true;
+            return;
         }
 
         if (rejected != Next.Previous)
         {
-            return false;
+            return;
         }
 
         // Next must stay above Match; etcd's raft 3.6 had a bug here.
         LogIndex next = hint.Next < rejected ? hint.Next : rejected;
         Next = next > Match.Next ? next : Match.Next;
         ProbeSent = false;
-        return true;
     }
 
     public void BecomeProbe()
