@@ -90,6 +90,11 @@ public sealed partial class RaftCore
                 return false;
             }
 
+            if (entry.Kind == EntryKind.Configuration && !ConfigurationCodec.TryDecode(entry.Payload.Span, out _, out _))
+            {
+                return false;
+            }
+
             (index, term) = (entry.Index, entry.Term);
         }
 

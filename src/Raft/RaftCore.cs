@@ -87,7 +87,8 @@ public sealed partial class RaftCore
     public Configuration Configuration => _configurations.Current;
 
     /// <summary>
-    /// The index of that configuration's entry, committed or not; the start of the log if the entry was compacted.
+    /// The index of that configuration's entry, committed or not. If the configuration came with a start or a snapshot,
+    /// it is the index before the log's first.
     /// </summary>
     public LogIndex ConfigurationIndex => _configurations.CurrentIndex;
 

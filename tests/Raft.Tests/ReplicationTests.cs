@@ -245,6 +245,7 @@ public sealed class ReplicationTests
             From(2, 1, term: 1, Id(-1, 0), 1),
             From(2, 1, term: 1, Id(1, 1), 2),
             From(2, 1, term: 1, Id(1, 1), 1) with { Entries = [Entry(5, 1)] },
+            From(2, 1, term: 1, Id(1, 1), 1) with { Entries = [Entry(2, 1) with { Kind = EntryKind.Configuration }] },
             From(2, 1, term: 1, Id(long.MaxValue, 1)),
             From(2, 1, term: 1, Id(1, 1), 1, 0),
             From(2, 1, term: -1, Id(1, 1), 1),
