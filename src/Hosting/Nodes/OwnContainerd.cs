@@ -47,6 +47,8 @@ internal sealed record OwnContainerd(string DataDirectory)
         [plugins."io.containerd.grpc.v1.cri"]
           sandbox_image = "{PauseImage}"
           enable_cdi = true
+          # Without this, a power cut can leave an image that was just pulled with empty files.
+          image_pull_with_sync_fs = true
           restrict_oom_score_adj = {(mayProtect ? "false" : "true")}
         [plugins."io.containerd.grpc.v1.cri".cni]
           bin_dir = "{CniFolders.Default.Programs}"

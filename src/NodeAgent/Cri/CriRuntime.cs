@@ -117,11 +117,11 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    public Task StopPodSandboxAsync(string id, CancellationToken cancellation) =>
-        FindAsync(_runtime.StopPodSandboxAsync, new StopPodSandboxRequest { PodSandboxId = id }, cancellation);
+    public Task StopPodSandboxAsync(string id, CancellationToken cancellation) => TearDownAsync(id, () =>
+        FindAsync(_runtime.StopPodSandboxAsync, new StopPodSandboxRequest { PodSandboxId = id }, cancellation));
 
-    public Task RemovePodSandboxAsync(string id, CancellationToken cancellation) =>
-        FindAsync(_runtime.RemovePodSandboxAsync, new RemovePodSandboxRequest { PodSandboxId = id }, cancellation);
+    public Task RemovePodSandboxAsync(string id, CancellationToken cancellation) => TearDownAsync(id, () =>
+        FindAsync(_runtime.RemovePodSandboxAsync, new RemovePodSandboxRequest { PodSandboxId = id }, cancellation));
 
     public async Task<IReadOnlyList<RuntimeSandbox>> ListPodSandboxAsync(string podUid, CancellationToken cancellation)
     {
@@ -330,6 +330,24 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         if (podUid.Length > 0)
         {
             labels[ContainerLabels.PodUid] = podUid;
+        }
+    }
+
+    /// <summary>Makes a call that removes a sandbox's network, once more if a damaged file was in its way.</summary>
+    private static async Task TearDownAsync(string sandboxId, Func<Task> call)
+    {
+        try
+        {
+            await call();
+        }
+        catch (RuntimeException)
+        {
+            if (!CniResultCache.DeleteDamaged(CniResultCache.Folder, sandboxId))
+            {
+                throw;
+            }
+
+            await call();
         }
     }
 

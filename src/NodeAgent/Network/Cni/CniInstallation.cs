@@ -60,6 +60,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             Replace(Loopback, static path =>
             {
                 File.WriteAllText(path, LoopbackScript);
+                Flush(path);
                 File.SetUnixFileMode(path, Executable);
             });
         }
@@ -141,6 +142,13 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         NativeFiles.Rename(unfinished, path);
     }
 
+    /// <summary>A program that a power cut has left without its content would never be written again.</summary>
+    private static void Flush(string program)
+    {
+        using SafeFileHandle file = File.OpenHandle(program);
+        DurableFiles.Flush(file, program);
+    }
+
     private static void Delete(string path)
     {
         if (Path.Exists(path))
@@ -174,12 +182,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             Replace(Plugin, path =>
             {
                 File.Copy(program, path);
-                using (SafeFileHandle copy = File.OpenHandle(path))
-                {
-                    // After a power cut, a file with the right size and time would never be written again.
-                    DurableFiles.Flush(copy, Plugin);
-                }
-
+                Flush(path);
                 File.SetUnixFileMode(path, Executable);
                 File.SetLastWriteTimeUtc(path, source.LastWriteTimeUtc);
             });

@@ -1,0 +1,42 @@
+using System.Text.Json;
+
+namespace Keelson.NodeAgent.Network.Cni;
+
+/// <summary>
+/// The runtime's library for CNI keeps each plugin's result in a file, which it does not flush. If a power cut has left
+/// that file empty, the runtime refuses for ever to stop the sandbox (containernetworking/cni, issue 1055).
+/// </summary>
+internal static class CniResultCache
+{
+    /// <summary>Its files are named NETWORK-SANDBOX-INTERFACE (libcni/api.go: getCacheFilePath).</summary>
+    public const string Folder = "/var/lib/cni/results";
+
+    /// <summary>Deletes those files of a sandbox that nobody can read. Returns whether there were any.</summary>
+    public static bool DeleteDamaged(string folder, string sandboxId)
+    {
+        try
+        {
+            string[] damaged = [.. Directory.GetFiles(folder, $"*-{sandboxId}-*").Where(IsDamaged)];
+            Array.ForEach(damaged, File.Delete);
+            return damaged.Length > 0;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The runtime may have no such folder here. The caller reports the runtime's own error.
+            return false;
+        }
+    }
+
+    private static bool IsDamaged(string path)
+    {
+        try
+        {
+            JsonDocument.Parse(File.ReadAllBytes(path)).Dispose();
+            return false;
+        }
+        catch (JsonException)
+        {
+            return true;
+        }
+    }
+}
