@@ -5,11 +5,10 @@ source "$(dirname "$0")/environment.sh"
 
 library=$1
 case $library in
-    Raft) sources=('*.cs') ;;
-    Store) sources=('*Applier.cs' StateMachine.cs Log{Recovery,Scan,Replay,Tail,Reach}.cs 'Watch/*.cs') ;;
+    Raft) sources='.' ;;
+    Store) sources='Applier\.cs|/StateMachine\.cs|/Log(Recovery|Scan|Replay|Tail|Reach)\.cs|/Watch/' ;;
     *) fail "expected SUITE=Raft or SUITE=Store, found $library" ;;
 esac
-sources=("${sources[@]/#/**/}")
 folder=$PWD/out/stryker/$library
 assembly=Keelson.$library.dll
 
@@ -20,6 +19,9 @@ make_mutants() {
     mkdir -p "$project" "$folder/tree/src"
     cp -r Directory.* global.json eng "$folder/tree/"
     cp -r src/Directory.* src/Base "src/$library" "$folder/tree/src/"
+    # With its option --mutate, Stryker would still compile the mutants of all other files, which takes minutes.
+    find "$folder/tree/src/$library" -name '*.cs' | { grep -vE "$sources" || true; } |
+        xargs --no-run-if-empty sed -i '1i // Stryker disable all'
     cat >"$project/Keeper.csproj" <<END
 <Project Sdk="Microsoft.NET.Sdk">
   <ItemGroup>
@@ -37,7 +39,8 @@ public class Keeper
         var library = System.Reflection.Assembly.Load("Keelson.$library");
         File.Copy(library.Location, "$folder/$assembly", overwrite: true);
         // If no mutant at all is reached, Stryker distrusts that and tries each of them.
-        library.GetTypes().SingleOrDefault(type => type.Name == "MutantControl")?.GetMethod("IsActive")!.Invoke(null, [0]);
+        Type? control = library.GetTypes().SingleOrDefault(type => type.Name == "MutantControl");
+        control?.GetMethod("IsActive")!.Invoke(null, [0]);
     }
 }
 END
@@ -45,11 +48,11 @@ END
     echo '{"stryker-config": {"ignore-mutations": ["String"]}}' >"$project/stryker-config.json"
     dotnet tool restore >/dev/null
     (cd "$project" && RunAnalyzers=false with_progress dotnet stryker --configuration "$configuration" \
-        --skip-version-check --reporter json --output "$folder" "${sources[@]/#/--mutate=}")
+        --skip-version-check --reporter json --output "$folder")
 }
 
 mkdir -p "$folder"
-hash="${sources[*]} $(find "src/$library" -name '*.cs' -print0 | LC_ALL=C sort -z | xargs -0 cat | sha256sum)"
+hash="$sources $(find "src/$library" -name '*.cs' -print0 | LC_ALL=C sort -z | xargs -0 cat | sha256sum)"
 if [ "$hash" != "$(cat "$folder/sources" 2>/dev/null)" ]; then
     say "making the mutants of src/$library"
     make_mutants

@@ -36,8 +36,8 @@ lane() {
 # $1: a suite. The longest start first, so that none of them is left to run alone at the end.
 rank() {
     case ${1#Keelson.} in
-        Cli.Tests | Compatibility | NodeAgent.Tests | Simulation) echo 1 ;;
-        Store.Tests | ApiServer.Tests | StoreServer.Tests | Embedding.Tests | Chaos.Tests | Hosting.Tests) echo 2 ;;
+        Cli.Tests | Compatibility | NodeAgent.Tests | StoreServer.Tests | Simulation) echo 1 ;;
+        Store.Tests | ApiServer.Tests | Embedding.Tests | Chaos.Tests | Hosting.Tests) echo 2 ;;
         Package.Tests | Dashboard.Tests | Testing.Tests | Architecture) echo 3 ;;
         *) echo 4 ;;
     esac

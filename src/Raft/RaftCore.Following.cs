@@ -90,7 +90,8 @@ public sealed partial class RaftCore
                 return false;
             }
 
-            if (entry.Kind == EntryKind.Configuration && !ConfigurationCodec.TryDecode(entry.Payload.Span, out _, out _))
+            if (entry.Kind == EntryKind.Configuration
+                && !ConfigurationCodec.TryDecode(entry.Payload.Span, out _, out _))
             {
                 return false;
             }

@@ -42,7 +42,7 @@ public sealed class ChaosRunTests
     }
 
     [Test]
-    [Category("System")]
+    [Category("Native")]
     public async Task Run_WithAMemberThatStaysAway_IsABrokenPromise()
     {
         ToolRun run = await RunAsync($"{Server} --auto-replace=false", "--fault LostDisk");

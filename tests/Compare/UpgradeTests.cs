@@ -10,6 +10,7 @@ using NUnit.Framework;
 namespace Keelson.Compare;
 
 /// <summary>Goal: what Keelson 0.3 accepted is accepted after an upgrade, and only there.</summary>
+[Category("Long")]
 internal sealed class UpgradeTests
 {
     private static readonly RecordedCase[] Cases = [.. RecordedCase.Parse(EmbeddedFiles.Read("accepted"))];

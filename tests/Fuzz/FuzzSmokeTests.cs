@@ -10,6 +10,7 @@ public sealed class FuzzSmokeTests
 
     // Goal: no input causes an undocumented result, a hang or a large allocation.
     [TestCaseSource(nameof(Targets))]
+    [Category("Long")]
     public void Target_OfMutatedSamples_AnswersAsDocumented(string name)
     {
         FuzzTarget target = FuzzTargets.All.Single(each => each.Name == name);

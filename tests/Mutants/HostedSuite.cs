@@ -14,7 +14,8 @@ internal sealed class HostedSuite(string path) : IDisposable
     public string[] Start()
     {
         Dispose();
-        _host = Process.Start(new ProcessStartInfo("dotnet", [typeof(SuiteHost).Assembly.Location, SuiteHost.Verb, path])
+        string program = typeof(SuiteHost).Assembly.Location;
+        _host = Process.Start(new ProcessStartInfo("dotnet", [program, SuiteHost.Verb, path])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

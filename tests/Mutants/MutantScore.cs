@@ -1,10 +1,11 @@
 namespace Keelson.Mutants;
 
-/// <summary>The mutants that tests have noticed, in this run or an earlier one, and those that change nothing.</summary>
+/// <summary>The mutants that tests have noticed, also in earlier runs, and those that change nothing.</summary>
 internal sealed class MutantScore(string noticedPath, string equivalentPath)
 {
     private readonly HashSet<string> _noticed = [.. Read(noticedPath).Select(static line => line.Split('\t')[0])];
-    private readonly HashSet<string> _equivalent = [.. Read(equivalentPath).Where(static line => line is [not '#', ..])];
+    private readonly HashSet<string> _equivalent =
+        [.. Read(equivalentPath).Where(static line => line is [not '#', ..])];
 
     public bool IsOpen(Mutant mutant) => !_noticed.Contains(mutant.Name) && !_equivalent.Contains(mutant.Name);
 
@@ -24,7 +25,7 @@ internal sealed class MutantScore(string noticedPath, string equivalentPath)
         int noticed = mutants.Count(mutant => _noticed.Contains(mutant.Name));
         int equivalent = mutants.Count - noticed - survivors.Length;
         Console.WriteLine(
-            $"{mutants.Count} mutants: {noticed} noticed, {equivalent} listed as equivalent, {survivors.Length} survive");
+            $"{mutants.Count} mutants: {noticed} noticed, {equivalent} equivalent, {survivors.Length} survive");
         return survivors.Length + stale.Length == 0;
     }
 

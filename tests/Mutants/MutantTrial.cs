@@ -53,7 +53,7 @@ internal sealed class MutantTrial(HostedSuite suite, double secondsMax)
         return null;
     }
 
-    /// <summary>An earlier mutant may have spoilt the process. So a failure counts only if the test then passes.</summary>
+    /// <summary>A failure counts only if the test then passes, as an earlier mutant may have done harm.</summary>
     private bool Notices(MeasuredTest test, Mutant mutant)
     {
         if (Passes(test, mutant.Id))

@@ -3,6 +3,7 @@ using Keelson.Objects.AppsV1;
 namespace Keelson.Testing.Tests;
 
 /// <summary>Goal: manifests apply in any order, and a failed test says what went wrong.</summary>
+[Category("Long")]
 public sealed class ApplyAndWaitTests : ClusterFixture
 {
     protected override TimeSpan WaitTimeout => TimeSpan.Zero;

@@ -16,8 +16,8 @@ internal sealed class NodePressure(TimeSpan holdMax)
     public IReadOnlyList<string> Conditions => Volatile.Read(ref _conditions);
 
     /// <summary>
-    /// Called when <see cref="Conditions"/> has changed. Until the scheduler knows of a shortage, it sends pods that the
-    /// node must refuse, such as the successor of the one that was just evicted.
+    /// Called when <see cref="Conditions"/> has changed. Until the scheduler knows of a shortage, it sends pods that
+    /// the node must refuse, such as the successor of the one that was just evicted.
     /// </summary>
     public Action Changed { get; set; } = static () => { };
 

@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Kubectl;
 /// <summary>
 /// Goal: kubectl and the controllers treat a custom kind like a built-in one, from its first seconds.
 /// </summary>
-[Category("System")]
+[Category("Native")]
 public sealed class CustomResourceTests
 {
     private const string WaitTimeout = "--timeout=25s";

@@ -10,7 +10,7 @@ public sealed class ClusterTests
 
     private static IEnumerable<ClusterCanary> Scenarios => BadDiskScenarios.All.Keys;
 
-    [Seeds(1, 60, basicCount: 6)]
+    [Seeds(1, 60, basicCount: 4)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new ClusterRun((ulong)seed).Run();
@@ -18,7 +18,7 @@ public sealed class ClusterTests
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
-    [Seeds(1, 30, basicCount: 2)]
+    [Seeds(1, 30, basicCount: 1)]
     public void Run_WithBackups_RestoresTheMembersHashes(int seed)
     {
         ClusterRun run = new ClusterRun((ulong)seed).WithBackups();

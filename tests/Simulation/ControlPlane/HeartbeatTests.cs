@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Simulation.ControlPlane;
 
 /// <summary>Goal: the lease renewals of other machines wait for each other in the API server.</summary>
+[Category("Long")]
 public sealed class HeartbeatTests
 {
     [TestCase(40_000, true)]

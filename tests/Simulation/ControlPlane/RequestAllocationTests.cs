@@ -12,6 +12,7 @@ namespace Keelson.Simulation.ControlPlane;
 /// thread, whose allocations no other test adds to. Others can empty shared pools and caches, so the cheapest of many
 /// requests counts. Each limit is about a tenth above what was measured: lower it when a request gets cheaper.
 /// </summary>
+[Category("Long")]
 public sealed class RequestAllocationTests
 {
     private const int Repeats = 100;

@@ -8,7 +8,7 @@ public sealed class HistoryTests
     private static IEnumerable<HistoryCanary> PlantedBugs =>
         Enum.GetValues<HistoryCanary>().Except([HistoryCanary.None]);
 
-    [Seeds(1, 100, basicCount: 4)]
+    [Seeds(1, 100, basicCount: 2)]
     public void Run_ASeed_KeepsAllPromises(int seed) => RequireKept(new HistoryRun((ulong)seed));
 
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.Force, HistoryStep.Grow })]

@@ -10,7 +10,7 @@ public sealed class OneNodeTests
 
     private static IEnumerable<Canary> PlantedFaults => Enum.GetValues<Canary>().Except([Canary.None]);
 
-    [Seeds(1, 50, basicCount: 10)]
+    [Seeds(1, 50, basicCount: 6)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new OneNodeRun((ulong)seed).Run();

@@ -19,9 +19,9 @@ public sealed class CrashTests
     // etcd issues 13766 and 18749: whatever was being written, applied or read when the disk failed, every acknowledged
     // write exists, the revisions are those of the model, and no transaction exists in part.
     [TestCase(DiskFaultKind.PowerCut, true, 1)]
-    [TestCase(DiskFaultKind.ErrorBefore, true, 2)]
-    [TestCase(DiskFaultKind.ErrorBefore, false, 3)]
-    [TestCase(DiskFaultKind.ErrorAfter, true, 4)]
+    [TestCase(DiskFaultKind.ErrorBefore, true, 2, Category = "Slow")]
+    [TestCase(DiskFaultKind.ErrorBefore, false, 3, Category = "Slow")]
+    [TestCase(DiskFaultKind.ErrorAfter, true, 4, Category = "Slow")]
     [TestCase(DiskFaultKind.ErrorAfter, false, 5)]
     public Task Issue13766And18749_AfterAFaultAtEachCall_HasEveryAcknowledgedWrite(
         DiskFaultKind kind, bool powerLost, int seed) =>
