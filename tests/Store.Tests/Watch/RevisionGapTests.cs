@@ -1,0 +1,36 @@
+using Keelson.Store.Watch;
+using static Keelson.Store.Tests.Watch.SizedPuts;
+
+namespace Keelson.Store.Tests.Watch;
+
+public sealed class RevisionGapTests
+{
+    /// <summary>Stores keep these bytes on their disks.</summary>
+    [Test]
+    public void Encode_IsBothRevisionsInBigEndian()
+    {
+        var gap = new RevisionGap(0x0102, 0x030405);
+        Assert.That(Convert.ToHexString(gap.Encode()), Is.EqualTo("0000000000000102" + "0000000000030405"));
+        Assert.That(RevisionGap.Decode(gap.Encode()), Is.EqualTo(gap));
+    }
+
+    /// <summary>The store jumps from revision 5 to 10. A client that resumes at 6 has seen only what it has.</summary>
+    [TestCase(5, -1, ExpectedResult = null)]
+    [TestCase(6, -1, ExpectedResult = null)]
+    [TestCase(7, -1, ExpectedResult = 10)]
+    [TestCase(9, -1, ExpectedResult = 10)]
+    [TestCase(9, 12, ExpectedResult = 12)]
+    [TestCase(10, -1, ExpectedResult = null)]
+    [TestCase(11, -1, ExpectedResult = null)]
+    public long? Create_AfterARevisionThatWasSkipped_EndsAsCompacted(long start, long compactRevision)
+    {
+        using var world = new WatchWorld(1);
+        world.Write([.. Revisions(4), [], [], [], [], [], .. Revisions(2)]);
+        world.Hub.Skipped = new RevisionGap(5, 10);
+        world.CompactAt(compactRevision);
+        WatchRecord watch = world.Open(1).Watch("k000", start: start);
+        world.Drain();
+        WatchGuarantees.CheckAll(world);
+        return watch.Compacted?.CompactRevision.Value;
+    }
+}
