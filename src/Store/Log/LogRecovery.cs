@@ -140,7 +140,7 @@ internal sealed class LogRecovery
     private LogAppender BeginSegment(ulong incarnation)
     {
         List<LogSegment> chain = _scan.Chain;
-        long numberLast = _scan.Numbers.Count == 0 ? 0 : _scan.Numbers[^1];
+        long numberLast = _scan.Numbers[^1];
         List<PreparedSegment> ready = CollectReady(chain.Count == 0 ? 0 : chain[^1].Number, ref numberLast);
         List<LogSegment> free = [];
         foreach (long number in _scan.Numbers)
@@ -196,7 +196,6 @@ internal sealed class LogRecovery
             }
         }
 
-        CleanShutdownMarker.Delete(_disk);
         ready.Sort(static (one, other) => one.Number.CompareTo(other.Number));
         if (ReusesLastSegment)
         {

@@ -16,7 +16,7 @@ internal sealed class LogReplay : IDisposable
     private readonly LogIndex _after;
     private LogReader? _reader;
     private SequenceNumber _next;
-    private int _position = -1;
+    private int _position;
     private int _offset;
     private int _truncation;
 
