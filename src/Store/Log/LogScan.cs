@@ -133,7 +133,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
     private void Follow(int position)
     {
         bool continues = true;
-        while (continues && position < _numbers.Count)
+        while (continues)
         {
             LogRecordHeader? next = position + 1 < _numbers.Count ? StartOf(_numbers[position + 1]) : null;
             using var reader = new LogReader(disk, _numbers[position]);
@@ -148,9 +148,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         return TryReadStart(reader, out LogRecordHeader header, out _) ? header : null;
     }
 
-    /// <summary>
-    /// Follows the chain through a segment; true if it reaches a position where the next segment may continue it.
-    /// </summary>
+    /// <summary>Follows the chain through a segment; true if the next segment's start continues it.</summary>
     private bool FollowSegment(LogReader reader, long number, LogRecordHeader? nextStart)
     {
         LogTail before = Tail;
@@ -160,14 +158,10 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         {
             if (!TryAccept(reader, offset, ref incarnation, out LogRecordHeader header))
             {
-                // If a segment's start does not continue the chain, the chain ends in the previous segment.
-                if (offset > 0 || Chain.Count == 0)
-                {
-                    (_endFile, _endOffset, _found) = (LogSegmentName.Of(number), offset, reader.Error);
-                    _endsWithFile = reader.HasMetEnd;
-                }
-
-                return offset > 0 && offset + LogFormat.HeaderBytes > reader.Length;
+                // The next segment's start does not continue the chain either, so it ends here even in a full segment.
+                (_endFile, _endOffset, _found) = (LogSegmentName.Of(number), offset, reader.Error);
+                _endsWithFile = reader.HasMetEnd;
+                return false;
             }
 
             if (offset == 0)

@@ -46,6 +46,17 @@ public sealed class LogEndTests
         AssertEndsAt(3);
     }
 
+    /// <summary>A later recovery could not begin at such a segment, once the one before it is freed.</summary>
+    [Test]
+    public void Open_StartThatDoesNotEndItsBlock_EndsTheChainEvenAfterAFullSegment([Values(4, 5)] int blocks)
+    {
+        _log.Begin(1, blocks * Block);
+        _log.Append(1, 2, 3);
+        _log.Begin(2, flags: 0);
+        _log.Append(4);
+        AssertEndsAt(3);
+    }
+
     /// <summary>A client chooses the bytes of a value, and must not be able to make the log look damaged.</summary>
     [Test]
     public void Open_ValueThatLooksLikeALaterRecord_IsNoProof()
