@@ -1,4 +1,5 @@
 using Keelson.Raft.Log;
+using Keelson.Raft.Membership;
 using Keelson.Raft.Messages;
 
 namespace Keelson.Raft;

@@ -5,7 +5,6 @@ using Keelson.Simulation;
 using Keelson.Simulation.Disk;
 using Keelson.Store.History;
 using Keelson.Store.Mvcc;
-using Keelson.Store.Requests;
 using Keelson.Store.Tree;
 using Model = Keelson.Simulation.Model;
 

@@ -1,5 +1,4 @@
 using Keelson.Base;
-using Keelson.Base.Codec;
 using Keelson.Base.Memory;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;

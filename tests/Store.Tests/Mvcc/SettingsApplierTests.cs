@@ -2,7 +2,6 @@ using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Base.Memory;
 using Keelson.Store.Mvcc;
-using Keelson.Store.Requests;
 using Keelson.Store.Tree;
 using Keelson.Store.Watch;
 
