@@ -55,6 +55,8 @@ mkdir -p "$folder"
 hash="$sources $(find "src/$library" -name '*.cs' -print0 | LC_ALL=C sort -z | xargs -0 cat | sha256sum)"
 if [ "$hash" != "$(cat "$folder/sources" 2>/dev/null)" ]; then
     say "making the mutants of src/$library"
+    # Mutants that look alike are numbered, so what was noticed before may now stand for others.
+    rm -f "$folder/noticed.tsv"
     make_mutants
     echo "$hash" >"$folder/sources"
 fi

@@ -57,6 +57,18 @@ public sealed class LogEndTests
         AssertEndsAt(3);
     }
 
+    [Test]
+    public void Open_IntactRecordOfAnotherIncarnation_EndsTheChain_AndIsNotSkipped()
+    {
+        _log.Begin(1);
+        _log.Append(1);
+        LogTail before = _log.Tail;
+        _log.Write(_log.Entry(2) with { Incarnation = 1 }, [1]);
+        _log.Tail = before;
+        _log.Append(2);
+        AssertEndsAt(1);
+    }
+
     /// <summary>A client chooses the bytes of a value, and must not be able to make the log look damaged.</summary>
     [Test]
     public void Open_ValueThatLooksLikeALaterRecord_IsNoProof()
