@@ -5,6 +5,7 @@ using Keelson.Objects.AdmissionregistrationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
 using Keelson.Objects.RbacV1;
+using Keelson.Processes;
 
 namespace Keelson.Cli.Tests.Network;
 
@@ -66,6 +67,7 @@ internal sealed class ContainerNetworkTests
             "until busybox timeout 2 busybox wget -qO- web | busybox grep hello; do sleep 0.1; done",
             "Succeeded");
 
+        EmptyCachedResults(server);
         await Task.WhenAll(_cluster.Client.DeleteAsync(server), _cluster.Client.DeleteAsync(client));
         string files = Path.Combine(_cluster.Folder, "real", "node", "pods");
         await _cluster.UntilAsync(() => Task.FromResult(Directory.GetDirectories(files)), static () => Is.Empty);
@@ -121,6 +123,16 @@ internal sealed class ContainerNetworkTests
         Assert.That(
             Hosting.Machines.Troubles.ReadAll(Path.Combine(_cluster.Folder, "real")).Select(static each => each.Text),
             Has.One.Contains("provides no pod network"));
+    }
+
+    /// <summary>A power cut can leave them so, and containerd 1.6 and 1.7 then refuse to stop the sandbox.</summary>
+    private static void EmptyCachedResults(Pod pod)
+    {
+        // Other suites' files come and go meanwhile, which grep passes over.
+        string[] files = Subprocess.Run("grep", "-rls", pod.Metadata.Uid, "/var/lib/cni/results").Output
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.That(files, Is.Not.Empty);
+        Array.ForEach(files, static file => File.WriteAllText(file, ""));
     }
 
     private static Pod PodOf(string name, string script, string node) => new()
