@@ -48,7 +48,7 @@ internal sealed class PodServer : IDisposable
     public static async Task<PodServer> StartAsync(
         Func<ServerProcess?, ServerProcess> start, string? etcd, string root, int pods)
     {
-        ServerProcess? store = etcd is null ? null : ServerProcess.StartFresh(new ServerKind("etcd", etcd, []), root);
+        ServerProcess? store = etcd is null ? null : ServerProcess.StartFresh(ServerKind.Etcd(etcd), root);
         ServerProcess? process = null;
         try
         {

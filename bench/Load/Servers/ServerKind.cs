@@ -19,6 +19,9 @@ internal sealed record ServerKind(string Name, string Program, IReadOnlyList<str
     public string PeerScheme =>
         Arguments.Any(flag => flag.Split('=')[0] is "--peer-auto-tls" or "--peer-cert-file") ? "https" : "http";
 
+    /// <summary>An etcd with kubeadm's number of entries between snapshots, which it keeps in memory.</summary>
+    public static ServerKind Etcd(string program) => new("etcd", program, ["--snapshot-count=10000"]);
+
     /// <summary>Reads NAME=COMMAND. No shell is involved, but double quotes keep a word together.</summary>
     public static ServerKind Parse(string text)
     {

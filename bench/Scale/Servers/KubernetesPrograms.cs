@@ -21,7 +21,7 @@ internal sealed class KubernetesPrograms(string folder, string root)
 
     public ControlPlane Create()
     {
-        ServerProcess etcd = new(KindOf("etcd"), root, MemberPlan.Make(1)[0]);
+        ServerProcess etcd = new(ServerKind.Etcd(KindOf("etcd").Program), root, MemberPlan.Make(1)[0]);
         IPEndPoint address = MemberPlan.FreePorts(1)[0];
         ServerProcess api = new(KindOf("kube-apiserver"), root, new FlagPlan(address, ApiFlags(address, etcd.Client)));
         ClusterPki.Create(api.Folder);
