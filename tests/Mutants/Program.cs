@@ -1,5 +1,5 @@
 // Tries the mutants that eng/stryker.sh has made. Stryker's own runners start a process or run all covering tests for
-// each mutant, which takes days on two cores. This one keeps its process, and stops at the first test that fails.
+// each mutant, which is too slow for two cores. This one keeps its process, and stops at the first test that fails.
 // usage: LIBRARY FOLDER SECONDS TESTS     SECONDS of tests for each mutant; TESTS is a regular expression of names
 using Keelson.Mutants;
 
