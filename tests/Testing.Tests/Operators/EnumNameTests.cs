@@ -5,6 +5,7 @@ using Keelson.Objects;
 namespace Keelson.Testing.Tests.Operators;
 
 /// <summary>Goal: a kind can change from numbers to names while it has objects.</summary>
+[Category("Long")]
 public sealed partial class EnumNameTests : ClusterFixture
 {
     private enum Sail
