@@ -88,7 +88,7 @@ internal sealed class Uninstallation(string directory, HostContext context)
             await _systemd.RunAsync("start", OwnContainerd.Unit);
         }
 
-        using var runtime = new CriRuntime(socket, context.Time);
+        using var runtime = new CriRuntime(socket, context.Time) { Logger = context.LoggerOf("Node") };
         try
         {
             if (isOwn)

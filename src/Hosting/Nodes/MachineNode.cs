@@ -48,6 +48,7 @@ internal sealed class MachineNode : IAsyncDisposable
         IReadOnlyList<Registry> registries = options.Settings.Registries;
         _runtime = new CriRuntime(socket, context.Time)
         {
+            Logger = _logger,
             Metrics = new RuntimeMetrics(_metrics.Meter),
             SandboxLogins = registries.Count > 0 ? new RegistryHosts(registries).FindLogins : null,
         };

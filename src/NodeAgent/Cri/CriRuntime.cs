@@ -5,6 +5,8 @@ using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Cri.Messages;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Runtime;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using ContainerConfig = Keelson.NodeAgent.Runtime.ContainerConfig;
 using PodSandboxConfig = Keelson.NodeAgent.Runtime.PodSandboxConfig;
 
@@ -43,6 +45,8 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     internal PauseImage Pause { get; }
 
     internal RuntimeMetrics? Metrics { get; init; }
+
+    internal ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>Finds the logins for the sandbox image, which the runtime itself would pull without any.</summary>
     internal Func<string, IReadOnlyList<RegistryLogin>>? SandboxLogins { get; init; }
@@ -334,7 +338,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
     }
 
     /// <summary>Makes a call that removes a sandbox's network, once more if a damaged file was in its way.</summary>
-    private static async Task TearDownAsync(string sandboxId, Func<Task> call)
+    private async Task TearDownAsync(string sandboxId, Func<Task> call)
     {
         try
         {
@@ -342,7 +346,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
         catch (RuntimeException)
         {
-            if (!CniResultCache.DeleteDamaged(CniResultCache.Folder, sandboxId))
+            if (!CniResultCache.DeleteDamaged(CniResultCache.Folder, sandboxId, Logger))
             {
                 throw;
             }

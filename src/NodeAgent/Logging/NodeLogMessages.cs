@@ -94,4 +94,7 @@ internal static partial class NodeLogMessages
 
     [LoggerMessage(4074, LogLevel.Warning, "the container runtime fails to start pods; retrying")]
     public static partial void SandboxFailed(this ILogger logger, string pod, string reason);
+
+    [LoggerMessage(4075, LogLevel.Warning, "deleted a damaged network record that kept a pod's sandbox from stopping")]
+    public static partial void NetworkRecordDeleted(this ILogger logger, string path);
 }

@@ -1,4 +1,5 @@
 using Keelson.NodeAgent.Network.Cni;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.NodeAgent.Tests.Network;
 
@@ -21,16 +22,18 @@ internal sealed class CniResultCacheTests
         File.WriteAllText($"{_folder}/keelson-5040-eth0", content);
         File.WriteAllText($"{_folder}/cni-loopback-5040-lo", """{"kind":"cniCacheV1"}""");
         File.WriteAllText($"{_folder}/keelson-50401-eth0", content);
+        using var log = new RecordingLoggers();
 
-        Assert.That(CniResultCache.DeleteDamaged(_folder, "5040"));
+        Assert.That(CniResultCache.DeleteDamaged(_folder, "5040", log.CreateLogger("Node")));
 
+        Assert.That(log.Values.Single(), Does.Contain($"{_folder}/keelson-5040-eth0"));
         Assert.That(
             Directory.GetFiles(_folder).Select(Path.GetFileName),
             Is.EquivalentTo(["cni-loopback-5040-lo", "keelson-50401-eth0"]));
-        Assert.That(CniResultCache.DeleteDamaged(_folder, "5040"), Is.False);
+        Assert.That(CniResultCache.DeleteDamaged(_folder, "5040", NullLogger.Instance), Is.False);
     }
 
     [Test]
     public void Folder_ThatIsMissing_HasNothingDamaged() =>
-        Assert.That(CniResultCache.DeleteDamaged($"{_folder}/missing", "5040"), Is.False);
+        Assert.That(CniResultCache.DeleteDamaged($"{_folder}/missing", "5040", NullLogger.Instance), Is.False);
 }

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Keelson.NodeAgent.Logging;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network.Cni;
 
@@ -12,12 +14,17 @@ internal static class CniResultCache
     public const string Folder = "/var/lib/cni/results";
 
     /// <summary>Deletes those files of a sandbox that nobody can read. Returns whether there were any.</summary>
-    public static bool DeleteDamaged(string folder, string sandboxId)
+    public static bool DeleteDamaged(string folder, string sandboxId, ILogger logger)
     {
         try
         {
             string[] damaged = [.. Directory.GetFiles(folder, $"*-{sandboxId}-*").Where(IsDamaged)];
-            Array.ForEach(damaged, File.Delete);
+            foreach (string path in damaged)
+            {
+                File.Delete(path);
+                logger.NetworkRecordDeleted(path);
+            }
+
             return damaged.Length > 0;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
