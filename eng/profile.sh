@@ -25,7 +25,7 @@ command -v perf >/dev/null || fail "perf is not installed; Debian has it in linu
 [[ ${NODES:-}${MODE:-} != *[,\ ]* ]] || fail "a profile is of one run: name one node count and one mode"
 mkdir -p "$folder"
 [ -n "${SERVER:-}" ] || build_with_symbols
-export SERVER=${SERVER:-$folder/keelson} NODES=${NODES:-1000} RESULTS=$folder KUBERNETES=''
+export SERVER=${SERVER:-$folder/keelson} NODES=${NODES:-1000} REST=0 RESULTS=$folder KUBERNETES=''
 grep -q Keelson_ <(nm "$SERVER" 2>/dev/null) || warn "$SERVER has no symbols, so its functions will show as addresses"
 
 rm -f "$folder"/{perf.data,self.txt,total.txt}

@@ -35,9 +35,10 @@ Option<int> rounds = new("--rounds")
     DefaultValueFactory = _ => 1,
 };
 Option<bool> withoutOwners = new("--without-owners") { Description = "the pods have no managedFields" };
+Option<bool> control = new("--control") { Description = "adds a round with a restart after the pods' creation" };
 RootCommand root = new("api: what requests cost an API server, beside what they may cost")
 {
-    wanted, program, etcd, upstream, dataRoot, results, seconds, rounds, withoutOwners,
+    wanted, program, etcd, upstream, dataRoot, results, seconds, rounds, withoutOwners, control,
 };
 root.SetAction((line, _) => RunAsync(line));
 try
@@ -74,39 +75,58 @@ async Task<int> RunAsync(ParseResult line)
     do
     {
         measured.Add(await MeasureAsync(line, path, isUpstream: false, $"round {measured.Count + 1}: "));
-        compared.Add(theirs is null
-            ? []
-            : await MeasureAsync(line, Path.GetFullPath(theirs), isUpstream: true, "kube-apiserver: "));
+        compared.Add(theirs is null ? [] : await MeasureAsync(line, theirs, isUpstream: true, "kube-apiserver: "));
     }
     while (measured.Count < line.GetValue(rounds));
 
-    List<Figure> figures = Rounds.Combine(measured);
+    List<Figure> figures = await AddControlsAsync(line, path, isUpstream: false, Rounds.Combine(measured));
+    List<Figure> goals =
+        theirs is null ? [] : await AddControlsAsync(line, theirs, isUpstream: true, Rounds.Combine(compared));
     if (isOverEtcd)
     {
-        figures = Rounds.WithGoals(figures, Rounds.Combine(compared));
+        figures = Rounds.WithGoals(figures, goals);
     }
 
     FigureTable.Show(
         isOverEtcd ? "keelson apiserver and etcd, CPU of both" : "keelson up, CPU of the whole process",
         figures);
+    foreach (string doubt in Rounds.FindDoubts("keelson", figures).Concat(Rounds.FindDoubts("kube-apiserver", goals)))
+    {
+        Screen.Progress(doubt);
+    }
+
     string name = (isOverEtcd ? "api-over-etcd" : "api") + (line.GetValue(withoutOwners) ? "-without-owners" : "");
     ResultFile.Append(line.GetRequiredValue(results), name, figures);
     return 0;
 }
 
-async Task<List<Figure>> MeasureAsync(ParseResult line, string server, bool isUpstream, string progress)
+async Task<List<Figure>> AddControlsAsync(ParseResult line, string server, bool isUpstream, List<Figure> figures)
 {
-    using Stage stage = new(server, line.GetRequiredValue(dataRoot))
+    if (!line.GetValue(control))
+    {
+        return figures;
+    }
+
+    string progress = $"control of {Path.GetFileName(server)}: ";
+    return Rounds.WithControls(figures, await MeasureAsync(line, server, isUpstream, progress, isControl: true));
+}
+
+async Task<List<Figure>> MeasureAsync(
+    ParseResult line, string server, bool isUpstream, string progress, bool isControl = false)
+{
+    using Stage stage = new(Path.GetFullPath(server), line.GetRequiredValue(dataRoot))
     {
         CpuSeconds = line.GetValue(seconds),
         DropsOwners = line.GetValue(withoutOwners),
         Etcd = line.GetValue(etcd) is { } store ? Path.GetFullPath(store) : null,
         IsUpstream = isUpstream,
+        IsControl = isControl,
     };
     List<Figure> figures = [];
     // These two measure `keelson up` and Keelson's own index.
     foreach (IApiCase item in CaseTable.Choose(line.GetValue(wanted) ?? [])
-        .Where(item => stage.Etcd is null || item is not (RestartCase or HeadersCase)))
+        .Where(item => stage.Etcd is null || item is not (RestartCase or HeadersCase))
+        .Where(item => !isControl || item.HasControl))
     {
         Screen.Progress(progress + item.Name);
         figures.AddRange(await item.MeasureAsync(stage));

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Keelson.Bench.Load.Commands;
 using Keelson.Bench.Load.Reports;
 using Keelson.Bench.Scale.Nodes;
 using Keelson.Bench.Scale.Reports;
@@ -27,6 +28,9 @@ internal static class ScaleCommand
     private static readonly Option<int> Idle = Flag("--idle", Defaults.IdleSeconds, "seconds without pods");
     private static readonly Option<int> Steady = Flag("--steady", Defaults.SteadySeconds, "seconds with all pods");
     private static readonly Option<int> Churn = Flag("--churn", 0, "pod deletions plus creations in each of those");
+    private static readonly Option<int> Rest =
+        Flag("--rest", (int)Control.RestTime.TotalSeconds, "seconds of rest before the control; 0 for no control");
+
     private static readonly Option<int> Masters = Flag("--masters", Defaults.Masters, "Keelson's masters");
     private static readonly Option<bool> Restart =
         Flag("--restart", false, "then kill and restart the control plane, or kill the leader of several masters");
@@ -47,7 +51,7 @@ internal static class ScaleCommand
         RootCommand root = new("scale: what many nodes and pods cost a whole control plane")
         {
             Nodes, Pods, Modes, ServiceEvery, ConfigEvery, Idle, Steady, Churn, Restart, Deadline, Server, Kubernetes,
-            Masters, DataRoot, Results, PerfFile, PerfPhase,
+            Rest, Masters, DataRoot, Results, PerfFile, PerfPhase,
         };
         root.SetAction(static (line, _) => RunAsync(line));
         return root;
@@ -104,6 +108,7 @@ internal static class ScaleCommand
             IdleSeconds = line.GetValue(Idle),
             SteadySeconds = line.GetValue(Steady),
             Churn = line.GetValue(Churn),
+            RestSeconds = line.GetValue(Rest),
             Restart = line.GetValue(Restart),
             DeadlineSeconds = line.GetValue(Deadline),
             PerfFile = line.GetValue(PerfFile),
@@ -136,10 +141,10 @@ internal static class ScaleCommand
         _ when load.Pods < 1 || load.Pods > load.Nodes * PodsPerNodeMax =>
             $"expected 1 to {load.Nodes * PodsPerNodeMax} pods for {load.Nodes} nodes, not {load.Pods}",
         { Masters: not (1 or 3 or 5) } => $"expected 1, 3 or 5 masters, not {load.Masters}",
-        { Churn: < 0 } or { IdleSeconds: < 0 } or { SteadySeconds: < 0 } =>
-            "--churn, --idle and --steady cannot be negative",
-        _ when load.DeadlineSeconds <= (long)load.IdleSeconds + load.SteadySeconds =>
-            $"--idle and --steady alone take the {load.DeadlineSeconds} s of --deadline; raise it",
+        { Churn: < 0 } or { IdleSeconds: < 0 } or { SteadySeconds: < 0 } or { RestSeconds: < 0 } =>
+            "--churn, --idle, --steady and --rest cannot be negative",
+        _ when load.DeadlineSeconds <= (long)load.IdleSeconds + load.SteadySeconds + load.RestSeconds =>
+            $"--idle, --steady and --rest alone take the {load.DeadlineSeconds} s of --deadline; raise it",
         _ => null,
     };
 }

@@ -5,7 +5,7 @@ source "$(dirname "$0")/../lib.sh"
 
 find_program
 build_without_analyzers bench/Api
-arguments=(--server "$program" --rounds "${ROUNDS:-1}" --results "$results")
+arguments=(--server "$program" --control --rounds "${ROUNDS:-1}" --results "$results")
 [ "${OWNERS:-}" != no ] || arguments+=(--without-owners)
 [ -z "${KUBE_APISERVER:-}" ] || arguments+=(--kube-apiserver "$KUBE_APISERVER")
 if [ "${STORE:-}" = etcd ] || [ -n "${KUBE_APISERVER:-}" ]; then

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A whole control plane under many nodes and pods
 # NODES=100,1000 PODS=3000 MODE=kubelet (or agent) KUBERNETES=folder RESULTS=folder
-# IDLE=20 STEADY=20 CHURN=0 MASTERS=1 RESTART=0 DEADLINE=1800
+# IDLE=20 STEADY=20 CHURN=0 REST=300 (0 for no control) MASTERS=1 RESTART=0 DEADLINE=1800
 source "$(dirname "$0")/../lib.sh"
 
 find_program
@@ -12,7 +12,7 @@ arguments=()
 for name in NODES MODE; do
     [ -z "${!name:-}" ] || { IFS=', ' read -ra values <<<"${!name}" && arguments+=("--${name,,}" "${values[@]}"); }
 done
-for name in MASTERS PODS IDLE STEADY CHURN DEADLINE SERVER KUBERNETES RESULTS; do
+for name in MASTERS PODS IDLE STEADY CHURN REST DEADLINE SERVER KUBERNETES RESULTS; do
     [ -z "${!name:-}" ] || arguments+=("--${name,,}" "${!name}")
 done
 [ "${RESTART:-0}" = 0 ] || arguments+=(--restart)

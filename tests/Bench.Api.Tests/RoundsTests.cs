@@ -28,6 +28,17 @@ public sealed class RoundsTests
             Is.EqualTo(new double?[] { null, 40 }));
     }
 
+    [Test]
+    public void Control_ThatDiffersByHalf_RaisesADoubt_AndStaysWithAGoal()
+    {
+        List<Figure> theirs = Rounds.WithControls([.. Round(700, 40)], [.. Round(300, 50)]);
+
+        Assert.That(Rounds.FindDoubts("theirs", theirs).Single(), Does.StartWith("theirs, GET: 700 us, but 300 "));
+        Assert.That(
+            Rounds.WithGoals([.. Round(60, 9)], theirs).Select(figure => figure.GoalControl),
+            Is.EqualTo(new double?[] { 300, 50 }));
+    }
+
     private static IReadOnlyList<Figure> Round(double get, double list) =>
         [new Figure("get", "GET", get, "us"), new Figure("list", "LIST", list, "ms")];
 }

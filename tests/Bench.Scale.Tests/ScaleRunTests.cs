@@ -14,6 +14,7 @@ public sealed class ScaleRunTests
         IdleSeconds = 0,
         SteadySeconds = 1,
         Churn = 4,
+        RestSeconds = 1,
         GraceSeconds = 0,
         DeadlineSeconds = 240,
     };
@@ -31,7 +32,7 @@ public sealed class ScaleRunTests
         Assert.That(run.Error, Is.Null);
         Assert.That(
             string.Join(", ", run.Phases.Select(static phase => $"{phase.Name} {phase.PodStarts?.Count ?? 0}")),
-            Is.EqualTo("join 0, start 8, steady 2, restart 1, grace 0, list 0"));
+            Is.EqualTo("join 0, start 8, steady 2, rest 0, control 0, restart 1, grace 0, list 0"));
         Assert.That(run.CpuMillisPerPod, Is.Not.Null);
         Assert.That(run.MemoryBytes, Is.Positive);
     }

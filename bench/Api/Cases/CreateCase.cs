@@ -10,6 +10,8 @@ internal sealed class CreateCase : IApiCase
 
     public string Name => "create";
 
+    public bool HasControl => false;
+
     public async Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage)
     {
         PodServer server = await stage.ServeAsync(CaseTable.UsualPods);

@@ -12,5 +12,8 @@ internal interface IApiCase
     /// <summary>Takes minutes, so it only runs on request.</summary>
     bool IsLong => false;
 
+    /// <summary>False if the case does not measure a loaded server, so that a restart could change nothing.</summary>
+    bool HasControl => true;
+
     Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage);
 }

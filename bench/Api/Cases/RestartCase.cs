@@ -16,6 +16,8 @@ internal sealed class RestartCase : IApiCase
 
     public string Name => "restart";
 
+    public bool HasControl => false;
+
     public async Task<IReadOnlyList<Figure>> MeasureAsync(Stage stage)
     {
         using ServerProcess server = PodServer.StartEmpty(stage.Program, stage.Root);

@@ -13,6 +13,12 @@ internal sealed record Figure(string Case, string Name, double Value, string Uni
     /// <summary>Null for values that only explain others.</summary>
     public double? Goal { get; init; }
 
+    /// <summary>The same figure of a server that was restarted after its loading; null without a control.</summary>
+    public double? Control { get; init; }
+
+    /// <summary>Likewise for the program whose figure is the goal.</summary>
+    public double? GoalControl { get; init; }
+
     /// <summary>The lowest value of several rounds; null if there was only one.</summary>
     public double? Lowest { get; init; }
 

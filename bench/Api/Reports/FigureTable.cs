@@ -5,7 +5,8 @@ namespace Keelson.Bench.Api.Reports;
 /// <summary>Formats all figures of a run as a readable table.</summary>
 internal static class FigureTable
 {
-    private static readonly string[] Columns = ["case", "figure", "goal", "measured", "", "lowest", "p50 ms", "p99 ms"];
+    private static readonly string[] Columns =
+        ["case", "figure", "goal", "measured", "", "control", "lowest", "p50 ms", "p99 ms"];
 
     public static void Show(string title, IReadOnlyList<Figure> figures)
     {
@@ -21,6 +22,7 @@ internal static class FigureTable
         figure.Goal is { } goal ? $"{Screen.Number(goal)} {figure.Unit}" : "",
         $"{Screen.Number(figure.Value)} {figure.Unit}",
         figure.IsMet switch { true => "met", false => "MISSED", null => "" },
+        Text(figure.Control),
         Text(figure.Lowest),
         Text(figure.P50Milliseconds),
         Text(figure.P99Milliseconds),

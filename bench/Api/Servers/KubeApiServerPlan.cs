@@ -21,9 +21,15 @@ internal sealed class KubeApiServerPlan(IPEndPoint store) : IServerPlan
             {
                 ApiServerPlan.WriteTokens(server.Folder);
                 WriteCertificate(server.Folder);
-                server.Launch();
-                server.WaitUntil(() => IsReady(server));
+                Launch(server);
             });
+
+    /// <summary>Starts the program, and waits until it is ready.</summary>
+    public static void Launch(ServerProcess server)
+    {
+        server.Launch();
+        server.WaitUntil(() => IsReady(server));
+    }
 
     public IEnumerable<string> Arguments(string folder) =>
     [

@@ -85,6 +85,17 @@ internal sealed class PodServer : IDisposable
     public ProcessSample Sample() =>
         _store is null ? _process.Sample() : ProcessSample.Sum([_process.Sample(), _store.Sample()]);
 
+    /// <summary>Starts all processes again with the same pods, and without what their creation left in memory.</summary>
+    /// <param name="launch">Starts the API server, and waits until it is ready.</param>
+    public async Task RestartAsync(Action<ServerProcess> launch)
+    {
+        _process.Stop();
+        _store?.Stop();
+        _store?.Start();
+        launch(_process);
+        await SettleAsync();
+    }
+
     /// <summary>Waits until background work of earlier requests is done.</summary>
     public async Task<ProcessSample> SettleAsync()
     {

@@ -26,6 +26,9 @@ internal sealed class Stage(string program, string root) : IDisposable
     /// <summary>The pods lose their managedFields once they are created, and later writes add none.</summary>
     public bool DropsOwners { get; init; }
 
+    /// <summary>A control restarts its servers once they have their pods.</summary>
+    public bool IsControl { get; init; }
+
     public async Task<PodServer> ServeAsync(int pods)
     {
         if (_server?.Pods != pods)
@@ -36,6 +39,11 @@ internal sealed class Stage(string program, string root) : IDisposable
             {
                 await new RequestLoad(_server.Connections) { InFlight = _server.Connections.Count }.RunAsync(
                     0, pods, static (connection, number) => connection.SendAsync(Pods.DropOwners(number)));
+            }
+
+            if (IsControl)
+            {
+                await _server.RestartAsync(IsUpstream ? KubeApiServerPlan.Launch : static server => server.Start());
             }
         }
 

@@ -13,6 +13,16 @@ internal static class Control
     /// <summary>Single rounds of one server differ by up to a third.</summary>
     private const double FactorMax = 1.5;
 
+    /// <summary>
+    /// How long a server rests before its memory counts as at rest. An idle Go program collects every two minutes
+    /// (runtime/proc.go: forcegcperiod), and returns memory slowly.
+    /// </summary>
+    public static TimeSpan RestTime { get; } = TimeSpan.FromMinutes(5);
+
+    /// <summary>Whether a figure and its control differ by no more than single rounds do.</summary>
+    public static bool Confirms(double figure, double control) =>
+        Math.Max(figure, control) <= FactorMax * Math.Min(figure, control);
+
     public static Values Of(Values values) => values with
     {
         Rounds = 1,
@@ -34,7 +44,7 @@ internal static class Control
     public static IEnumerable<string> FindDoubts(IReadOnlyList<CallCost> costs) =>
         from cost in costs
         join control in costs on (cost.Workload, cost.Server + Suffix) equals (control.Workload, control.Server)
-        where Math.Max(cost.CpuMicros, control.CpuMicros) > FactorMax * Math.Min(cost.CpuMicros, control.CpuMicros)
+        where !Confirms(cost.CpuMicros, control.CpuMicros)
         select $"In {cost.Workload}, {cost.Server} took {Screen.Number(cost.CpuMicros)} us of CPU a call, but "
             + $"{Screen.Number(control.CpuMicros)} in the control: its cost depends on a restart after the loading.";
 }

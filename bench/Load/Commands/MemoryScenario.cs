@@ -13,9 +13,6 @@ internal static class MemoryScenario
 {
     private const int DefaultKeys = 1_000_000;
 
-    // An idle Go program collects every two minutes (runtime/proc.go: forcegcperiod), and returns memory slowly.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromMinutes(5);
-
     public static void Run(Values values)
     {
         WorkloadPlan plan = values.Plan("put") with { Keys = values.Keys > 0 ? values.Keys : DefaultKeys };
@@ -35,8 +32,8 @@ internal static class MemoryScenario
         Session.Prepare(server.Target, plan);
         ProcessSample full = server.Sample();
         Session.Verify(server.Target, plan.MakeKeys());
-        Screen.Progress($"memory: {kind.Name} rests for {SettleTime.TotalSeconds} s");
-        Thread.Sleep(SettleTime);
+        Screen.Progress($"memory: {kind.Name} rests for {Control.RestTime.TotalSeconds} s");
+        Thread.Sleep(Control.RestTime);
         ProcessSample loaded = server.Sample();
         server.Kill();
         server.Start();

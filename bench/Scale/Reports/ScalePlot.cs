@@ -43,6 +43,7 @@ internal static class ScalePlot
         {
             Nodes = load.Nodes,
             SteadySeconds = load.SteadySeconds,
+            RestSeconds = load.RestSeconds,
             DeadlineSeconds = load.DeadlineSeconds,
         };
 

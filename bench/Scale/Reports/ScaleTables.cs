@@ -32,6 +32,8 @@ internal static class ScaleTables
         ("CPU/pod", static run => Number(run.CpuMillisPerPod)),
         ("idle cores", static run => Number(run.IdleCores)),
         ("MB", static run => Number(run.MemoryBytes / 1e6)),
+        ("rested: cores", static run => Number(run.Find("control")?.Cores)),
+        ("rested: MB", static run => Number(run.Find("control")?.MemoryBytes / 1e6)),
         ("lease p99", static run => Number(UnderLoad(run)?.Leases?.P99Millis)),
         ("call p99", static run => Number(UnderLoad(run)?.Calls?.P99Millis)),
         ("list p99", static run => Number(UnderLoad(run)?.Lists?.P99Millis)),

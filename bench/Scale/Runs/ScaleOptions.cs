@@ -21,6 +21,8 @@ internal sealed record ScaleOptions
 
     public int Churn { get; init; }
 
+    public int RestSeconds { get; init; }
+
     public bool Restart { get; init; }
 
     /// <summary>How long a run goes on after the recovery: longer than the node controller's grace period.</summary>

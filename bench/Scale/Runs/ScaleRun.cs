@@ -14,6 +14,7 @@ internal sealed class ScaleRun : IAsyncDisposable
     private const int JoinsAtOnce = 16;
     private const int ProgressSeconds = 10;
     private const int SettleSecondsMax = 10;
+    private const int ControlSecondsMax = 30;
 
     private readonly ControlPlane _plane;
     private readonly ScaleOptions _options;
@@ -107,6 +108,13 @@ internal sealed class ScaleRun : IAsyncDisposable
         if (_options.SteadySeconds > 0)
         {
             await RunPhaseAsync("steady", workload.ChurnAsync);
+        }
+
+        if (_options.RestSeconds > 0)
+        {
+            // What the joins and the burst of pods have left behind, as work or as garbage, is gone in the control.
+            await RunPhaseAsync("rest", () => PauseAsync(_options.RestSeconds));
+            await RunPhaseAsync("control", () => PauseAsync(Math.Min(_options.RestSeconds, ControlSecondsMax)));
         }
 
         if (_options.Restart)
