@@ -85,7 +85,7 @@ internal sealed class PodServer : IDisposable
     public ProcessSample Sample() =>
         _store is null ? _process.Sample() : ProcessSample.Sum([_process.Sample(), _store.Sample()]);
 
-    /// <summary>Starts all processes again with the same pods, and without what their creation left in memory.</summary>
+    /// <summary>Starts all processes again with the same pods, without what their creation left in memory.</summary>
     /// <param name="launch">Starts the API server, and waits until it is ready.</param>
     public async Task RestartAsync(Action<ServerProcess> launch)
     {
