@@ -96,7 +96,7 @@ overload: ## Overload a store cluster with thousands of clients
 	@eng/chaos.sh "$(or $(SECONDS),60)" "" "$(SERVER)" --overload --clients 3072
 
 mutants: ## Break one Raft rule at a time and check that a test fails
-## ONLY=word; or SUITE=Raft|Store (Stryker.NET's mutants instead) with SECONDS=5 ONLY=tests
+## ONLY=word; or SUITE=Raft|Store (Stryker.NET's mutants instead) with SECONDS=120 ONLY=tests
 	@$(if $(SUITE),eng/stryker.sh "$(SUITE)" "$(SECONDS)",eng/mutants.sh) "$(ONLY)"
 
 test-memory: ## Test a store with more data than its 128 MiB of memory

@@ -66,4 +66,4 @@ build_without_analyzers "tests/$library.Tests"
 # Tests find the repository above their folder.
 rm -rf "$folder/suite"
 cp -r "$(output_folder "Keelson.$library.Tests")" "$folder/suite"
-exec dotnet "$(output_folder Keelson.Mutants)/Keelson.Mutants.dll" "$library" "$folder" "${2:-5}" "${3:-}"
+exec dotnet "$(output_folder Keelson.Mutants)/Keelson.Mutants.dll" "$library" "$folder" "${2:-120}" "${3:-}"
