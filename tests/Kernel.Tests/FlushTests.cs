@@ -40,7 +40,7 @@ internal sealed class FlushTests
     [TestCase("xfs")]
     public void Store_FromTheStateAtEachFlush_HasAllAcknowledgedWrites(string fileSystem)
     {
-        StoreLoad load = Record(fileSystem, "");
+        StoreLoad load = Record(fileSystem, syncs: true);
 
         Assert.That(FindFaults(load, fileSystem).Take(10).ToList(), Is.Empty);
         Assert.That(Machine.RunOnHost("cmp replayed data 2>&1 || true"), Is.Empty, "the replay ends with another disk");
@@ -51,14 +51,15 @@ internal sealed class FlushTests
     [TestCase("xfs")]
     public void Store_WithoutFsync_IsFoundToLoseWrites(string fileSystem)
     {
-        StoreLoad load = Record(fileSystem, "--unsafe-no-fsync");
+        StoreLoad load = Record(fileSystem, syncs: false);
 
         Assert.That(FindFaults(load, fileSystem).ToList(), Has.Some.Contains(StoreLoad.LostWrites));
     }
 
     /// <summary>Records the store's whole life, from its first start to its stop.</summary>
-    private StoreLoad Record(string fileSystem, string flags)
+    private StoreLoad Record(string fileSystem, bool syncs)
     {
+        string flags = syncs ? "" : "--unsafe-no-fsync";
         Format(fileSystem);
         try
         {
@@ -70,6 +71,12 @@ internal sealed class FlushTests
                 "mount /dev/mapper/recorded /mnt",
                 "systemd-run --collect --unit store -p Type=notify -p TimeoutSec=600 -p MemoryMax=128M "
                     + $"keelson store --data-dir /mnt/store {StoreClient.Flags} {flags}");
+            if (!syncs)
+            {
+                // The store must start to show what it has lost. Without its first files, it would only refuse that.
+                _guest.Run("sync --file-system /mnt");
+            }
+
             return Load();
         }
         finally
