@@ -19,6 +19,12 @@ internal sealed class ProposalThrottleTests
     private const int Writers = 4;
     private const int PutsPerWriter = 200;
 
+    /// <summary>
+    /// A blocked checkpoint also blocks the preparing of log segments. Two of this size hold all puts up to the limit,
+    /// even if each takes a block of its own and is followed by a watermark.
+    /// </summary>
+    private const int SegmentBytes = 1032 << 10;
+
     private static readonly string Value = new('v', 80);
 
     [TestCase(Due, long.MaxValue, TestName = "Tail_CheckpointIsBlocked_StaysBelowFourTimesTheRequests")]
@@ -96,7 +102,7 @@ internal sealed class ProposalThrottleTests
         // Each start after a crash begins a new segment. It is small, and counts as a quarter.
         for (int crash = 0; crash < 4 * ReplayBacklog.TailsMax * SegmentsDue; crash++)
         {
-            StoreEngine crashing = Open(disk, long.MaxValue, long.MaxValue, segments: int.MaxValue);
+            StoreEngine crashing = Open(disk, long.MaxValue, long.MaxValue, segments: int.MaxValue, grows: true);
             await crashing.PutAsync($"crash-{crash}", Value);
             simulated.Faults = static _ => new DiskFault(DiskFaultKind.ErrorBefore, DiskError.Failed);
             await StopCrashedAsync(crashing);
@@ -104,7 +110,7 @@ internal sealed class ProposalThrottleTests
         }
 
         disk.CloseGate();
-        await using StoreEngine engine = Open(disk, long.MaxValue, long.MaxValue);
+        await using StoreEngine engine = Open(disk, long.MaxValue, long.MaxValue, grows: true);
         Task put = engine.PutAsync("waits", Value);
         try
         {
@@ -167,16 +173,17 @@ internal sealed class ProposalThrottleTests
     }
 
     private static StoreEngine Open(
-        GatedDisk disk, long requests, long bytes, int segments = SegmentsDue) => StoreEngine.Open(
+        GatedDisk disk, long requests, long bytes, int segments = SegmentsDue, bool grows = false) => StoreEngine.Open(
         disk,
         new StoreOptions
         {
             RequestBytesMax = 64 << 10,
-            LogSegmentBytes = 1032 << 10,
+            LogSegmentBytes = SegmentBytes,
             Tuning = new EngineTuning
             {
                 CheckpointRequests = requests,
                 CheckpointBytes = bytes,
+                FirstLogSegmentBytes = grows ? EngineTuning.Default.FirstLogSegmentBytes : SegmentBytes,
                 LogSegmentsDue = segments,
                 MaintenanceInterval = TimeSpan.FromMilliseconds(5),
             },
