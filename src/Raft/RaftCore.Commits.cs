@@ -16,7 +16,7 @@ public sealed partial class RaftCore
     public bool TellsCommits { get; set; } = true;
 
     /// <summary>At least one follower does not know the current commit index yet.</summary>
-    public bool HasUntoldCommits => _progress.Values.Any(IsBehindCommits);
+    public bool HasUntoldCommits => Array.Exists(_progress.Values, IsBehindCommits);
 
     private bool IsBehindCommits(Progress progress) => !progress.IsPaused
         && progress.State == ProgressState.Replicate && progress.CommitSent < _log.Committed;

@@ -40,7 +40,7 @@ public sealed partial class RaftCore
         if (message.Previous.Index < _log.Committed)
         {
             // A delayed message: committed entries always match.
-            Accept(message.From, _log.Committed);
+            AcceptAppend(message, _log.Committed);
         }
         else if (!_log.Holds(message.Previous))
         {
@@ -51,7 +51,16 @@ public sealed partial class RaftCore
             AppendFromLeader(message.Entries);
             var last = new LogIndex(message.Previous.Index.Value + message.Entries.Count);
             _log.Commit(message.Commit < last ? message.Commit : last);
-            Accept(message.From, last);
+            AcceptAppend(message, last);
+        }
+    }
+
+    // The entries before a commit notice have their own responses. If one is lost, the leader asks again.
+    private void AcceptAppend(Message append, LogIndex index)
+    {
+        if (!append.IsCommitNotice)
+        {
+            Accept(append.From, index);
         }
     }
 

@@ -22,7 +22,7 @@ namespace Keelson.Raft;
 /// </remarks>
 public sealed partial class RaftCore
 {
-    private readonly SortedDictionary<MemberId, Progress> _progress = [];
+    private readonly ProgressTable _progress = new();
     private readonly Queue<(LogIndex Index, int Bytes)> _uncommitted = new();
     private long _uncommittedBytes;
     private int _heartbeatElapsed;
@@ -121,7 +121,7 @@ public sealed partial class RaftCore
 
     private void StopLeading()
     {
-        _progress.Clear();
+        _progress.Replace([]);
         _uncommitted.Clear();
         _uncommittedBytes = 0;
         _transferee = default;
@@ -287,10 +287,14 @@ public sealed partial class RaftCore
     // Appends are collected and sent once per <see cref="Ready"/>, so that a batch costs one message per member.
     private void FlushAppends()
     {
+        long replicated = long.MaxValue;
         foreach (Progress progress in _progress.Values)
         {
             SendAppends(progress);
+            replicated = Math.Min(replicated, progress.Match.Value);
         }
+
+        _log.Replicated = new LogIndex(replicated);
     }
 
     private void SendAppends(Progress progress)
@@ -308,12 +312,12 @@ public sealed partial class RaftCore
         bool sendsCommit = IsBehindCommits(progress) && (TellsCommits || progress.CommitAwaitedTicks > 0);
         if (probes || sendsCommit)
         {
-            SendAppend(progress, withEntries: false);
+            SendAppend(progress, withEntries: false, isCommitNotice: sendsCommit);
         }
     }
 
     // Returns false when nothing was sent because the entries must be read back from disk first.
-    private bool SendAppend(Progress progress, bool withEntries)
+    private bool SendAppend(Progress progress, bool withEntries, bool isCommitNotice = false)
     {
         LogIndex previous = progress.Next.Previous;
         if (_log.TermOf(previous) is not { } term)
@@ -335,6 +339,7 @@ public sealed partial class RaftCore
             Previous = new EntryId(previous, term),
             Entries = entries,
             Commit = _log.Committed,
+            IsCommitNotice = isCommitNotice,
         });
         progress.CommitSent = _log.Committed;
         if (entries.Count > 0 || progress.State == ProgressState.Probe)

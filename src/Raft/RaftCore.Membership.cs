@@ -65,23 +65,7 @@ public sealed partial class RaftCore
     // New members are probed from the end of the log; messages of removed members are ignored.
     private void ApplyConfiguration()
     {
-        foreach (MemberId member in _progress.Keys.Where(each => !Configuration.Contains(each)).ToList())
-        {
-            _progress.Remove(member);
-        }
-
-        foreach (MemberId member in Configuration.Members.Where(each => each != Self))
-        {
-            if (!_progress.ContainsKey(member))
-            {
-                _progress[member] = new Progress(
-                    member, _log.Last.Next, _options.AppendsInFlightMax, _options.AppendBytesInFlightMax)
-                {
-                    RecentlyActive = true,
-                };
-            }
-        }
-
+        _progress.Replace(Configuration.Members.Where(each => each != Self).Select(FindOrBeginProgress));
         if (!Configuration.Voters.Contains(_transferee))
         {
             _transferee = default;
@@ -90,6 +74,13 @@ public sealed partial class RaftCore
         // After a removal, no member may be left whose response could confirm the waiting reads.
         GrantReads();
     }
+
+    private Progress FindOrBeginProgress(MemberId member) => _progress.TryGetValue(member, out Progress? known)
+        ? known
+        : new Progress(member, _log.Last.Next, _options.AppendsInFlightMax, _options.AppendBytesInFlightMax)
+        {
+            RecentlyActive = true,
+        };
 
     private void FinishConfiguration()
     {

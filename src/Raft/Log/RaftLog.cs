@@ -6,6 +6,12 @@ namespace Keelson.Raft.Log;
 /// </summary>
 internal sealed class RaftLog
 {
+    /// <summary>
+    /// The bytes of entries that stay in memory although nobody needs them now. After an election, they serve a member
+    /// that is a little behind.
+    /// </summary>
+    public const long SpareBytesMax = 256 << 10;
+
     private readonly TermSpans _terms = new();
     private readonly EntryWindow _window = new();
     private readonly ReloadedEntries _reloaded = new();
@@ -17,6 +23,9 @@ internal sealed class RaftLog
     /// The number of bytes above which durable entries leave memory even if they were not handed out.
     /// </summary>
     public required long BacklogBytesMax { get; init; }
+
+    /// <summary>No other member waits for this one's entries up to here.</summary>
+    public LogIndex Replicated { get; set; }
 
     public EntryId Base => _terms.Base;
 
@@ -189,7 +198,9 @@ internal sealed class RaftLog
 
     private void Evict()
     {
-        _window.Evict(HandedOut < Durable ? HandedOut : Durable, WindowBytesMax);
+        long done = Math.Min(HandedOut.Value, Durable.Value);
+        _window.Evict(new LogIndex(Math.Min(done, Replicated.Value)), SpareBytesMax);
+        _window.Evict(new LogIndex(done), WindowBytesMax);
         _window.Evict(Durable, Math.Max(WindowBytesMax, BacklogBytesMax));
     }
 }

@@ -59,4 +59,14 @@ public sealed record Message
 
     /// <summary>Snapshot: the configuration as of its last entry.</summary>
     public Configuration? Configuration { get; init; }
+
+    /// <summary>
+    /// Append: it only tells the commit index, and needs no response unless it is rejected. It travels as the mark
+    /// <see cref="Forced"/>, which releases up to 0.5 accept and ignore in an append. They would refuse a new field.
+    /// </summary>
+    internal bool IsCommitNotice
+    {
+        get => Forced;
+        init => Forced = value;
+    }
 }

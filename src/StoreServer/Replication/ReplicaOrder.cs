@@ -22,12 +22,6 @@ internal sealed class ReplicaOrder : IBatchOrder
     /// <summary>After this long without a write, a watermark proves the log's last records durable.</summary>
     private const long SettleMilliseconds = 100;
 
-    /// <summary>
-    /// How long the commit index may stay unsent to followers when no further entry carries it: the maximum delay of a
-    /// watch on a follower.
-    /// </summary>
-    private const long CommitNotifyDelayMilliseconds = 2;
-
     private readonly ReplicaOptions _options;
     private readonly OrderContext _context;
     private readonly RaftOptions _raft;
@@ -39,12 +33,12 @@ internal sealed class ReplicaOrder : IBatchOrder
     private readonly BatchDispatch _dispatch;
     private readonly CommittedEntries _committed;
     private readonly CorruptionCheck _corruptionCheck;
+    private readonly CommitNotices _notices = new();
     private readonly List<long> _readTokens = [];
     private long _tickedMilliseconds;
     private long _ticks;
     private long _lastTimeMilliseconds;
     private long _writtenMilliseconds;
-    private long _commitDueMilliseconds = long.MaxValue;
     private LogIndex _behindUntil;
     private LogIndex _termStart;
     private bool _isAlone;
@@ -103,7 +97,7 @@ internal sealed class ReplicaOrder : IBatchOrder
 
     public long DueMilliseconds => Math.Min(
         Math.Min(NeedsTicks ? NextTickMilliseconds : long.MaxValue, Replica.Reads.DueMilliseconds),
-        Math.Min(IsUnsettled ? SettleDueMilliseconds : long.MaxValue, _commitDueMilliseconds));
+        Math.Min(IsUnsettled ? SettleDueMilliseconds : long.MaxValue, _notices.DueMilliseconds));
 
     public bool NeedsSettling => IsUnsettled && _context.Clock.LocalMilliseconds >= SettleDueMilliseconds;
 
@@ -416,7 +410,7 @@ internal sealed class ReplicaOrder : IBatchOrder
     private void Advance()
     {
         bool again = true;
-        _core.TellsCommits = _context.Clock.LocalMilliseconds >= _commitDueMilliseconds;
+        _core.TellsCommits = _notices.AreDue(_context.Clock.LocalMilliseconds);
         while (again)
         {
             _core.HandsOut = _committed.IsEmpty;
@@ -433,18 +427,13 @@ internal sealed class ReplicaOrder : IBatchOrder
             again = TakeDurable() || ready is not null;
         }
 
-        NoteUnsentCommits();
+        _notices.Sent(_core.HasUntoldCommits, _context.Clock.LocalMilliseconds);
         NoteStatus();
         if (Replica.Latency.IsSampling)
         {
             Replica.Latency.Observe(_core.Durable, _core.Committed, _context.Clock.LocalMilliseconds);
         }
     }
-
-    private void NoteUnsentCommits() =>
-        _commitDueMilliseconds = !_core.HasUntoldCommits ? long.MaxValue
-            : _commitDueMilliseconds != long.MaxValue ? _commitDueMilliseconds
-            : _context.Clock.LocalMilliseconds + CommitNotifyDelayMilliseconds;
 
     private void Take(Ready ready)
     {
@@ -496,6 +485,7 @@ internal sealed class ReplicaOrder : IBatchOrder
         if (_core.Role == RaftRole.Leader)
         {
             _context.Clock.Expect(entries[^1].Index);
+            _notices.Appended(_writtenMilliseconds);
         }
     }
 

@@ -101,6 +101,39 @@ public sealed class LeaderRuleTests
     }
 
     [Test]
+    public void CommitNotice_IsMarked_ButNoAppendThatNeedsAResponse()
+    {
+        ScriptedMember leader = ScriptedMember.Leading();
+        Assert.That(leader.Propose().Select(append => append.IsCommitNotice), Is.EqualTo([false, false]));
+        Assert.That(leader.Acknowledge(2).Select(append => append.IsCommitNotice), Is.EqualTo([true, true]));
+
+        // The response of member 3 is lost, so the leader asks again.
+        Message question = leader.Tick(2, 3).Single(message => message.Kind == MessageKind.Append);
+        Assert.That((question.To, question.IsCommitNotice), Is.EqualTo((Member(3), false)));
+
+        leader.Core.ReportUnreachable(Member(2));
+        Assert.That(leader.Run().Select(probe => probe.IsCommitNotice), Is.EqualTo([false]));
+    }
+
+    [TestCase(4, 4, false, TestName = "A commit notice is not answered")]
+    [TestCase(1, 2, false, TestName = "A delayed commit notice is not answered")]
+    [TestCase(5, 2, true, TestName = "A commit notice after a lost append is rejected")]
+    public void CommitNotice_IsAnsweredOnlyIfRejected(int previous, int committed, bool isRejected)
+    {
+        ScriptedMember follower = ScriptedMember.Following();
+
+        List<Message> responses = follower.Receive(follower.From(2, MessageKind.Append) with
+        {
+            Previous = Appends.Id(previous, 1),
+            Commit = At(previous),
+            IsCommitNotice = true,
+        });
+
+        Assert.That(responses.Select(response => response.Rejected), isRejected ? Is.EqualTo([true]) : Is.Empty);
+        Assert.That(follower.Core.Committed, Is.EqualTo(At(committed)));
+    }
+
+    [Test]
     public void Point22_UncommittedBytes_HaveTheSameLimitAfterACommitAndInALaterTerm()
     {
         RaftOptions options = ScriptedMember.Defaults with { UncommittedBytesMax = 2 * EntryBytes };

@@ -57,7 +57,31 @@ public sealed class MemoryRuleTests
         Assert.That(leader.Recalls, Is.Empty);
     }
 
-    // This method and the next are not inlined, so that no variable of the test keeps the watched object alive.
+    [Test]
+    public void Leader_KeepsMoreThanTheSpareBytes_OnlyForAMemberThatLacksThem(
+        [Values] bool isLarge, [Values] bool isLacked)
+    {
+        ScriptedMember leader = ScriptedMember.Leading();
+        WeakReference payload = Propose(leader, isLarge ? RaftLog.SpareBytesMax : RaftLog.SpareBytesMax / 2);
+        leader.Acknowledge(isLacked ? [2] : [2, 3]);
+        leader.Propose();
+        leader.Applied.Clear();
+
+        GC.Collect();
+        Assert.That(payload.IsAlive, Is.EqualTo(isLacked || !isLarge));
+        GC.KeepAlive(leader);
+    }
+
+    // The methods below are not inlined, so that no variable of the test keeps the watched object alive.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference Propose(ScriptedMember leader, long bytes)
+    {
+        byte[] payload = new byte[bytes];
+        leader.Core.Propose(leader.Core.Term, payload, out _);
+        leader.Run();
+        return new WeakReference(payload);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static Entry NewEntry(int index, WeakReference first)
     {

@@ -21,7 +21,7 @@ internal static class ScenarioText
         Add(text, message.Index.Value > 0, $"index {message.Index}");
         Add(text, message.Hint != default, $"hint {message.Hint}");
         Add(text, message.Round != 0, $"number {message.Round}");
-        Add(text, message.Forced, "forced");
+        Add(text, message.Forced, message.Kind == MessageKind.Append ? "notice" : "forced");
         Add(text, message.Configuration is not null, $"{message.Configuration}");
         return text.ToString();
     }
