@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Keelson.StoreServer.Peers;
 
 /// <summary>
@@ -28,11 +30,20 @@ internal sealed class PeerFrameReader(Stream stream)
     /// <summary>The next frame; null if the stream ends between frames.</summary>
     /// <exception cref="PeerProtocolException">These bytes are no frame.</exception>
     /// <exception cref="IOException">The connection is lost, or ends inside a frame.</exception>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<PeerFrame?> ReadAsync(CancellationToken cancellationToken)
     {
-        if (!await FillAsync(PeerFrameLayout.HeaderBytes, cancellationToken))
+        while (_end - _start < PeerFrameLayout.HeaderBytes)
         {
-            return _start == _end ? null : throw new EndOfStreamException("the connection ends inside a frame");
+            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
+            (_start, _end) = (0, _end - _start);
+            int read = EndRead(await BeginReadAsync(_buffer.AsMemory(_end), cancellationToken));
+            if (read == 0)
+            {
+                return _end == 0 ? null : throw new EndOfStreamException("the connection ends inside a frame");
+            }
+
+            _end += read;
         }
 
         var header = PeerFrameHeader.Read(
@@ -55,39 +66,21 @@ internal sealed class PeerFrameReader(Stream stream)
                 Array.Resize(ref payload, (int)Math.Min(length, 2L * payload.Length));
             }
 
-            int read = await ReadSomeAsync(payload.AsMemory(filled), cancellationToken);
+            int read = EndRead(await BeginReadAsync(payload.AsMemory(filled), cancellationToken));
             filled += read > 0 ? read : throw new EndOfStreamException("the connection ends inside a frame");
         }
 
         return payload;
     }
 
-    private async ValueTask<bool> FillAsync(int bytes, CancellationToken cancellationToken)
-    {
-        if (_buffer.Length - _start < bytes || _start == _end)
-        {
-            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-            (_start, _end) = (0, _end - _start);
-        }
-
-        while (_end - _start < bytes)
-        {
-            int read = await ReadSomeAsync(_buffer.AsMemory(_end), cancellationToken);
-            if (read == 0)
-            {
-                return false;
-            }
-
-            _end += read;
-        }
-
-        return true;
-    }
-
-    private async ValueTask<int> ReadSomeAsync(Memory<byte> destination, CancellationToken cancellationToken)
+    private ValueTask<int> BeginReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
         Volatile.Write(ref _waiting, 1);
-        int read = await stream.ReadAsync(destination, cancellationToken);
+        return stream.ReadAsync(destination, cancellationToken);
+    }
+
+    private int EndRead(int read)
+    {
         Volatile.Write(ref _waiting, 0);
         Interlocked.Add(ref _received, read);
         return read;

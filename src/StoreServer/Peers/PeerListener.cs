@@ -291,7 +291,7 @@ internal sealed class PeerListener : IPeerListener
 
     private async Task TickAsync()
     {
-        using var timer = new PeriodicTimer(_context.Options.Tick, _context.Options.Time);
+        using var timer = new PeriodicTimer(_context.Options.Tick, _context.Options.Time.WithAlignedTicks());
         try
         {
             while (await timer.WaitForNextTickAsync(_stopping.Token))

@@ -34,13 +34,13 @@ internal sealed record PeerOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>The interval of connection checks.</summary>
-    public TimeSpan Tick { get; init; } = TimeSpan.FromMilliseconds(500);
+    public TimeSpan Tick { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// A connection on which nothing arrives for this many ticks is dead. Ticks are counted instead of time, so that a
     /// process that was paused first reads what arrived meanwhile.
     /// </summary>
-    public int IdleTicksMax { get; init; } = 8;
+    public int IdleTicksMax { get; init; } = 4;
 
     /// <summary>The time limit for connecting. For a single request it includes TLS and the hello.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);

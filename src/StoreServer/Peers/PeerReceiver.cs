@@ -18,11 +18,18 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     private const int RequestBytesMax = 64 * 1024;
 
     private readonly PeerFrameReader _reader = new(stream) { PayloadBytesMax = HelloBytesMax };
+
+    // The thread that has read a ping also sends its pong.
     private readonly Channel<long> _pongs = Channel.CreateBounded<long>(
-        new BoundedChannelOptions(4) { FullMode = BoundedChannelFullMode.DropOldest });
+        new BoundedChannelOptions(4)
+        {
+            FullMode = BoundedChannelFullMode.DropOldest,
+            AllowSynchronousContinuations = true,
+        });
 
     private PeerSeries? _metrics;
     private bool _isUnreadableLogged;
+    private bool _wasPinged;
     private long _receivedBefore;
     private int _idleTicks;
 
@@ -38,7 +45,8 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     {
         long received = _reader.Received;
         bool isIdle = received == _receivedBefore && _reader.IsWaiting;
-        if (received != _receivedBefore && _metrics is not null)
+        bool wasPinged = Interlocked.Exchange(ref _wasPinged, false);
+        if (received != _receivedBefore && !wasPinged && _metrics is not null)
         {
             _pongs.Writer.TryWrite(0);
         }
@@ -113,6 +121,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
             _metrics!.Received(PeerFrameLayout.HeaderBytes + frame.Payload.Length);
             if (frame.TryReadStamp(PeerFrameKind.Ping, out long stamp))
             {
+                Volatile.Write(ref _wasPinged, true);
                 _pongs.Writer.TryWrite(stamp);
             }
             else if (frame.Kind == PeerFrameKind.Message)

@@ -82,6 +82,5 @@ internal sealed class PeerSendQueue(int messagesMax, long bytesMax)
     public void Signal() => _signal.Writer.TryWrite(true);
 
     /// <summary>Returns when something was added or signalled since the last time.</summary>
-    public async ValueTask WaitAsync(CancellationToken cancellationToken) =>
-        await _signal.Reader.ReadAsync(cancellationToken);
+    public ValueTask<bool> WaitAsync() => _signal.Reader.ReadAsync();
 }

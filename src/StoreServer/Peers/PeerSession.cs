@@ -72,9 +72,12 @@ internal sealed class PeerSession(Stream stream, PeerFrameReader reader, PeerSen
 
     private async Task WriteAsync(CancellationToken cancellationToken)
     {
+        // One registration serves all waits, which then allocate nothing.
+        using CancellationTokenRegistration ending = cancellationToken.Register(queue.Signal);
         while (true)
         {
-            await queue.WaitAsync(cancellationToken);
+            await queue.WaitAsync();
+            cancellationToken.ThrowIfCancellationRequested();
             if (Interlocked.Exchange(ref _pingDue, 0) != 0)
             {
                 await PingAsync(cancellationToken);

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Raft.Messages;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Logging;
@@ -134,7 +135,7 @@ internal sealed class PeerTransport : IPeerTransport
 
     private async Task TickAsync()
     {
-        using var timer = new PeriodicTimer(_context.Options.Tick, _context.Options.Time);
+        using var timer = new PeriodicTimer(_context.Options.Tick, _context.Options.Time.WithAlignedTicks());
         try
         {
             while (await timer.WaitForNextTickAsync(_stopping.Token))

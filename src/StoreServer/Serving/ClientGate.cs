@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
@@ -87,7 +88,7 @@ internal sealed class ClientGate(
     /// <summary>Checks for a leader once per election timeout until the node stops.</summary>
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(electionTimeout, time);
+        using var timer = new PeriodicTimer(electionTimeout, time.WithAlignedTicks());
         while (await timer.WaitForNextTickAsync(stopping))
         {
             _electionTimeouts = store.Replica.Status.Leader.Value == 0 ? _electionTimeouts + 1 : 0;

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
@@ -33,7 +34,7 @@ internal sealed class DiskMonitor(ServedStore store, ClientGate gate, TimeProvid
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.WithAlignedTicks());
         while (await timer.WaitForNextTickAsync(stopping))
         {
             CheckStall();

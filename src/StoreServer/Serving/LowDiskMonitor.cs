@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Raft;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
@@ -38,10 +39,18 @@ internal sealed class LowDiskMonitor(ServedStore store, TimeProvider time, ILogg
 
     public async Task RunReportsAsync(CancellationToken stopping)
     {
+        using var timer = new PeriodicTimer(Interval, time.WithAlignedTicks());
         while (true)
         {
-            bool isNear = !store.Disk.IsLow && store.Engine.DiskAvailableBytes < NearBytes;
-            await Task.Delay(isNear ? NearInterval : Interval, time, stopping);
+            if (!store.Disk.IsLow && store.Engine.DiskAvailableBytes < NearBytes)
+            {
+                await Task.Delay(NearInterval, time, stopping);
+            }
+            else
+            {
+                await timer.WaitForNextTickAsync(stopping);
+            }
+
             await ReportAsync();
         }
     }
@@ -49,7 +58,7 @@ internal sealed class LowDiskMonitor(ServedStore store, TimeProvider time, ILogg
     /// <summary>Apart from the reports, which may wait for a leader that has room.</summary>
     public async Task RunHandoversAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.WithAlignedTicks());
         while (await timer.WaitForNextTickAsync(stopping))
         {
             try

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
@@ -23,7 +24,7 @@ internal sealed class MemberAutoMaintenance(ServedStore store, TimeProvider time
 
     public async Task RunAsync(CancellationToken stopping)
     {
-        using var timer = new PeriodicTimer(Interval, time);
+        using var timer = new PeriodicTimer(Interval, time.WithAlignedTicks());
         while (await timer.WaitForNextTickAsync(stopping))
         {
             await StepAsync();

@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
@@ -27,7 +29,7 @@ internal sealed class StuckClients : IDisposable
     {
         _options = options;
         _connections = connections;
-        _timer = options.Time.CreateTimer(_ => CloseStuck(), null, CheckInterval, CheckInterval);
+        _timer = options.Time.WithAlignedTicks().CreateTimer(_ => CloseStuck(), null, CheckInterval, CheckInterval);
     }
 
     public void Dispose() => _timer.Dispose();
