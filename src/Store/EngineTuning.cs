@@ -123,7 +123,9 @@ internal sealed record EngineTuning
     /// <summary>Whether maintenance waits for the next write after it has found nothing to do.</summary>
     public bool SleepsWhenIdle { get; init; }
 
-    /// <summary>Whether slow writes get small checkpoints, and leave little of the history in memory.</summary>
+    /// <summary>
+    /// Whether slow writes get small checkpoints and leave little history in memory, and caches drop what is not read.
+    /// </summary>
     public bool ShrinksWhenSlow { get; init; }
 
     /// <summary>For a store whose clock runs by itself.</summary>
@@ -136,11 +138,12 @@ internal sealed record EngineTuning
         GrownLogSegmentBytes = 4 << 20,
     };
 
-    /// <summary>For a member that shares its machine.</summary>
-    public EngineTuning ForUnattended() => this with { ShrinksWhenSlow = true };
-
     /// <summary>For a member with a disk. It fails fast once its log is full, so that clients try another.</summary>
-    public EngineTuning ForMember() => ForRealTime() with { FullDiskWait = FullDiskWait ?? TimeSpan.FromSeconds(1) };
+    public EngineTuning ForMember() => ForRealTime() with
+    {
+        FullDiskWait = FullDiskWait ?? TimeSpan.FromSeconds(1),
+        ShrinksWhenSlow = true,
+    };
 
     /// <summary>
     /// Tuning for an embedded store. It is often small, and with larger log segments the preallocated one would be its

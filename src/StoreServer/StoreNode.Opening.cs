@@ -228,8 +228,7 @@ public sealed partial class StoreNode
         // The process around an unattended store limits its own writes.
         AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
             || (ReachedQuotaBytes is null && _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits)),
-        Tuning = _options.IsInMemory ? _options.Tuning.ForMemory()
-            : (_options.IsUnattended ? _options.Tuning.ForUnattended() : _options.Tuning).ForMember(),
+        Tuning = _options.IsInMemory ? _options.Tuning.ForMemory() : _options.Tuning.ForMember(),
     }).Within(MemoryBytes);
 
     private Store.StoreOptions WithBackup(Store.StoreOptions engine)

@@ -45,6 +45,12 @@ internal sealed class BlockCache : IDisposable
         return _stripes[(int)((mixed >> 32) * (uint)_stripes.Length >> 32)];
     }
 
+    /// <summary>
+    /// Evicts the blocks that were not read again since the last call. A stripe that was full meanwhile keeps them: its
+    /// hand has cleared the marks of blocks that are in use.
+    /// </summary>
+    public void EvictUnused() => Array.ForEach(_stripes, static stripe => stripe.EvictUnused());
+
     public void Dispose()
     {
         foreach (BlockCacheStripe stripe in _stripes)

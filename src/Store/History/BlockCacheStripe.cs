@@ -14,6 +14,7 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
     private int _hand;
     private long _bytes;
     private long _evictions;
+    private bool _wasFull;
 
     public long Bytes => Volatile.Read(ref _bytes);
 
@@ -86,10 +87,25 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
             while (_bytes + block.Length > bytesMax)
             {
                 EvictOne();
+                _wasFull = true;
             }
 
             Insert(key, block, index);
             return block;
+        }
+    }
+
+    /// <inheritdoc cref="BlockCache.EvictUnused"/>
+    public void EvictUnused()
+    {
+        lock (_lock)
+        {
+            for (int slot = 0; slot < _count && !_wasFull; slot++)
+            {
+                EvictUnlessUsed(slot);
+            }
+
+            _wasFull = false;
         }
     }
 
@@ -132,18 +148,25 @@ internal sealed class BlockCacheStripe(EpochGate epochs, long bytesMax)
 
     private void EvictOne()
     {
-        while (true)
+        do
         {
             _hand = (_hand + 1) % _count;
-            ref CachedBlock entry = ref _entries[_hand];
-            if (!entry.Block.IsNull && !entry.IsUsed)
-            {
-                Remove(_hand);
-                return;
-            }
-
-            entry.IsUsed = false;
         }
+        while (!EvictUnlessUsed(_hand));
+    }
+
+    /// <summary>Returns whether a block was evicted. One that was used only loses its mark.</summary>
+    private bool EvictUnlessUsed(int slot)
+    {
+        ref CachedBlock entry = ref _entries[slot];
+        if (entry.Block.IsNull || entry.IsUsed)
+        {
+            entry.IsUsed = false;
+            return false;
+        }
+
+        Remove(slot);
+        return true;
     }
 
     private void Remove(int slot)

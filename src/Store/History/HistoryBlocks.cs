@@ -77,6 +77,9 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     /// <summary>Closes a file that was reclaimed.</summary>
     public void Close(HistorySegment segment) => _files.Close(segment.Id);
 
+    /// <inheritdoc cref="BlockCache.EvictUnused"/>
+    public void EvictUnused() => _cache.EvictUnused();
+
     public void Dispose()
     {
         _cache.Dispose();

@@ -21,6 +21,7 @@ internal sealed partial class PageStore
     private long _droppedBytes;
     private long _excessNext;
     private int _isLoaderEvicting;
+    private bool _wasFull;
 
     /// <summary>Bytes above the limit, without evicted pages that wait for readers.</summary>
     private long ExcessBytes =>
@@ -32,30 +33,48 @@ internal sealed partial class PageStore
     /// </summary>
     public long Evict()
     {
-        const int framesPerTurn = 1024;
         lock (_lock)
         {
             ReclaimLocked();
         }
-
-        long dropped = 0;
-        long excess = ExcessBytes;
 
         // Two rounds, since the first one may only clear marks.
-        for (long steps = 2L * _frames.End; steps > 0 && dropped < excess; steps -= framesPerTurn)
+        long dropped = DropCold(2L * _frames.End, ExcessBytes);
+        if (dropped > 0)
         {
-            lock (_lock)
-            {
-                dropped += DropColdLocked((int)Math.Min(framesPerTurn, steps), excess - dropped);
-            }
-        }
-
-        lock (_lock)
-        {
-            ReclaimLocked();
+            Volatile.Write(ref _wasFull, true);
         }
 
         AllowExcess();
+        return dropped;
+    }
+
+    /// <summary>
+    /// Evicts the clean leaves that were not read since the last call. A cache that was full meanwhile keeps them: its
+    /// hand has cleared the marks of leaves that are in use.
+    /// </summary>
+    public void EvictUnused()
+    {
+        if (!Interlocked.Exchange(ref _wasFull, false))
+        {
+            DropCold(_frames.End - 1, long.MaxValue);
+        }
+    }
+
+    private long DropCold(long steps, long wanted)
+    {
+        const int framesPerTurn = 1024;
+        long dropped = 0;
+        for (; steps > 0 && dropped < wanted; steps -= framesPerTurn)
+        {
+            lock (_lock)
+            {
+                dropped += DropColdLocked((int)Math.Min(framesPerTurn, steps), wanted - dropped);
+                // Writes need this lock too, so each turn frees its own pages instead of leaving all to the last.
+                ReclaimLocked();
+            }
+        }
+
         return dropped;
     }
 

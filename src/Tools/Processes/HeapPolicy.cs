@@ -9,6 +9,9 @@ internal sealed class HeapPolicy(int processors)
     /// <summary>Between two calls of <see cref="Decide"/>.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
+    /// <summary>Between two calls of <see cref="IsYoungDue"/>.</summary>
+    public static readonly TimeSpan YoungInterval = TimeSpan.FromSeconds(1);
+
     /// <summary>Compacting more live bytes would stop requests for several tenths of a second.</summary>
     public const long MovedBytesMax = 256 << 20;
 
@@ -37,6 +40,12 @@ internal sealed class HeapPolicy(int processors)
 
     private const int SkippedChecksMax = 32;
 
+    /// <summary>In a larger heap, collections take longer, and 32 MB of garbage matter less.</summary>
+    private const long SmallHeapBytesMax = 32 << 20;
+
+    /// <summary>The C library's heap is trimmed again after this many times as long as the last trim took.</summary>
+    private const int TrimPauseFactor = 5000;
+
     private HeapSample _last = new(0, TimeSpan.Zero, 0, 0, 0);
     private bool _wasCompactionDue;
     private long _collectedAt;
@@ -44,12 +53,29 @@ internal sealed class HeapPolicy(int processors)
     private int _compactionsLeft;
     private int _skippedChecks = 1;
     private int _checks;
+    private TimeSpan _untilTrim;
 
     /// <summary>Whether the last interval had so few requests that a short stall would hardly be noticed.</summary>
     public bool IsQuiet { get; private set; }
 
+    /// <summary>Whether a small heap has so much garbage that it should not wait for the runtime.</summary>
+    /// <param name="used">Bytes in use after the last collection.</param>
+    /// <param name="total">Those, and what was allocated since.</param>
+    public static bool IsYoungDue(long used, long total) =>
+        used <= SmallHeapBytesMax && total - used > Math.Max(YoungBytesMin, used / GrowthDivisor);
+
+    /// <summary>
+    /// Whether the C library should return its free memory after this step. It blocks all allocation meanwhile, for up
+    /// to 0.4 s after a burst. The store frees its caches without any collection, so it is also due now and then.
+    /// </summary>
+    public bool IsTrimDue(HeapStep step) =>
+        IsQuiet && (step is HeapStep.Background or HeapStep.Compacting || _untilTrim <= TimeSpan.Zero);
+
+    public void Trimmed(TimeSpan took) => _untilTrim = took * TrimPauseFactor;
+
     public HeapStep Decide(HeapSample now)
     {
+        _untilTrim -= Interval;
         TimeSpan computed = now.Computed - _last.Computed;
         IsQuiet = now.Allocated - _last.Allocated <= BusyBytes && computed <= BusyTime;
         if (_wasCompactionDue)

@@ -21,5 +21,8 @@ internal sealed record HeapSample(long Allocated, TimeSpan Computed, long Live, 
             last.TotalCommittedBytes);
     }
 
+    /// <summary>Only <see cref="Used"/>.</summary>
+    public static long ReadUsed() => UsedAfter(GC.GetGCMemoryInfo());
+
     private static long UsedAfter(GCMemoryInfo collection) => collection.HeapSizeBytes - collection.FragmentedBytes;
 }

@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Runtime;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Tools.Processes;
 
@@ -8,14 +10,29 @@ namespace Keelson.Tools.Processes;
 internal sealed class HeapTrimmer : IDisposable
 {
     private readonly HeapPolicy _policy = new(Environment.ProcessorCount);
-    private readonly Timer _timer;
+    private readonly ITimer _timer;
+    private readonly ITimer _youngTimer;
 
     public HeapTrimmer()
     {
-        _timer = new Timer(_ => Check(), null, HeapPolicy.Interval, HeapPolicy.Interval);
+        TimeProvider time = TimeProvider.System.WithAlignedTicks();
+        _timer = time.CreateTimer(_ => Check(), null, HeapPolicy.Interval, HeapPolicy.Interval);
+        _youngTimer = time.CreateTimer(_ => CheckYoung(), null, HeapPolicy.YoungInterval, HeapPolicy.YoungInterval);
     }
 
-    public void Dispose() => _timer.Dispose();
+    public void Dispose()
+    {
+        _timer.Dispose();
+        _youngTimer.Dispose();
+    }
+
+    private static void CheckYoung()
+    {
+        if (HeapPolicy.IsYoungDue(HeapSample.ReadUsed(), GC.GetTotalMemory(forceFullCollection: false)))
+        {
+            GC.Collect(0);
+        }
+    }
 
     private void Check()
     {
@@ -30,7 +47,7 @@ internal sealed class HeapTrimmer : IDisposable
         {
             case HeapStep.Young:
                 GC.Collect(1);
-                return;
+                break;
             case HeapStep.Background:
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
                 break;
@@ -38,13 +55,14 @@ internal sealed class HeapTrimmer : IDisposable
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 break;
             default:
-                return;
+                break;
         }
 
-        // The C library blocks all allocation while it returns memory, for up to 0.4 s after a burst.
-        if (_policy.IsQuiet)
+        if (_policy.IsTrimDue(step))
         {
+            long began = Stopwatch.GetTimestamp();
             CAllocator.Trim();
+            _policy.Trimmed(Stopwatch.GetElapsedTime(began));
         }
     }
 }

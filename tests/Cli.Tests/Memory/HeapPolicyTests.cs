@@ -40,6 +40,33 @@ public sealed class HeapPolicyTests
         RunAnHour(cores: 0.01, live: 1000, used: 1100, committed: 3000),
         Does.Contain(HeapStep.Background).And.No.Member(HeapStep.Compacting));
 
+    [TestCase(4, 1, false)]
+    [TestCase(4, 3, true)]
+    [TestCase(30, 3, false)]
+    [TestCase(30, 8, true)]
+    [TestCase(100, 30, false)]
+    public void Garbage_IsCollectedEarly_OnlyInASmallHeap(long used, long garbage, bool isDue) =>
+        Assert.That(HeapPolicy.IsYoungDue(used << 20, (used + garbage) << 20), Is.EqualTo(isDue));
+
+    [TestCase(0.01, 1, ChecksPerHour)]
+    [TestCase(0.01, 400, 2)]
+    [TestCase(1, 1, 0)]
+    public void NativeMemory_IsReturnedWhileQuiet_AndRarelyIfThatIsSlow(double cores, int milliseconds, int expected)
+    {
+        var policy = new HeapPolicy(processors: 4);
+        int trims = 0;
+        for (int check = 1; check <= ChecksPerHour; check++)
+        {
+            if (policy.IsTrimDue(policy.Decide(new HeapSample(0, check * cores * HeapPolicy.Interval, 0, 0, 0))))
+            {
+                policy.Trimmed(TimeSpan.FromMilliseconds(milliseconds));
+                trims++;
+            }
+        }
+
+        Assert.That(trims, Is.EqualTo(expected));
+    }
+
     /// <summary>Sizes are in MiB, and one is allocated in each interval.</summary>
     private static HeapStep[] RunAnHour(double cores, long live, long used, long committed)
     {

@@ -38,6 +38,7 @@ internal sealed class MaintenanceLoop
     private readonly SpaceRecovery _recovery;
     private readonly ReclaimPass _pass;
     private readonly SlowWrites _slowWrites;
+    private readonly UnusedCaches _unusedCaches;
     private volatile Box _sizes;
     private StoreState? _lastState;
     private Revision _lastPass;
@@ -73,6 +74,7 @@ internal sealed class MaintenanceLoop
         _reclaimer = new Reclaimer(parts, () => apply.State.Whole, _reserve, betweenPieces: segments.Run);
         _pass = new ReclaimPass(parts.Observer);
         _slowWrites = new SlowWrites(parts);
+        _unusedCaches = new UnusedCaches(parts);
         _sizes = new Box(StoreSizes.Count(parts));
         segments.ReleaseThrough(_checkpointer.LogNeededAfter);
         _isAsleep = parts.Tuning.SleepsWhenIdle;
@@ -116,25 +118,21 @@ internal sealed class MaintenanceLoop
         _segments.Run();
         _pass.BeginIfRequested();
         CheckpointStart? start = Interlocked.Exchange(ref _started, null);
-        if (start is not null)
+        switch (Observe(hasPinnedState: start is not null).Decide())
         {
-            Write(start);
-            _requested = false;
-            // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
-            if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && !start.IsSpill)
-            {
+            case MaintenanceStep.WriteCheckpoint:
+                WriteRequested(start!);
+                break;
+            case MaintenanceStep.RequestCheckpoint:
+                _requested = true;
+                IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
+                _apply.RunBetweenBatches(state => Begin(state, sparse));
+                break;
+            case MaintenanceStep.Reclaim:
                 Reclaim();
-            }
-        }
-        else if (!_requested && WantsRoot() && _reserve.Fits(0))
-        {
-            _requested = true;
-            IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
-            _apply.RunBetweenBatches(state => Begin(state, sparse));
-        }
-        else if (!_requested)
-        {
-            Reclaim();
+                break;
+            default:
+                break;
         }
 
         if (!_requested)
@@ -144,6 +142,40 @@ internal sealed class MaintenanceLoop
         }
 
         return Scrubber.Limit(SleepTime());
+    }
+
+    private MaintenanceFacts Observe(bool hasPinnedState)
+    {
+        if (_requested)
+        {
+            return new MaintenanceFacts { HasRequested = true, HasPinnedState = hasPinnedState };
+        }
+
+        // The recovery of space counts the rounds in which reclaim could run, so it is asked only in those.
+        bool isDue = _limits.IsCheckpointDue;
+        bool mayReclaim = !isDue && !_reclaimer.IsCopying;
+        return new MaintenanceFacts
+        {
+            IsCheckpointDue = isDue,
+            IsDiskLow = _reserve.IsLow,
+            WantsMemory = _slowWrites.WantsCheckpoint,
+            WantsSpace = _pass.WantsCheckpoint || (mayReclaim && _recovery.WantsRoot(_reclaimer.Passes)),
+            HasDiscardedFiles = _parts.HasDiscardedFiles,
+            HasReplacedFiles = _reclaimer.AwaitsCheckpoints,
+            IsIdle = _isIdle,
+            CheckpointFits = _reserve.Fits(0),
+        };
+    }
+
+    private void WriteRequested(CheckpointStart start)
+    {
+        Write(start);
+        _requested = false;
+        // Under heavy load the next checkpoint is always due, and garbage would pile up if that came first.
+        if (_limits.IsCheckpointDue && !_pass.WantsCheckpoint && !start.IsSpill)
+        {
+            Reclaim();
+        }
     }
 
     private void Reclaim()
@@ -184,6 +216,7 @@ internal sealed class MaintenanceLoop
     {
         _slowWrites.Measure(Clock.MonotonicMilliseconds);
         _parts.History.Trim(_pass.IsRunning, _slowWrites.TailBytesMax);
+        _unusedCaches.SweepIfDue(Clock.MonotonicMilliseconds);
         _parts.Pages.Evict();
         _sizes = new Box(StoreSizes.Count(_parts));
         if (_mayHaveDamagedFiles && _reserve.IsLow)
@@ -265,12 +298,6 @@ internal sealed class MaintenanceLoop
             // The next start recovers from the log, and does not need this work.
         }
     }
-
-    /// <summary>Files are removed only after a checkpoint, which a lagging member would not write otherwise.</summary>
-    private bool WantsRoot() =>
-        _limits.IsCheckpointDue || _pass.WantsCheckpoint || (_slowWrites.WantsCheckpoint && !_reserve.IsLow)
-        || (!_reclaimer.IsCopying && _recovery.WantsRoot(_reclaimer.Passes))
-        || (_isIdle && _reclaimer.AwaitsCheckpoints) || _parts.HasDiscardedFiles;
 
     private TimeSpan SleepTime()
     {

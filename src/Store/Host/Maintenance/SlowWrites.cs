@@ -9,12 +9,15 @@ namespace Keelson.Store.Host.Maintenance;
 internal sealed class SlowWrites(StoreParts parts)
 {
     /// <summary>Writes are slow if they take longer than this for a quarter of a checkpoint.</summary>
-    private const long WindowMilliseconds = 60_000;
+    private const long WindowMilliseconds = 10_000;
 
     private const int SlowDivisor = 4;
 
     /// <summary>By this factor, checkpoints and the history's tail are then smaller.</summary>
     private const int SizeDivisor = 16;
+
+    /// <summary>An early checkpoint writes at most this many bytes of pages for each byte of history.</summary>
+    private const int PageBytesFactorMax = 2;
 
     private long? _windowBegan;
     private long _bytesBefore;
@@ -22,7 +25,8 @@ internal sealed class SlowWrites(StoreParts parts)
 
     /// <summary>Unwritten bytes count in whole chunks, so a single write can amount to one.</summary>
     public bool WantsCheckpoint => _isSlow
-        && parts.History.UnwrittenBytes > (parts.Tuning.CheckpointBytes / SizeDivisor) + parts.Tuning.HistoryChunkBytes;
+        && parts.History.UnwrittenBytes > (parts.Tuning.CheckpointBytes / SizeDivisor) + parts.Tuning.HistoryChunkBytes
+        && parts.Pages.DirtyBytes <= PageBytesFactorMax * parts.History.UnwrittenBytes;
 
     public long TailBytesMax => parts.History.Options.TailBytesMax / (_isSlow ? SizeDivisor : 1);
 
