@@ -35,6 +35,9 @@ internal static partial class ClientLogMessages
     [LoggerMessage(2012, LogLevel.Error, "stopped leading: the lease could not be renewed in time")]
     public static partial void LeadershipLost(this ILogger logger, string lease, string identity);
 
+    [LoggerMessage(2014, LogLevel.Information, "stopped leading: the master that leads the store takes over")]
+    public static partial void LeadershipHandedOver(this ILogger logger, string lease, string identity);
+
     [LoggerMessage(2013, LogLevel.Warning, "a lease could not be read or written; retrying")]
     public static partial void LeaseFailed(this ILogger logger, string lease, string reason);
 

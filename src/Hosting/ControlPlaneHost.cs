@@ -282,7 +282,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
         var url = new Uri(Server.Address);
         SaveMachineFile(url);
-        ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _metrics, _context));
+        ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _metrics, _context)
+        {
+            ReadStoreTerm = () => MasterStore.ReadTerm(_store),
+        });
         RuleComparison? rules = _options.HoldsElections
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.Cluster.Flags, _context.Time))
             : null;

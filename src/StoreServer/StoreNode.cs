@@ -113,6 +113,11 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     /// <summary>The leader that this member knows; 0 for none.</summary>
     internal MemberId Leader => _member?.Running?.Status.Leader ?? default;
 
+    /// <summary>Role, term and leader at one moment; null while no engine runs.</summary>
+    internal Replication.ReplicaStatus? RaftStatus => _member?.Running?.Status;
+
+    internal MemberRoster Roster => _cluster!.Roster;
+
     StoreEngine IStoreMember.Engine => Engine;
 
     Exception? IStoreMember.Failure => _failure;

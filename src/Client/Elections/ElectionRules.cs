@@ -12,13 +12,6 @@ internal static class ElectionRules
     /// </summary>
     public const double JitterFactor = 1.2;
 
-    /// <param name="spec">The lease as it was last seen.</param>
-    /// <param name="unchanged">
-    /// How long it has been unchanged, by the candidate's own clock: clocks of others may be wrong.
-    /// </param>
-    public static bool IsExpired(LeaseSpec spec, TimeSpan unchanged) =>
-        unchanged >= TimeSpan.FromSeconds(spec.LeaseDurationSeconds ?? 0);
-
     /// <summary>The lease as a candidate takes or renews it.</summary>
     /// <param name="before">Null if there is none yet.</param>
     /// <param name="options">Who the candidate is.</param>

@@ -28,6 +28,9 @@ public sealed record LeaderElectionOptions
     /// <summary>Records changes of leader as events on the lease; null for no events.</summary>
     public EventRecorder? Events { get; init; }
 
+    /// <summary>For a candidate with a member of the store in its process: see <see cref="StoreFollowing"/>.</summary>
+    internal Func<StoreTerm> ReadStoreTerm { get; init; } = static () => default;
+
     /// <exception cref="ArgumentException">A leader could not give up before others take over.</exception>
     internal void Validate()
     {

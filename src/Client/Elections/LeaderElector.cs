@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Objects.CoordinationV1;
 using Microsoft.Extensions.Logging;
 
@@ -20,6 +21,18 @@ public sealed class LeaderElector
     /// because others may have seen the lease before we had the response.
     /// </summary>
     private long _seenAt;
+
+    /// <summary>Whether <see cref="_seen"/> was tied to a term of the store that had ended by then.</summary>
+    private bool _hasTermEnded;
+
+    /// <summary>When this candidate last wrote the lease, and for how long reads may renew it.</summary>
+    private (long At, TimeSpan Pause) _written;
+
+    /// <summary>The store's term as this leader last saw it, and since when.</summary>
+    private (StoreTerm Term, long Since) _store;
+
+    /// <summary>The store's last term in which this candidate has made way for the store's leader.</summary>
+    private long _handedOverTerm;
 
     /// <exception cref="ArgumentException">The times do not fit together.</exception>
     public LeaderElector(ApiClient client, LeaderElectionOptions options, TimeProvider time, ILogger logger)
@@ -47,6 +60,13 @@ public sealed class LeaderElector
 
     private bool IsLeader => Leader == _options.Identity;
 
+    /// <summary>How much longer this leader may renew its lease by reading it.</summary>
+    private TimeSpan UntilWrite => _written.Pause - _time.GetElapsedTime(_written.At);
+
+    /// <summary>Whether the lease is tied to the term in which this candidate leads the store.</summary>
+    private bool IsTied => _options.ReadStoreTerm() is { Leader: StoreLeader.ThisCandidate } store
+        && store.Number == StoreFollowing.TermOf(_seen);
+
     /// <summary>
     /// Waits for the lease, then works while it is held. Returns when the work has ended: by itself, or because the
     /// lease was lost, which cancels the work.
@@ -58,7 +78,11 @@ public sealed class LeaderElector
     {
         while (!await TryHoldAsync(cancellation))
         {
-            await Task.Delay(_jitter.Jitter(_options.RetryPeriod, ElectionRules.JitterFactor), _time, cancellation);
+            // The others wait for the store's leader, so it must not dawdle.
+            TimeSpan delay = _options.ReadStoreTerm().Leader == StoreLeader.ThisCandidate
+                ? _options.RetryPeriod
+                : _jitter.Jitter(_options.RetryPeriod, ElectionRules.JitterFactor);
+            await Task.Delay(delay, _time, cancellation);
         }
 
         _logger.LeadershipWon(_options.Name, _options.Identity);
@@ -95,21 +119,25 @@ public sealed class LeaderElector
         }
     }
 
-    /// <summary>Keeps the lease until that fails for too long, or until it is cancelled.</summary>
+    /// <summary>Keeps the lease until that fails for too long, another should lead, or it is cancelled.</summary>
     private async Task RenewAsync(CancellationToken cancellation)
     {
         try
         {
-            while (true)
+            while (!ShouldHandOver())
             {
                 using var deadline = new CancellationTokenSource(FindDeadline(), _time);
                 using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
                 do
                 {
-                    await Task.Delay(_options.RetryPeriod, _time, either.Token);
+                    TimeSpan delay = IsTied ? _time.UntilAlignedTick(_options.RetryPeriod) : _options.RetryPeriod;
+                    await Task.Delay(delay, _time, either.Token);
                 }
                 while (!await TryHoldAsync(either.Token));
             }
+
+            _handedOverTerm = _store.Term.Number;
+            _logger.LeadershipHandedOver(_options.Name, _options.Identity);
         }
         catch (OperationCanceledException)
         {
@@ -121,13 +149,26 @@ public sealed class LeaderElector
         }
     }
 
+    /// <summary>True at most once in a term of the store, since its leader may be unable to take the lease.</summary>
+    private bool ShouldHandOver()
+    {
+        StoreTerm store = _options.ReadStoreTerm();
+        if (store != _store.Term)
+        {
+            _store = (store, _time.GetTimestamp());
+        }
+
+        return store.Leader == StoreLeader.OtherCandidate && store.Number != _handedOverTerm
+            && _time.GetElapsedTime(_store.Since) >= StoreFollowing.HandoverDelay;
+    }
+
     /// <summary>Takes or renews the lease.</summary>
     /// <returns>False if somebody else has it, or if the server does not respond as it should.</returns>
     private async Task<bool> TryHoldAsync(CancellationToken cancellation)
     {
         try
         {
-            return (IsLeader && !IsExpired() && await TryWriteAsync(_seen, cancellation))
+            return (IsLeader && !IsExpired() && await TryRenewAsync(cancellation))
                 || await TryReadAndWriteAsync(cancellation);
         }
         catch (Exception exception)
@@ -138,6 +179,24 @@ public sealed class LeaderElector
         }
     }
 
+    private async Task<bool> TryRenewAsync(CancellationToken cancellation)
+    {
+        if (!IsTied || UntilWrite <= TimeSpan.Zero)
+        {
+            return await TryWriteAsync(_seen, cancellation);
+        }
+
+        long start = _time.GetTimestamp();
+        Lease? found = await _client.FindAsync<Lease>(_options.Namespace, _options.Name, cancellation);
+        if (found?.Metadata.ResourceVersion != _seen!.Metadata.ResourceVersion || !IsTied)
+        {
+            return false;
+        }
+
+        _seenAt = start;
+        return !IsExpired();
+    }
+
     private async Task<bool> TryReadAndWriteAsync(CancellationToken cancellation)
     {
         Lease? found = await _client.FindAsync<Lease>(_options.Namespace, _options.Name, cancellation);
@@ -146,7 +205,19 @@ public sealed class LeaderElector
             Observe(found, _time.GetTimestamp());
         }
 
-        bool isFree = found is null || string.IsNullOrEmpty(found.Spec.HolderIdentity) || IsLeader || IsExpired();
+        StoreTerm store = _options.ReadStoreTerm();
+        if (!IsLeader && !_hasTermEnded && store.Number > StoreFollowing.TermOf(_seen))
+        {
+            (_hasTermEnded, _seenAt) = (true, _time.GetTimestamp());
+        }
+
+        TimeSpan wait = Leader.Length == 0 ? TimeSpan.Zero : FindDuration();
+        if (store.Leader == StoreLeader.OtherCandidate)
+        {
+            wait += StoreFollowing.HeadStart;
+        }
+
+        bool isFree = found is null || IsLeader || _time.GetElapsedTime(_seenAt) >= wait;
         return isFree && await TryWriteAsync(found, cancellation);
     }
 
@@ -157,13 +228,17 @@ public sealed class LeaderElector
         lease.Metadata.Namespace = _options.Namespace;
         lease.Metadata.Name = _options.Name;
         lease.Spec = ElectionRules.Hold(before?.Spec, _options, _time.GetUtcNow());
+        StoreFollowing.Tie(lease, _options.ReadStoreTerm());
         long start = _time.GetTimestamp();
+        // The pause ends between two attempts, so that the next write falls on the tick.
+        TimeSpan pause = _time.UntilAlignedTick(StoreFollowing.WritePeriod) - (_options.RetryPeriod / 2);
         try
         {
             lease = before is null
                 ? await _client.CreateAsync(lease, cancellation)
                 : await _client.UpdateAsync(lease, cancellation);
             Observe(lease, start);
+            _written = (start, pause);
             // The response may have come so late that others have taken over.
             return !IsExpired();
         }
@@ -207,12 +282,18 @@ public sealed class LeaderElector
     private void Record(string what) =>
         _options.Events?.Normal(_seen!, "LeaderElection", $"{_options.Identity} {what}");
 
-    private bool IsExpired() =>
-        _seen is null || ElectionRules.IsExpired(_seen.Spec, _time.GetElapsedTime(_seenAt));
+    /// <summary>Time is measured by this candidate's own clock, since the clocks of others may be wrong.</summary>
+    private bool IsExpired() => _seen is null || _time.GetElapsedTime(_seenAt) >= FindDuration();
+
+    /// <summary>A tied lease is a short one to its holder, and to all others once its term has ended.</summary>
+    private TimeSpan FindDuration() => StoreFollowing.TermOf(_seen) is not null && (IsLeader || _hasTermEnded)
+        ? _options.LeaseDuration
+        : TimeSpan.FromSeconds(_seen!.Spec.LeaseDurationSeconds ?? 0);
 
     private void Observe(Lease lease, long at)
     {
         _seen = lease;
         _seenAt = at;
+        _hasTermEnded = false;
     }
 }

@@ -56,6 +56,9 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _informers = Components.CreateInformers(Measure(Admin, server.Meter), Time, context.LoggerOf("Caches"));
     }
 
+    /// <inheritdoc cref="LeaderElectionOptions.ReadStoreTerm"/>
+    public Func<StoreTerm> ReadStoreTerm { get; init; } = static () => default;
+
     public ApiClient Admin => ClientOf(AdminUser, "system:masters");
 
     public IEnumerable<SimulatedMachine> SimulatedNodes => _nodes.OfType<SimulatedMachine>();
@@ -99,10 +102,16 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _server.CreateHandler(user, groups), new Uri(_server.Address), $"keelson/{user}", Time.Steady())));
 
     /// <summary>Null where there is nobody to compete with.</summary>
-    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger) =>
-        options.HoldsElections
-        ? new(ClientOf($"system:{lease}"), Elections.AmongMasters(lease, options.Name), Time, logger)
-        : null;
+    private LeaderElector? ElectorOf(string lease, ControlPlaneOptions options, ILogger logger)
+    {
+        if (!options.HoldsElections)
+        {
+            return null;
+        }
+
+        LeaderElectionOptions election = Elections.AmongMasters(lease, options.Name);
+        return new(ClientOf($"system:{lease}"), election with { ReadStoreTerm = ReadStoreTerm }, Time, logger);
+    }
 
     private void Start(LeaderElector? elector, Func<CancellationToken, Task> work, ILogger logger) => _running.Add(
         new ServerLoops(Time, logger, _stop.Token)

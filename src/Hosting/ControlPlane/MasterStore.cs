@@ -1,8 +1,11 @@
 using System.Net;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base.Codec;
+using Keelson.Client.Elections;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
+using Keelson.StoreServer;
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Hosting.ControlPlane;
@@ -53,6 +56,25 @@ internal static class MasterStore
             ListenClientUrls = [.. store.ListenClientUrls, EndpointUrl.Https(new IPEndPoint(IPAddress.Loopback, port))],
             ClientTls = certificates.ServeStore(),
         };
+    }
+
+    /// <summary>What the elections of controllers and scheduler follow.</summary>
+    /// <param name="store">Null for an external store.</param>
+    public static StoreTerm ReadTerm(StoreNode? store)
+    {
+        if (store?.RaftStatus is not { Leader.Value: not 0 } status)
+        {
+            return default;
+        }
+
+        MemberRoster roster = store.Roster;
+        if (!roster.SupportedFeatures.HasFlag(RequestFeatures.TiedLeases) || roster.Arbiters.Contains(status.Leader))
+        {
+            return new StoreTerm(status.Term.Value, StoreLeader.NoCandidate);
+        }
+
+        bool leads = status.Role == Raft.RaftRole.Leader;
+        return new StoreTerm(status.Term.Value, leads ? StoreLeader.ThisCandidate : StoreLeader.OtherCandidate);
     }
 
     /// <summary>Configures the store to peer with the members of other masters.</summary>

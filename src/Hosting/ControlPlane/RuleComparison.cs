@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
 using Keelson.Rpc;
@@ -93,7 +94,7 @@ internal sealed class RuleComparison : IAsyncDisposable
                     known = found;
                 }
 
-                await Task.Delay(Interval, _time, _stop.Token);
+                await Task.Delay(_time.UntilAlignedTick(Interval), _time, _stop.Token);
             }
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)

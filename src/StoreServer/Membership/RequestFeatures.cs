@@ -18,5 +18,8 @@ internal enum RequestFeatures : ulong
     /// <summary>Users and roles that are split over several settings.</summary>
     AuthPieces = 4,
 
-    All = Conditions | LeaseConditions | AuthPieces,
+    /// <summary>A master's lease that ends with the store's term. An older master would wait far longer.</summary>
+    TiedLeases = 8,
+
+    All = Conditions | LeaseConditions | AuthPieces | TiedLeases,
 }

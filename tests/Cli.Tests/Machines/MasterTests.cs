@@ -29,6 +29,9 @@ internal sealed class MasterTests
             async () => (await second.GetAsync<Node>("", "deck")).Spec.PodCIDR.StartsWith(
                 "10.77.", StringComparison.Ordinal));
         Assert.That(await FindLeaderAsync(machines, 2), Is.AnyOf("m2", "m3"));
+        await machines.UntilAsync("a long lease, which only the store's leader writes", async () =>
+            (await second.GetAsync<Lease>("kube-system", "kube-scheduler")).Spec is { LeaseDurationSeconds: 15 } spec
+            && !spec.HolderIdentity!.StartsWith("m1_", StringComparison.Ordinal));
 
         Directory.Delete(machines.DirectoryOf(1), recursive: true);
         await machines.JoinAsync(1, await machines.CreateLineAsync(2, "--master"));

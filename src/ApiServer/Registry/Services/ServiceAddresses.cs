@@ -2,6 +2,7 @@ using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.NetworkingV1;
@@ -108,7 +109,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
 
     private async Task RunAsync(Func<Task> renew, KubernetesService service)
     {
-        using var timer = new PeriodicTimer(Interval, _time);
+        using var timer = new PeriodicTimer(Interval, _time.WithAlignedTicks());
         try
         {
             while (await timer.WaitForNextTickAsync(_stop.Token))
