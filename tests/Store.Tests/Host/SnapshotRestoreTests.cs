@@ -168,16 +168,16 @@ public sealed class SnapshotRestoreTests : IDisposable
     }
 
     [Test]
-    public async Task Restore_OfKeysInRandomOrder_LeavesLittleGarbage()
+    public async Task Restore_OfLeasesInRandomOrder_LeavesLittleGarbage()
     {
         await using KeyValueStore source = KeyValueStore.Open(Source, Options);
         var random = new SeededRandom(1);
-        await Task.WhenAll(Enumerable.Range(0, 5000).Select(_ => source.PutAsync($"{random.Next():x}", "").AsTask()));
+        await Task.WhenAll(Enumerable.Range(0, 4000).Select(async _ => await source.PutAsync(
+            $"{random.Next():x}", "", new PutOptions { Lease = (await source.GrantLeaseAsync(LeaseTime)).Id })));
         await SaveAsync(source);
         var tuning = new EngineTuning
         {
             PortionChanges = 50,
-            SortedBytesMax = 0,
             CheckpointBytes = 1,
             TreeSegmentBytes = 64 << 10,
             SparseTreeSegmentBytesMin = 1,
@@ -185,14 +185,14 @@ public sealed class SnapshotRestoreTests : IDisposable
 
         await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning });
 
-        // The tree has 150 KB, and about 4 MB of pages are written on the way.
+        // Keys are sorted, but their leases are not, so megabytes of pages are written on the way.
         Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(1 << 20));
         await using KeyValueStore target = KeyValueStore.Open(Target, Options);
         Assert.That(await target.HashAsync(), Is.EqualTo(await source.HashAsync()));
     }
 
     [Test]
-    public async Task Restore_OfMoreKeysThanItCanSort_WritesEachLeafFewTimes()
+    public async Task Restore_OfMoreKeysThanItCanSort_WritesEachLeafOnce()
     {
         await using KeyValueStore source = KeyValueStore.Open(Source, Options);
         var leased = new PutOptions { Lease = (await source.GrantLeaseAsync(LeaseTime)).Id };
@@ -209,8 +209,8 @@ public sealed class SnapshotRestoreTests : IDisposable
 
         await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning });
 
-        // The files have all pages that were written. In order of revision, those would be several times as many.
-        Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(2 << 20));
+        // The files have all pages that were written. The trees alone have about 100 KB.
+        Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(150_000));
         await using KeyValueStore target = KeyValueStore.Open(Target, Options);
         await source.RevokeLeaseAsync(leased.Lease);
         await target.RevokeLeaseAsync(leased.Lease);

@@ -19,22 +19,28 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
 
     private readonly Checkpointer _checkpointer = new(parts, betweenPieces: static () => { });
     private int _changes;
+    private long _keyBytes;
     private long _bytesAtBegin;
     private long _bytesAtSave;
 
     /// <summary>Whether the portion must end before the next change.</summary>
     public bool IsFull =>
         _changes >= parts.Tuning.PortionChanges
-        || state.RecordedBytes - _bytesAtBegin >= parts.Tuning.PortionBytes;
+        || state.RecordedBytes - _bytesAtBegin + _keyBytes >= parts.Tuning.PortionBytes;
 
-    public void CountChange() => _changes++;
+    /// <param name="keyBytes">For a change that adds a key to the tree, but nothing to the history.</param>
+    public void CountChange(int keyBytes = 0)
+    {
+        _changes++;
+        _keyBytes += keyBytes;
+    }
 
     /// <summary>Ends a portion. Returns true if everything so far was written to disk.</summary>
     /// <param name="published">What the working state has just published.</param>
     public bool End(StoreState published)
     {
         parts.Epochs.Collect();
-        _changes = 0;
+        (_changes, _keyBytes) = (0, 0);
         _bytesAtBegin = state.RecordedBytes;
         bool isSaved = state.RecordedBytes - _bytesAtSave >= parts.Tuning.CheckpointBytes
             || parts.Pages.DirtyBytes >= 2 * parts.LeafBytesDue;
@@ -68,7 +74,7 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
     public void Finish(StoreState published) =>
         _checkpointer.Write(_checkpointer.Begin(published, FrozenSet<int>.Empty));
 
-    /// <summary>Keys in random order rewrite a leaf each, which would leave many times the tree as garbage.</summary>
+    /// <summary>Leases in random order rewrite a leaf each, which would leave many times their tree as garbage.</summary>
     private HashSet<int> ChooseSparse(TreeSegment[] segments) =>
     [
         .. from segment in segments

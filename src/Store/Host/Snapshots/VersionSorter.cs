@@ -1,6 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
 using Keelson.Base;
-using Keelson.Base.Codec;
-using Keelson.Base.Identity;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Tree;
@@ -9,50 +8,52 @@ namespace Keelson.Store.Host.Snapshots;
 
 /// <summary>
 /// Records the versions of a <see cref="BulkLoad"/>. They come in order of revision, in which nearly each would read
-/// and rewrite another leaf of a large tree. So they wait in a small tree in memory, and move on in order of key.
+/// and rewrite another leaf of a large tree. So they enter that tree only at the end, in order of key, and each of its
+/// leaves is written once.
 /// </summary>
 /// <remarks>
-/// Once the small tree is full, each new version pushes out the next one of a sweep over the keys, which then begins
-/// again (replacement selection: Knuth, The Art of Computer Programming, 5.4.1). No call takes long, since a member
+/// This is an external merge sort (Knuth, The Art of Computer Programming, 5.4.1). Versions wait in a small tree in
+/// memory, which goes to the disk as a <see cref="SortedRun"/> whenever it is full. No call takes long, since a member
 /// that sends its state does not wait for ever.
 /// </remarks>
 internal sealed class VersionSorter : IDisposable
 {
+    private readonly StoreParts _parts;
     private readonly WorkingState _state;
     private readonly BulkLoad _load;
-    private readonly PageStore _pages;
-    private readonly EditableTree _waiting;
-    private readonly TreeCursor _cursor;
+    private readonly ScratchFile _scratch;
+    private readonly PriorityQueue<SortedRun, SortedRun> _runs = new(SortedRun.Order);
     private readonly long _bytesMax;
-
-    /// <summary>The key that the sweep has reached.</summary>
-    private readonly ProtoBuffer _key = new();
+    private PageStore _pages;
+    private EditableTree _waiting;
+    private bool _isMerging;
 
     public VersionSorter(StoreParts parts, WorkingState state, BulkLoad load)
     {
+        _parts = parts;
         _state = state;
         _load = load;
+        _scratch = new ScratchFile(parts.Disk);
         _bytesMax = Math.Min(parts.Tuning.SortedBytesMax, parts.Pages.Options.ResidentBytesMax);
-        // These pages are never frozen, so they change in place and never reach the disk.
-        _pages = new PageStore(parts.Pages.Options, parts.Epochs, parts.Disk);
-        _waiting = new EditableTree(_pages, TreeRoot.Empty);
-        _cursor = new TreeCursor(_pages);
+        BeginRun();
     }
 
     /// <summary>Where keys are attached to their leases; null if the attachments come separately.</summary>
     public LeaseTable? Leases { get; init; }
 
-    public bool IsEmpty => _waiting.Root.IsEmpty;
+    public bool IsEmpty => _runs.Count == 0 && _waiting.Root.IsEmpty;
 
     /// <summary>Records a version that is later than all before it. Called inside an epoch pin.</summary>
     public void Add(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
     {
+        Invariant.Require(!_isMerging);
         _state.AppendHistory(key, entry, value);
         Span<byte> payload = stackalloc byte[VersionEntry.PayloadBytesMax];
-        _waiting.Insert(key, Reverse(entry.Modified), payload[..entry.WritePayload(payload)], live: false);
-        while (_pages.ResidentBytes > _bytesMax)
+        _waiting.Insert(key, SortedRun.Reverse(entry.Modified), payload[..entry.WritePayload(payload)], live: false);
+        if (_pages.ResidentBytes > _bytesMax)
         {
-            MoveNext();
+            Advance(new SortedRun(_scratch.Keep(SortedRun.Encode(_pages, _waiting.Root)).GetEnumerator()));
+            BeginRun();
         }
     }
 
@@ -61,11 +62,25 @@ internal sealed class VersionSorter : IDisposable
     {
         using (_pages.Epochs.Enter())
         {
-            while (!IsEmpty && !_load.IsFull)
+            if (!_isMerging)
             {
-                MoveNext();
-                _load.CountChange();
+                // The last run stays in memory, so a small store needs no scratch file.
+                _isMerging = true;
+                Advance(new SortedRun(SortedRun.Encode(_pages, _waiting.Root).GetEnumerator()));
             }
+
+            while (!_load.IsFull && _runs.TryDequeue(out SortedRun? run, out _))
+            {
+                Move(run);
+                _load.CountChange(run.Key.Length);
+                Advance(run);
+            }
+        }
+
+        if (_runs.Count == 0)
+        {
+            BeginRun();
+            _scratch.Delete();
         }
 
         _load.End(_state.PublishPart());
@@ -74,24 +89,32 @@ internal sealed class VersionSorter : IDisposable
     public void Dispose()
     {
         _pages.Dispose();
-        _key.Release();
+        _scratch.Dispose();
     }
 
-    /// <summary>A tree has the newest version of a key first, but the oldest must move first.</summary>
-    private static ChangeRevision Reverse(ChangeRevision revision) => new(-revision.Main, int.MaxValue - revision.Sub);
-
-    private void MoveNext()
+    [MemberNotNull(nameof(_pages), nameof(_waiting))]
+    private void BeginRun()
     {
-        if (!_cursor.Seek(_waiting.Root, _key.Written, ChangeRevision.Last))
-        {
-            Invariant.Require(_cursor.SeekFirst(_waiting.Root));
-        }
+        // These pages are never frozen, so they change in place, and no reader sees them.
+        _pages?.Dispose();
+        _pages = new PageStore(_parts.Pages.Options, _parts.Epochs, _parts.Disk);
+        _waiting = new EditableTree(_pages, TreeRoot.Empty);
+    }
 
-        _cursor.CopyKey(_key);
-        var entry = VersionEntry.Read(Reverse(_cursor.Revision), _cursor.Payload);
-        _state.TryFindNewest(_key.Written, records: true, out VersionEntry previous);
-        _state.Keys.InsertFound(_key.Written, entry.Modified, _cursor.Payload, live: !entry.Tombstone);
-        Leases?.Move(_key.Written, previous.Lease, entry.Lease);
-        _waiting.Remove(_key.Written, _cursor.Revision);
+    /// <summary>Moves a run to its next version, with which it then waits for its turn.</summary>
+    private void Advance(SortedRun run)
+    {
+        if (run.Next())
+        {
+            _runs.Enqueue(run, run);
+        }
+    }
+
+    private void Move(SortedRun run)
+    {
+        var entry = VersionEntry.Read(run.Revision, run.Payload.Span);
+        _state.TryFindNewest(run.Key, records: true, out VersionEntry previous);
+        _state.Keys.InsertFound(run.Key, entry.Modified, run.Payload.Span, live: !entry.Tombstone);
+        Leases?.Move(run.Key, previous.Lease, entry.Lease);
     }
 }
