@@ -73,6 +73,35 @@ internal static class RareLies
         ["old leases sweep late"] = SweepLate,
         ["waiters lose patience"] = static proxy => GrantEarly(proxy, afterOneLeaves: false),
         ["waiters follow who gives up"] = static proxy => GrantEarly(proxy, afterOneLeaves: true),
+        ["no time is left"] = static proxy =>
+            proxy.Edit<LeaseTimeToLiveResponse>(static told => told.TTL > 0, static told => told.TTL = 0),
+        ["time in milliseconds"] = static proxy =>
+            proxy.Edit<LeaseTimeToLiveResponse>(static told => told.TTL > 0, static told => told.TTL *= 1000),
+        ["first renewals are refused"] = static proxy =>
+        {
+            ConcurrentDictionary<long, bool> renewed = [];
+            proxy.Edit<LeaseKeepAliveResponse>(each => renewed.TryAdd(each.ID, true), static each => each.TTL = 0);
+        },
+        ["a stream renews one lease"] = static proxy =>
+        {
+            // The proxy reads each stream in an asynchronous flow of its own.
+            var first = new AsyncLocal<long?>();
+            proxy.Edit<LeaseKeepAliveRequest>(static _ => true, each => each.ID = first.Value ??= each.ID);
+        },
+        ["one chosen ID"] = static proxy =>
+            proxy.Edit<LeaseGrantRequest>(static grant => grant.ID == 0, static grant => grant.ID = 77),
+        ["unlocking does nothing"] = static proxy =>
+            proxy.Edit<UnlockRequest>(static _ => true, static each => each.Key = ByteString.CopyFromUtf8("nowhere")),
+        ["no order in transactions"] = static proxy => EditInnerReads(proxy, static read => read.SortOrder = 0),
+        ["no nested deletions"] = static proxy => proxy.Edit<TxnRequest>(
+            static txn => txn.Success is [_, { RequestTxn.Success: [{ RequestDeleteRange: not null }] }],
+            static txn => txn.Success[1].RequestTxn.Success[0].RequestDeleteRange.Key = ByteString.CopyFromUtf8("z")),
+        ["empty values keep the old"] = static proxy =>
+        {
+            ConcurrentDictionary<ByteString, bool> written = [];
+            proxy.Edit<PutRequest>(
+                put => !written.TryAdd(put.Key, true) && put.Value.IsEmpty, static put => put.IgnoreValue = true);
+        },
         ["grants stop"] = static proxy =>
         {
             int grants = 0;

@@ -22,7 +22,7 @@ internal sealed class DurabilityChecker
             CallSpan? before = writes.Where(call => call.Ended < cut).MaxBy(static call => call.Revision);
             CallSpan? after = writes.Where(call => call.Began > cut).MinBy(static call => call.Revision);
             int judged = before is null || after is null ? 0 : 1;
-            stretch.Cover(Guarantee.NothingLost, null, (judged, 1, "power cut(s) of all members"));
+            stretch.Cover(Guarantee.NothingLost, null, (judged, 1, "power cut(s) of all members between writes"));
             if (after?.Revision <= before?.Revision)
             {
                 stretch.Anomalies.Add(new(

@@ -22,6 +22,9 @@ internal sealed class LeaseHolder(
     /// </summary>
     private const int GraceSeconds = 5;
 
+    /// <summary>A new leader of etcd adds an election timeout to each lease, which may be up to 50 s.</summary>
+    private const int ExtensionSecondsMax = 60;
+
     /// <summary>The server's clock may run a little faster than this machine's.</summary>
     private const double ClockRate = 0.99;
 
@@ -34,6 +37,9 @@ internal sealed class LeaseHolder(
 
     /// <summary>Whether it revokes its leases, instead of waiting for them to expire.</summary>
     public bool Revokes { get; init; }
+
+    /// <summary>Only for short leases: one whose grant gets no response is unknown, and must end by itself.</summary>
+    public bool LetsServerChooseIds { get; init; }
 
     public List<Anomaly> Anomalies { get; } = [];
 
@@ -51,16 +57,14 @@ internal sealed class LeaseHolder(
         Holding? previous = null;
         while (await Polling.SleepAsync(Interval, calling))
         {
-            long id = leases.Take();
-            if (await CallAsync(new Operation.LeaseGrant(id, TtlSeconds)) is not { Succeeded: true } grant)
+            if (await GrantAsync() is not { } lease)
             {
                 continue;
             }
 
-            var lease = new Holding(id, grant);
             if (await AttachAsync(lease, lasting) && await HoldAsync(lease, calling, watching))
             {
-                leases.Forget(id);
+                leases.Forget(lease.Id);
                 Overdue = null;
                 await RequireEndedAsync(lease);
                 await RemoveDetachedAsync(previous);
@@ -86,11 +90,28 @@ internal sealed class LeaseHolder(
     private void Report(string summary, params object?[] evidence) =>
         Anomalies.Add(Anomaly.Of(Guarantee.Leases, summary, evidence));
 
+    private async Task<Holding?> GrantAsync()
+    {
+        long id = LetsServerChooseIds ? 0 : leases.Take();
+        Call grant = await CallAsync(new Operation.LeaseGrant(id, TtlSeconds));
+        if (id == 0 && grant.Result is { Error: EtcdError.None or EtcdError.LeaseExists } chosen)
+        {
+            id = chosen.LeaseId;
+            if (!leases.TryAdd(id))
+            {
+                Report("the server did not choose a new ID for a lease", grant);
+                return null;
+            }
+        }
+
+        return grant.Succeeded ? new Holding(id, grant) : null;
+    }
+
     /// <summary>Gives the lease three keys, and takes one away again. Returns whether all that is certain.</summary>
     private async Task<bool> AttachAsync(Holding lease, long lasting)
     {
         // If this has no answer, it may bring the lease back at any time.
-        Call again = await CallAsync(lease.Promise.Request);
+        Call again = await CallAsync(new Operation.LeaseGrant(lease.Id, TtlSeconds));
         if (again.Succeeded && lease.IsPromisedAt(again))
         {
             Report("a lease was granted twice", lease.Promise, again);
@@ -231,7 +252,8 @@ internal sealed class LeaseHolder(
         Call renewal = await ExpectAsync(
             lease,
             new Operation.LeaseKeepAlive(lease.Id),
-            call => call.Result!.TtlSeconds >= lease.Ttl || !lease.IsPromisedAt(call),
+            call => !lease.IsPromisedAt(call)
+                || (call.Result!.TtlSeconds >= lease.Ttl && call.Result.LeaseId == lease.Id),
             "a live lease is not renewed for its TTL");
         if (renewal.Succeeded && renewal.Result!.TtlSeconds >= lease.Ttl)
         {
@@ -244,8 +266,7 @@ internal sealed class LeaseHolder(
         Call told = await ExpectAsync(
             lease,
             new Operation.LeaseTimeToLive(lease.Id, Keys: true),
-            call => !lease.IsPromisedAt(call)
-                || (call.Result!.GrantedTtlSeconds == lease.Ttl && call.Result.Keys.SequenceEqual(lease.Keys)),
+            call => !lease.IsPromisedAt(call) || lease.IsDescribedBy(call),
             "a live lease is described with the wrong keys or TTL");
         lease.Forecast = told.Succeeded && told.Result!.TtlSeconds <= lease.Ttl && isCalm() ? told : null;
     }
@@ -294,7 +315,8 @@ internal sealed class LeaseHolder(
 
     /// <summary>
     /// etcd's leader tells about leases from its memory, where it may be behind or deposed. So an answer is a violation
-    /// only if it stays wrong while all members are up to date.
+    /// only if it stays wrong while all members are up to date. The exception is a renewal that calls a live lease
+    /// ended, since no client asks again after that.
     /// </summary>
     private async Task<Call> ExpectAsync(Holding lease, Operation request, Func<Call, bool> isRight, string summary)
     {
@@ -306,7 +328,7 @@ internal sealed class LeaseHolder(
                 return call;
             }
 
-            if (tries == Repetitions)
+            if (tries == Repetitions || (request is Operation.LeaseKeepAlive && call.Result.TtlSeconds <= 0))
             {
                 Report(summary, lease.Promise, lease.Last, call);
                 return call;
@@ -343,6 +365,12 @@ internal sealed class LeaseHolder(
         public Call Last { get; set; } = grant;
 
         public bool IsPromisedAt(Call call) => SecondsBetween(Promise, call) < ClockRate * Ttl;
+
+        /// <summary>A server may round the time that is left down.</summary>
+        public bool IsDescribedBy(Call inquiry) => inquiry.Result is { } told
+            && told.GrantedTtlSeconds == Ttl && told.Keys.SequenceEqual(Keys)
+            && told.TtlSeconds >= (ClockRate * Ttl) - SecondsBetween(Promise, inquiry) - 1
+            && told.TtlSeconds <= Ttl + ExtensionSecondsMax;
 
         public KeyValue[] KeysIn(Call read) => [.. read.Result!.KeyValues.Where(found => Keys.Contains(found.Key))];
     }

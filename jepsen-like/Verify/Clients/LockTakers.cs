@@ -33,6 +33,7 @@ internal sealed class LockTakers(
     private static readonly TimeSpan WaitStep = TimeSpan.FromSeconds(0.3);
 
     private readonly ConcurrentQueue<Turn> _turns = [];
+    private readonly ConcurrentQueue<Anomaly> _unreleased = [];
     private string? _refusal;
     private int _taken;
 
@@ -46,6 +47,7 @@ internal sealed class LockTakers(
         findings.Anomalies.AddRange(pairs.Where(static pair => pair.Second.From < pair.First.To).Select(static pair =>
             new Anomaly(
                 Guarantee.Locks, pair.Second.From, "two clients held one lock", [$"{pair.First}", $"{pair.Second}"])));
+        findings.Anomalies.AddRange(_unreleased);
         int contended = pairs.Count(static pair => pair.Second.Asked < pair.First.To);
         int outlasting = turns.Count(static turn => turn.IsLong);
         findings.Cover(
@@ -109,8 +111,22 @@ internal sealed class LockTakers(
                 _turns.Enqueue(turn);
             }
 
-            var unlock = new UnlockRequest { Key = taken.Value.Key };
-            await member.CallAsync<UnlockResponse>(Service, unlock, Recorder.Timeout);
+            await UnlockAsync(member, taken.Value.Key, turn);
+        }
+    }
+
+    /// <summary>The revocation that follows frees the lock too, so only a read shows whether this has.</summary>
+    private async Task UnlockAsync(MemberCalls member, ByteString key, Turn turn)
+    {
+        if (!(await member.CallAsync<UnlockResponse>(Service, new UnlockRequest { Key = key }, Recorder.Timeout)).IsOK)
+        {
+            return;
+        }
+
+        var read = new Operation.Range(key.ToStringUtf8()[member.Access.Prefix.Length..], "");
+        if (await recorder.CallAsync(member, read) is { Succeeded: true, Result.KeyValues.Count: > 0 } found)
+        {
+            _unreleased.Enqueue(Anomaly.Of(Guarantee.Locks, "a lock is still held after its release", turn, found));
         }
     }
 

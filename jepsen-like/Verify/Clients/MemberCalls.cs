@@ -20,6 +20,7 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
     private static readonly TimeSpan SignInTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
+    private readonly RenewalStreams _renewals = new();
     private bool _isSigningIn;
 
     public string Name => name;
@@ -48,7 +49,7 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
     /// <summary>Errors that the model knows are results. After others, the request may still take effect.</summary>
     public async Task<RpcResult<OperationResult>> CallAsync(Operation request, TimeSpan timeout)
     {
-        // The model's operations have the names of their methods. A stream of one message looks like a unary call.
+        // The model's operations have the names of their methods.
         string method = request.GetType().Name;
         string service = method.StartsWith("Lease", StringComparison.Ordinal) ? "Lease" : "KV";
         RpcResult<byte[]> reply =
@@ -117,7 +118,11 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
         }
     }
 
-    public void Dispose() => Channel.Dispose();
+    public void Dispose()
+    {
+        _renewals.Dispose();
+        Channel.Dispose();
+    }
 
     /// <summary>etcd reports its own timeouts as Unavailable.</summary>
     private static async Task<T> RepeatAsync<T>(Func<Task<T>> call, Func<T, RpcStatus> statusOf)
@@ -165,10 +170,9 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
     private async Task<RpcResult<byte[]>> SendAsync(string service, string method, byte[] request, TimeSpan timeout)
     {
         string? token = Token;
-        RpcResult<byte[]> reply = await Channel.CallAsync(
-            new Method<byte[], byte[]>(MethodType.Unary, service, method, Bytes, Bytes),
-            request,
-            Options with { Timeout = timeout });
+        RpcResult<byte[]> reply = method == nameof(Operation.LeaseKeepAlive)
+            ? await _renewals.CallAsync(OpenStream, request, timeout)
+            : await Channel.CallAsync(MethodOf(MethodType.Unary), request, Options with { Timeout = timeout });
 
         // Tokens expire, a restarted member forgets them, and a change of any role outdates them.
         if (token == Token && (reply.Status.Code == StatusCode.Unauthenticated
@@ -178,5 +182,10 @@ internal sealed class MemberCalls(string name, Uri url, StoreAccess access) : ID
         }
 
         return reply;
+
+        Method<byte[], byte[]> MethodOf(MethodType type) => new(type, service, method, Bytes, Bytes);
+
+        AsyncDuplexStreamingCall<byte[], byte[]> OpenStream() => Channel.AsyncDuplexStreamingCall(
+            MethodOf(MethodType.DuplexStreaming), null, Options.ToCallOptions(CancellationToken.None));
     }
 }

@@ -23,5 +23,8 @@ internal sealed class OwnLeases
         return first;
     }
 
+    /// <summary>Adds a lease whose ID the server has chosen; false if that ID is none, or is in use.</summary>
+    public bool TryAdd(long lease) => lease != 0 && _open.TryAdd(lease, true);
+
     public void Forget(long lease) => _open.TryRemove(lease, out _);
 }

@@ -64,6 +64,7 @@ internal sealed class StoreWorkload : IChaosWorkload
                 {
                     TtlSeconds = seconds,
                     Revokes = seconds == RevokedSeconds,
+                    LetsServerChooseIds = at % 2 == 1,
                 }),
         ];
         _locks = options.IsSubset ? null : new LockTakers(members, _leaseRecorder, leases, clock);

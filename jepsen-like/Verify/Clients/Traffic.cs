@@ -71,7 +71,7 @@ internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
         < 50 => Sorted(List(PastOrPresent())),
         < 57 => Change(Key()),
         < 83 => new Operation.Txn(Conditions(), Branch(), Branch()),
-        < 87 => new Operation.Txn(Conditions(), [List(PastOrPresent())], [List(PastOrPresent())]),
+        < 87 => new Operation.Txn(Conditions(), [InnerList()], [InnerList()]),
         < 91 => Delete(Key()),
         < 93 => Keep(Key()),
         < 95 => Impossible(Key()),
@@ -160,11 +160,12 @@ internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
 
     private Operation.Put KeepLease(string key) => new(key, Value()) { IgnoreLease = true };
 
-    /// <summary>Puts that keep a part of the key, or all of it. Each is a change all the same.</summary>
-    private Operation.Put Rewrite(string key) => _random.Next(4) switch
+    /// <summary>Puts that empty a key, or keep a part or all of it. Each is a change all the same.</summary>
+    private Operation.Put Rewrite(string key) => _random.Next(7) switch
     {
-        0 => new($"{stretch.Prefix}same", ""),
-        1 => new(key, "") { IgnoreValue = true },
+        0 or 1 => new($"{stretch.Prefix}same", ""),
+        2 => new($"{stretch.Prefix}same", Value()),
+        3 or 4 => new(key, "") { IgnoreValue = true },
         _ => KeepLease(key),
     };
 
@@ -205,6 +206,13 @@ internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
         RangeOrder order = _random.GetItems(Enum.GetValues<RangeOrder>(), 1)[0];
         RangeTarget target = _random.GetItems(Enum.GetValues<RangeTarget>(), 1)[0];
         return list with { Order = order, Target = target, Limit = order == RangeOrder.None ? 0 : list.Limit };
+    }
+
+    /// <summary>Inside a transaction the checker accepts only one order, so no two keys may tie.</summary>
+    private Operation.Range InnerList()
+    {
+        Operation.Range list = Sorted(List(PastOrPresent()));
+        return list.Target is RangeTarget.Version or RangeTarget.Value ? list with { Target = RangeTarget.Key } : list;
     }
 
     /// <summary>Its end is a key too, which it must leave out.</summary>
@@ -281,7 +289,7 @@ internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
     /// Reads in a branch must see the writes before them, and comparisons must not. Events must come in the order of
     /// the writes, which is not always that of the keys.
     /// </summary>
-    private Operation[] Branch() => (_random.Next(8), Key()) switch
+    private Operation[] Branch() => (_random.Next(9), Key()) switch
     {
         (0, _) => [List(revision: 0)],
         (1 or 2, var key) => [Put(key)],
@@ -289,6 +297,7 @@ internal sealed class Traffic(int client, int seed, long first, Stretch stretch)
         (4, var key) => [new Operation.Range(key, ""), Mark(), Put(key)],
         (5, var key) => [Delete(key), Mark(), new Operation.Range(key, "")],
         (6, var key) => [Put(key), new Operation.Txn([IsBefore(key, _revision + 1)], [Mark()], [])],
+        (7, var key) => [Mark(), new Operation.Txn(Conditions(), [Delete(key)], [Put(key)])],
         (_, var key) => [Put(key), new Operation.Txn(Conditions(), [Mark()], [new Operation.Range(key, "")])],
     };
 }
