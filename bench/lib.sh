@@ -40,8 +40,8 @@ verify() {
 
 compare() { verify bench "$@" --control --rounds "$rounds" --seconds "$seconds" --results "$results"; }
 
-# $1: puts a second, which all servers get alike. At 1,000, a round is long enough for several new log segments.
-paced() { seconds=12 compare put --rate "$1" --warmup-seconds 1 "${@:2}"; }
+# $1: a workload; $2: its calls a second, for all servers alike. A round of 1,000 puts begins several log segments.
+paced() { seconds=12 compare "$1" --rate "$2" --warmup-seconds 1 "${@:3}"; }
 
 # Sets program, and work: a folder that is removed at the end, when all background jobs are stopped too.
 prepare_work() {

@@ -9,7 +9,7 @@ for workload in put get watch txn; do
 done
 # A new cluster prepares its log segments in the first twenty seconds under load. This one has done so.
 compare put --members 3 --warmup-seconds 20 --warmup-operations 100000000
-paced 1000 --members 3
+paced put 1000 --members 3
 compare put --members 3 --shape 1x1
 compare put --members 3 --through everyone
 compare follower-reads

@@ -7,5 +7,5 @@ source "$(dirname "$0")/../lib.sh"
 find_program
 servers=("without=$program store" "with=$program store $FLAGS")
 compare put get --members "${MEMBERS:-1}"
-paced 1000 --members "${MEMBERS:-1}"
+paced put 1000 --members "${MEMBERS:-1}"
 finish

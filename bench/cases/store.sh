@@ -5,7 +5,8 @@ source "$(dirname "$0")/../lib.sh"
 
 beside_etcd
 compare memory
-paced 100 --members 3
+paced put 100 --members 3
+paced get 1000
 [ -n "${ETCD:-}" ] || servers+=("$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)")
 compare get put
 compare curve --warmup-seconds 1
