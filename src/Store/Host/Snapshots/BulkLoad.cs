@@ -74,7 +74,7 @@ internal sealed class BulkLoad(StoreParts parts, WorkingState state)
     public void Finish(StoreState published) =>
         _checkpointer.Write(_checkpointer.Begin(published, FrozenSet<int>.Empty));
 
-    /// <summary>Leases in random order rewrite a leaf each, which would leave many times their tree as garbage.</summary>
+    /// <summary>Leases in random order rewrite a leaf each, which would leave many times the tree as garbage.</summary>
     private HashSet<int> ChooseSparse(TreeSegment[] segments) =>
     [
         .. from segment in segments
