@@ -23,7 +23,8 @@ internal sealed class ClusterChecker(ClusterStage stage, IReadOnlyList<ClusterNo
             stage.History.Calls, stage.Log, [.. stage.Watchers.SelectMany(watcher => watcher.Logs)])
         {
             Engine = core[0].Engine,
-            Downtime = FindTimeLag(),
+            // A paused leader whom nobody can replace expires nothing, although its clock runs on.
+            Downtime = FindTimeLag() + stage.Faults.Sum(static faults => faults.PausedMicroseconds),
             IsIntact = true,
             HasRot = false,
             HasTimelyExpiry = stage.HasTimelyExpiry,
