@@ -16,9 +16,16 @@ namespace Keelson.Store.History;
 internal sealed class HistoryChain
 {
     private HistoryBatchEnd? _before;
+    private long _revisionBefore;
     private HistorySegment? _segment;
     private ulong _hash;
     private int _segmentsSince;
+
+    /// <summary>
+    /// A state transfer leaves out the batch ends up to this revision. A member that had stopped exactly there has its
+    /// own ones, then a gap, and then the sender's.
+    /// </summary>
+    public long CompactRevision { get; init; }
 
     /// <summary>The number of batches that were checked.</summary>
     public long Checked { get; private set; }
@@ -61,7 +68,7 @@ internal sealed class HistoryChain
         }
 
         string? error = Compare(end, frame.Revision, segment);
-        _before = end;
+        (_before, _revisionBefore) = (end, frame.Revision.Main);
         _hash = end.ChainHash;
         _segmentsSince = 0;
         return error;
@@ -72,7 +79,8 @@ internal sealed class HistoryChain
         bool isNeighbour = _before is { } before && IsNext(before.Index, end.Index);
         bool isInside = _before is not null && _segmentsSince == 0;
         bool isAcross = isNeighbour && _segmentsSince == 1 && (!segment.IsClosed || revision.Main < segment.Last.Value);
-        if (!isInside && !isAcross)
+        bool isTransferGap = !isNeighbour && end.Index > _before?.Index && _revisionBefore <= CompactRevision;
+        if (isTransferGap || (!isInside && !isAcross))
         {
             Skipped++;
             return null;

@@ -69,6 +69,31 @@ public sealed class StateTransferTests
         await RequireEqualAsync(again, source);
     }
 
+    [Test]
+    public async Task Install_OnAMemberThatHadStoppedAtTheCompactRevision_IsNoDamage()
+    {
+        await using StoreEngine source = Open(NewDisk(1), isBusy: false);
+        SimulatedDisk disk = NewDisk(2);
+        await using (StoreEngine member = Open(disk, isBusy: false))
+        {
+            await Task.WhenAll(source.PutAsync("a", "1"), member.PutAsync("a", "1"));
+        }
+
+        await source.CompactAsync();
+        await source.PutAsync("b", "2");
+        StoreEngine before = Open(disk, isBusy: false);
+        using StateBuild build = before.ReceiveState(before.HoldRoot());
+        using (StateSource state = source.SendState(build.Position))
+        {
+            AddAll(build, state);
+        }
+
+        await before.StopForReplacementAsync();
+        StateInstallation.Run(disk, build.Result!, Promised, SegmentBytes, 5);
+
+        Assert.That(StoreVerification.Run(disk, static _ => { }), Is.Empty);
+    }
+
     // Goal: the running store takes files that no root names for garbage, but never those of the new state.
     [Test]
     public async Task Build_WhileOldFilesAreBeingRemoved_KeepsItsOwn()

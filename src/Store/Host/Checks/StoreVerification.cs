@@ -137,7 +137,7 @@ internal sealed class StoreVerification
     private void VerifyHistory(RootRecord root, HistoryStore history)
     {
         long frames = 0;
-        var chain = new HistoryChain();
+        var chain = new HistoryChain { CompactRevision = root.State.CompactRevision };
         HistorySegment[] segments = history.View.Segments;
         var from = new Revision(0);
         while (true)
