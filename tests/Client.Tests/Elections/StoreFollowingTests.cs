@@ -1,5 +1,4 @@
 using Keelson.Client.Elections;
-using Keelson.Client.Tests.World;
 using Keelson.Objects.CoordinationV1;
 
 namespace Keelson.Client.Tests.Elections;
