@@ -87,16 +87,18 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         Methods[path[2]] = true;
         context.Response.ContentType = "application/grpc";
         var method = new Method<byte[], byte[]>(MethodType.DuplexStreaming, path[1], path[2], Bytes, Bytes);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         using AsyncDuplexStreamingCall<byte[], byte[]> call =
-            _store.AsyncDuplexStreamingCall(method, null, new CallOptions(cancellationToken: context.RequestAborted));
+            _store.AsyncDuplexStreamingCall(method, null, new CallOptions(cancellationToken: ended.Token));
         Status status = Status.DefaultSuccess;
         string requestType = path[2] == "Compact" ? "CompactionRequest" : $"{path[2]}Request";
         Task<IMessage>? rival = null;
+        Task responding = RespondAsync();
+        Task sending = SendAsync(context.Request.Body);
         try
         {
-            Task responding = RespondAsync();
             // A write may fail because the store has answered already, so only a status ends the call early.
-            Task first = await Task.WhenAny(SendAsync(context.Request.Body), responding);
+            Task first = await Task.WhenAny(sending, responding);
             if (first.Exception?.InnerException is not (IOException or InvalidOperationException))
             {
                 await first;
@@ -119,6 +121,12 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         {
             status = new Status(StatusCode.Internal, $"the proxy failed: {failure.GetType().Name}: {failure.Message}");
         }
+        finally
+        {
+            // Kestrel reuses a request's body and context, so a task that outlived this call would use the next one's.
+            await ended.CancelAsync();
+            await Task.WhenAll(sending, responding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
 
         context.Response.AppendTrailer("grpc-status", $"{(int)status.StatusCode}");
         context.Response.AppendTrailer("grpc-message", Uri.EscapeDataString(status.Detail));
@@ -126,10 +134,11 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         async Task SendAsync(Stream body)
         {
             var head = new byte[5];
-            while (await body.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false) == head.Length)
+            while (await body.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false, ended.Token)
+                == head.Length)
             {
                 var request = new byte[BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(1))];
-                await body.ReadExactlyAsync(request);
+                await body.ReadExactlyAsync(request, ended.Token);
                 rival = _rivals.GetValueOrDefault(requestType)?.Invoke(request, context.RequestAborted);
                 foreach (byte[] altered in Alter(requestType, request))
                 {
