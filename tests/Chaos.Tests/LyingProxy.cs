@@ -93,7 +93,7 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
         Status status = Status.DefaultSuccess;
         string requestType = path[2] == "Compact" ? "CompactionRequest" : $"{path[2]}Request";
         Task<IMessage>? rival = null;
-        Task responding = RespondAsync();
+        Task responding = RespondAsync(context, $"{path[2]}Response", call.ResponseStream);
         Task sending = SendAsync(context.Request.Body);
         try
         {
@@ -148,15 +148,15 @@ internal sealed class LyingProxy(IPEndPoint store) : IAsyncDisposable
 
             await call.RequestStream.CompleteAsync();
         }
+    }
 
-        async Task RespondAsync()
+    private async Task RespondAsync(HttpContext context, string type, IAsyncStreamReader<byte[]> responses)
+    {
+        while (await responses.MoveNext())
         {
-            while (await call.ResponseStream.MoveNext())
+            foreach (byte[] altered in Alter(type, responses.Current))
             {
-                foreach (byte[] altered in Alter($"{path[2]}Response", call.ResponseStream.Current))
-                {
-                    await WriteAsync(context, altered);
-                }
+                await WriteAsync(context, altered);
             }
         }
     }
