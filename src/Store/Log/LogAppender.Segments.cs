@@ -59,6 +59,12 @@ internal sealed partial class LogAppender
     /// <summary>How much of the current segment is used, from 0 to 1; 1 if a record waits for the next one.</summary>
     public double UsedShare => HasBegun && _bytesWanted == 0 ? (double)_offset / CurrentSegment.Bytes : 1;
 
+    /// <summary>The segment that this process writes to; null before it has begun one.</summary>
+    public LogSegment? Begun => HasBegun ? CurrentSegment : null;
+
+    /// <summary>Whether segments of the current size last long enough, so that the next need not be larger.</summary>
+    public bool IsSlow { get; set; }
+
     private LogSegment CurrentSegment => _segments[^1];
 
     /// <summary>Whether this process has begun a segment; it never writes to one of an earlier process.</summary>
@@ -82,7 +88,7 @@ internal sealed partial class LogAppender
         SegmentsNeeded = _segments.Count - free;
         FullSegmentsNeeded = CostOfSegmentsFrom(free);
         int unretained = LogReclaim.CountFree(_segments, retention.After, _provenDurable);
-        int count = Math.Clamp(Math.Min(unretained, _segments.Count - retention.Segments), 0, free);
+        int count = Math.Min(free, Math.Min(unretained, CountBeforeNewest(retention.Segments)));
         count = Math.Max(count, Math.Min(free, _segments.Count - LogRetention.SegmentsMax));
         for (int position = 0; position < count; position++)
         {
@@ -264,6 +270,18 @@ internal sealed partial class LogAppender
         BeginSegment(_staged);
     }
 
+    /// <summary>How many segments come before the newest ones that amount to so many of the maximum size.</summary>
+    private int CountBeforeNewest(int fullSegments)
+    {
+        int count = _segments.Count;
+        for (long bytes = (long)fullSegments * _options.SegmentBytes; bytes > 0 && count > 0; count--)
+        {
+            bytes -= _segments[count - 1].Bytes;
+        }
+
+        return count;
+    }
+
     private double CostOfSegmentsFrom(int first)
     {
         double cost = 0;
@@ -276,15 +294,15 @@ internal sealed partial class LogAppender
     }
 
     /// <summary>
-    /// Twice the current size if the log filled the previous segment. A segment begun by a restart says nothing about
-    /// the log's growth, so a program that is started often keeps a small log.
+    /// Twice the current size if the log filled the previous segment quickly. A segment begun by a restart says nothing
+    /// about the log's growth, so a program that is started often keeps a small log.
     /// </summary>
     private int NextSegmentBytes
     {
         get
         {
             int last = _segments.Count == 0 ? 0 : CurrentSegment.Bytes;
-            long grown = Math.Min((_isGrowing ? 2L : 1L) * last, _options.GrownSegmentBytes);
+            long grown = Math.Min((_isGrowing && !IsSlow ? 2L : 1L) * last, _options.GrownSegmentBytes);
             if (!HasBegun)
             {
                 grown = Math.Min(grown, LogOptions.StartSegmentBytesMax);

@@ -35,7 +35,7 @@ internal sealed record LogOptions
     public int SegmentBytes { get; init; } = 64 << 20;
 
     /// <summary>
-    /// The size of a new log's first segments. Later ones are twice as large as the one before, up to
+    /// The size of a new log's first segments. They double while they fill quickly, up to
     /// <see cref="SegmentBytes"/>: a small store stays small, and its first write does not wait for a large file.
     /// </summary>
     public int FirstSegmentBytes

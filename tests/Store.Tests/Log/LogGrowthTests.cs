@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
+using Keelson.Store.Host.Order;
 using Keelson.Store.Log;
 
 namespace Keelson.Store.Tests.Log;
@@ -45,6 +46,40 @@ public sealed class LogGrowthTests
         // The first two are prepared before anything is known about the log's growth.
         int[] expected = [256, 256, 512, 1024, 1024, 1024, 1024];
         Assert.That(LogSizes().Select(static size => size >> 10), Is.EqualTo(expected));
+    }
+
+    /// <summary>Each entry takes a block, so a first segment holds 63.</summary>
+    [TestCase(40, 256)]
+    [TestCase(20, 512)]
+    [TestCase(10, 1024)]
+    public void Append_AtASteadyPace_GrowsSegmentsUntilOneLastsTwoSeconds(int gapMilliseconds, int expectedKiB)
+    {
+        var clock = new ManualClock();
+        using var driver = new LogDriver(_disk, segmentBytes: SegmentBytes);
+        var segments = new SegmentMaintenance(_disk, static _ => true) { Pace = new LogPace(clock) };
+        for (long index = 1; index <= 700; index++)
+        {
+            driver.Append(index, LogPayload.Of(index, 100));
+            segments.Exchange(driver.Appender);
+            segments.Run();
+            clock.Advance(gapMilliseconds);
+        }
+
+        Assert.That(LogSizes().Max() >> 10, Is.EqualTo(expectedKiB));
+    }
+
+    [Test]
+    public void Reclaim_OfSmallSegments_RetainsAsManyBytesAsOfLargeOnes()
+    {
+        using var driver = new LogDriver(_disk, segmentBytes: SegmentBytes);
+        driver.Appender.IsSlow = true;
+        for (long index = 1; index <= 700; index++)
+        {
+            driver.Append(index, LogPayload.Of(index, 100));
+        }
+
+        driver.Appender.Reclaim(new LogIndex(700), LogRetention.None with { Segments = 2 });
+        Assert.That(driver.Appender.SegmentsInUse, Is.EqualTo(2 * SegmentBytes / FirstSegmentBytes));
     }
 
     [Test]

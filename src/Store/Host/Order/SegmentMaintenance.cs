@@ -46,6 +46,9 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
     /// <inheritdoc cref="EngineTuning.PrewriteStepBytes"/>
     public int StepBytes { get; init; } = EngineTuning.Default.PrewriteStepBytes;
 
+    /// <summary>Null to let segments grow whenever one is full.</summary>
+    public LogPace? Pace { get; init; }
+
     /// <summary>Whether <see cref="Run()"/> has more steps to do. Maintenance thread.</summary>
     public bool IsPrewriting => _unfinished is not null;
 
@@ -157,6 +160,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
             _outline = log.Outline;
         }
 
+        log.IsSlow = log.Begun is { } current && Pace is not null && Pace.IsSlow(current);
         Want(FindAlternative(log));
         while (log.TakeSegmentWork() is { } work)
         {
