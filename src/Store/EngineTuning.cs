@@ -2,6 +2,7 @@ using Keelson.Base;
 using Keelson.Store.CatchUp;
 using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
+using Keelson.Store.Tree;
 
 namespace Keelson.Store;
 
@@ -62,6 +63,12 @@ internal sealed record EngineTuning
 
     /// <summary>The size above which a leaf of the tree is split. An inner page may be twice as large.</summary>
     public int PageSplitBytes { get; init; } = 2048;
+
+    /// <inheritdoc cref="PageStoreOptions.PatchShare"/>
+    public double? LeafPatchShare { get; init; }
+
+    /// <inheritdoc cref="PageStoreOptions.ChainLengthMax"/>
+    public int ParentRecordsMax { get; init; } = ParentRecord.ChainLengthMax;
 
     /// <summary>The size of a tree segment in bytes.</summary>
     public int TreeSegmentBytes { get; init; } = 64 << 20;

@@ -12,7 +12,8 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
     /// </summary>
     public static FileFormat Identity => new(1, 4);
 
-    public static FileFormat Root => new(1, 1);
+    /// <summary>Version 2 is written only once a leaf has been patched.</summary>
+    public static FileFormat Root => new(1, 2);
 
     /// <summary>The format of the records that wrap the batches.</summary>
     public static FileFormat Log => new(1, 1);

@@ -13,6 +13,8 @@ namespace Keelson.Store.Checkpoint;
 /// </summary>
 internal sealed record RootRecord
 {
+    private const int PatchesVersion = 2;
+
     /// <summary>The number of the checkpoint. Of two valid slots, the one with the higher number is used.</summary>
     public required long Sequence { get; init; }
 
@@ -21,6 +23,9 @@ internal sealed record RootRecord
     /// to different logs, so an older one is no substitute for a newer one.
     /// </summary>
     public int Lineage { get; init; }
+
+    /// <summary>Whether the trees may have patched leaves. Without them, older programs can read the root.</summary>
+    public bool HasPatches { get; init; }
 
     /// <summary>The replicated metadata. Its tree roots are empty until <see cref="OpenTrees"/> has run.</summary>
     public required StoreState State { get; init; }
@@ -52,7 +57,7 @@ internal sealed record RootRecord
     /// <summary>Reads a slot; null when it holds no whole root. Never throws on damage.</summary>
     public static RootRecord? TryDecode(ReadOnlyMemory<byte> slot)
     {
-        if (!TryReadBody(slot.Span, out long sequence, out int bodyLength))
+        if (!TryReadBody(slot.Span, out int version, out long sequence, out int bodyLength))
         {
             return null;
         }
@@ -70,6 +75,7 @@ internal sealed record RootRecord
         return new RootRecord
         {
             Sequence = sequence,
+            HasPatches = version >= PatchesVersion,
             Lineage = BinaryPrimitives.ReadInt32LittleEndian(span[RootLayout.LineageOffset..]),
             State = StateMetadata.Read(span),
             Trees = ReadTrees(span),
@@ -101,6 +107,7 @@ internal sealed record RootRecord
     public StoreState OpenTrees(PageStore pages)
     {
         pages.LoadSegments(DecodeTreeSegments());
+        pages.HasRecords = HasPatches;
         return State with
         {
             Keys = Open(pages, 0),
@@ -186,7 +193,8 @@ internal sealed record RootRecord
     private void WriteHeader(Span<byte> bytes, ReadOnlySpan<byte> body)
     {
         RootLayout.Magic.CopyTo(bytes[RootLayout.MagicOffset..]);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[RootLayout.VersionOffset..], FileFormat.Root.Newest);
+        int version = HasPatches ? PatchesVersion : FileFormat.Root.Oldest;
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[RootLayout.VersionOffset..], version);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[RootLayout.BodyLengthOffset..], body.Length);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[RootLayout.SequenceOffset..], Sequence);
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[RootLayout.BodyChecksumOffset..], Crc32C.Compute(body));
@@ -194,10 +202,10 @@ internal sealed record RootRecord
             bytes[RootLayout.HeaderChecksumOffset..], Crc32C.Compute(bytes[..RootLayout.HeaderChecksumOffset]));
     }
 
-    private static bool TryReadBody(ReadOnlySpan<byte> slot, out long sequence, out int bodyLength)
+    private static bool TryReadBody(ReadOnlySpan<byte> slot, out int version, out long sequence, out int bodyLength)
     {
         bodyLength = 0;
-        if (!TryReadHeader(slot, out int version, out sequence)
+        if (!TryReadHeader(slot, out version, out sequence)
             || version < FileFormat.Root.Oldest || version > FileFormat.Root.Newest)
         {
             return false;

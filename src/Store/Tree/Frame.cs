@@ -9,6 +9,11 @@ internal struct Frame
     public const byte LevelUnknown = byte.MaxValue;
 
     public nint Address;
+
+    /// <summary>What turns the image at <see cref="Disk"/> into this leaf.</summary>
+    public byte[]? Patch;
+
+    public PageOrigin? Origin;
     public long CreatedBatch;
     public long DiskOffset;
     public int DiskSegment;

@@ -15,6 +15,9 @@ internal readonly record struct PageAddress(int Segment, long Offset, int Length
 
     public static string FileName(int segment) => string.Create(CultureInfo.InvariantCulture, $"tree-{segment:x16}");
 
+    public StoreDamageException Damage(FormattableString expected, FormattableString found) =>
+        new(FileName(Segment), Offset, FormattableString.Invariant(expected), FormattableString.Invariant(found));
+
     public void Write(Span<byte> target)
     {
         BinaryPrimitives.WriteInt32LittleEndian(target, Segment);

@@ -14,7 +14,7 @@ internal static class PageLayout
     public const int GarbageOffset = 8;
     public const int CountOffset = 12;
     public const int LevelOffset = 14;
-    public const int ReservedOffset = 15;
+    public const int KindOffset = 15;
     public const int PrefixLengthOffset = 16;
     public const int LastInsertOffset = 20;
     public const int RunLengthOffset = 22;

@@ -38,28 +38,22 @@ internal sealed partial class PageStore
     {
         // Loading may evict other pages, so a reader without a pin would use freed memory.
         Invariant.Require(_epochs.HasReaders);
-        PageAddress address;
-        int level;
+        Frame stored;
         lock (_lock)
         {
-            address = _frames[frame].Disk;
-            level = _frames[frame].Level;
+            stored = _frames[frame];
         }
 
         try
         {
-            nint page = Fetch(frame, address, level);
+            nint page = Fetch(frame, stored);
             EvictWhenFarOver();
             return page;
         }
-        catch (DiskException exception) when (exception.Error == DiskError.NotFound && HasMoved(frame, address))
+        catch (StoreDamageException) when (HasMoved(frame, stored.Disk))
         {
             // A checkpoint has moved the page meanwhile, and its old file is deleted.
             return Load(frame);
-        }
-        catch (DiskException exception) when (exception.Error == DiskError.NotFound)
-        {
-            throw new StoreDamageException(PageAddress.FileName(address.Segment), 0, "a segment", "no file");
         }
     }
 
@@ -71,22 +65,68 @@ internal sealed partial class PageStore
         }
     }
 
-    private nint Fetch(int frame, PageAddress address, int level)
+    private nint Fetch(int frame, in Frame stored)
     {
+        PageAddress address = stored.Disk;
         Invariant.Require(!address.IsNone);
         RequireInsideFile(address);
         NativeBlock read = Allocate(address.Length);
         try
         {
-            ReadChecked(address, level, read.Span);
+            ReadChecked(address, read.Span);
+            if (stored.Patch is { } patch)
+            {
+                ApplyPatch(address, patch, ref read);
+            }
+
+            if (stored.Level is 1 or Frame.LevelUnknown && ParentRecord.IsRecord(read.Span))
+            {
+                SavedParent parent = ParentRecord.ReadChain(address, read.Span.ToArray(), ReadRecord);
+                return InstallInner(frame, parent.Page, parent);
+            }
+
+            CheckLayout(address, stored.Level, read.Span);
+            if (PageLayout.Level(read.Span) > 0)
+            {
+                return InstallInner(frame, read.Span, parent: null);
+            }
+
+            (NativeBlock leaf, read) = (read, default);
+            return InstallLeaf(frame, leaf);
         }
-        catch
+        finally
         {
-            Discard(read);
-            throw;
+            if (!read.IsNull)
+            {
+                Discard(read);
+            }
+        }
+    }
+
+    /// <summary>Replaces an image with its leaf.</summary>
+    private void ApplyPatch(PageAddress address, byte[] patch, ref NativeBlock page)
+    {
+        bool fits = PagePatch.TryMeasure(page.Span, patch, out int length);
+        if (fits)
+        {
+            NativeBlock image = page;
+            page = Allocate(length);
+            fits = PagePatch.TryApply(image.Span, patch, page.Span);
+            Discard(image);
         }
 
-        return PageLayout.Level(read.Span) == 0 ? InstallLeaf(frame, read) : InstallInner(frame, read);
+        if (!fits)
+        {
+            throw address.Damage($"a leaf that its parent's patch fits", $"other bytes with a valid checksum");
+        }
+    }
+
+    private byte[] ReadRecord(PageAddress address)
+    {
+        RequireInsideFile(address);
+        var record = new byte[address.Length];
+        ReadChecked(address, record);
+        return record;
     }
 
     private nint InstallLeaf(int frame, NativeBlock page)
@@ -105,22 +145,29 @@ internal sealed partial class PageStore
     }
 
     // Children get their frames under the lock and only once, so that a second reader finds the page of the first.
-    private nint InstallInner(int frame, NativeBlock read)
+    private nint InstallInner(int frame, ReadOnlySpan<byte> disk, SavedParent? parent)
     {
         lock (_lock)
         {
             ref Frame entry = ref _frames[frame];
-            if (entry.Address == 0)
+            if (entry.Address != 0)
             {
-                NativeBlock page = Allocate(InnerDiskPage.MemoryBytes(read.Span));
-                int childLevel = PageLayout.Level(read.Span) - 1;
-                InnerDiskPage.ToMemory(read.Span, page.Span, child => TakeUnloadedLocked(child, childLevel));
-                entry.Level = (byte)(childLevel + 1);
-                Volatile.Write(ref entry.Address, page.Address);
+                return entry.Address;
             }
 
-            Discard(read);
-            return entry.Address;
+            NativeBlock page = Allocate(InnerDiskPage.MemoryBytes(disk));
+            int childLevel = PageLayout.Level(disk) - 1;
+            InnerDiskPage.ToMemory(disk, page.Span, child => TakeUnloadedLocked(child, childLevel));
+            for (int slot = 0; slot < parent?.Patches.Length; slot++)
+            {
+                SetPatchLocked(ref _frames[new InnerPage(page.Span).Frame(slot)], parent.Patches[slot]);
+            }
+
+            HasRecords |= parent is not null;
+            entry.Level = (byte)(childLevel + 1);
+            entry.Origin = childLevel == 0 ? new PageOrigin { Parent = parent } : null;
+            Volatile.Write(ref entry.Address, page.Address);
+            return page.Address;
         }
     }
 
@@ -133,28 +180,41 @@ internal sealed partial class PageStore
         return frame;
     }
 
-    private void ReadChecked(PageAddress address, int level, Span<byte> page) =>
-        Check(address, level, page[.._files.Read(address.Segment, address.Offset, page)]);
-
-    /// <param name="page">What was read at the address.</param>
-    /// <exception cref="StoreDamageException">It is not what was written.</exception>
-    public static void Check(PageAddress address, int level, ReadOnlySpan<byte> page)
+    private void ReadChecked(PageAddress address, Span<byte> bytes)
     {
-        if (page.Length != address.Length)
+        try
         {
-            throw Damage(address, $"{address.Length} bytes", $"{page.Length} bytes");
+            CheckBytes(address, bytes[.._files.Read(address.Segment, address.Offset, bytes)]);
+        }
+        catch (DiskException exception) when (exception.Error == DiskError.NotFound)
+        {
+            throw MissingFile(address);
+        }
+    }
+
+    /// <param name="bytes">What was read at the address.</param>
+    /// <exception cref="StoreDamageException">It is not what was written.</exception>
+    public static void CheckBytes(PageAddress address, ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length != address.Length)
+        {
+            throw address.Damage($"{address.Length} bytes", $"{bytes.Length} bytes");
         }
 
-        uint checksum = Crc32C.Compute(page);
+        uint checksum = Crc32C.Compute(bytes);
         if (checksum != address.Checksum)
         {
-            throw Damage(address, $"CRC-32C {address.Checksum:x8}", $"CRC-32C {checksum:x8}");
+            throw address.Damage($"CRC-32C {address.Checksum:x8}", $"CRC-32C {checksum:x8}");
         }
+    }
 
+    /// <exception cref="StoreDamageException">The bytes from that address are no page of this level.</exception>
+    public static void CheckLayout(PageAddress address, int level, ReadOnlySpan<byte> page)
+    {
         PageError error = PageCheck.Find(page, level);
         if (error != PageError.None)
         {
-            throw Damage(address, $"a page of level {level}", $"{error}");
+            throw address.Damage($"a page of level {level}", $"{error}");
         }
     }
 
@@ -164,10 +224,21 @@ internal sealed partial class PageStore
     {
         const int uncheckedBytesMax = 64 * 1024;
         bool possible = address.Length >= PageLayout.HeaderBytes && address.Offset >= 0 && address.Segment > 0;
-        if (!possible
-            || (address.Length > uncheckedBytesMax && _files.Length(address.Segment) - address.Length < address.Offset))
+        if (!possible || (address.Length > uncheckedBytesMax && FileBytes(address) - address.Length < address.Offset))
         {
-            throw Damage(address, $"a page inside its file", $"{address}");
+            throw address.Damage($"a page inside its file", $"{address}");
+        }
+    }
+
+    private long FileBytes(PageAddress address)
+    {
+        try
+        {
+            return _files.Length(address.Segment);
+        }
+        catch (DiskException exception) when (exception.Error == DiskError.NotFound)
+        {
+            throw MissingFile(address);
         }
     }
 
@@ -178,10 +249,6 @@ internal sealed partial class PageStore
         _pool.Return(block);
     }
 
-    private static StoreDamageException Damage(PageAddress page, FormattableString expected, FormattableString found) =>
-        new(
-            PageAddress.FileName(page.Segment),
-            page.Offset,
-            FormattableString.Invariant(expected),
-            FormattableString.Invariant(found));
+    private static StoreDamageException MissingFile(PageAddress address) =>
+        new(PageAddress.FileName(address.Segment), 0, "a segment", "no file");
 }

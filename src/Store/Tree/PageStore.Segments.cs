@@ -51,6 +51,7 @@ internal sealed partial class PageStore
         lock (_lock)
         {
             _segments.AddRange(segments);
+            ChoosePatchShareLocked();
         }
     }
 
@@ -97,7 +98,7 @@ internal sealed partial class PageStore
     /// <summary>
     /// Called when all pages are durable: updates the addresses of the frames and the live bytes of the segments.
     /// </summary>
-    internal void CompleteCheckpoint(Dictionary<int, PageAddress> written, Dictionary<int, long> deadBytes)
+    internal void CompleteCheckpoint(Dictionary<int, SavedPage> written, Dictionary<int, long> deadBytes)
     {
         lock (_lock)
         {
@@ -106,23 +107,13 @@ internal sealed partial class PageStore
                 AddLiveLocked(segment, -bytes);
             }
 
-            foreach ((int frame, PageAddress address) in written)
+            foreach ((int frame, SavedPage saved) in written)
             {
-                PageAddress old = _frames[frame].Disk;
-                if (old.IsNone)
-                {
-                    Interlocked.Add(ref _dirtyBytes, -Bytes(_frames[frame].Address).Length);
-                }
-                else
-                {
-                    AddLiveLocked(old.Segment, -old.Length);
-                }
-
-                AppendLocked(address);
-                _frames[frame].Disk = address;
+                ReplaceSavedLocked(ref _frames[frame], saved);
             }
 
             EndCheckpointLocked();
+            ChoosePatchShareLocked();
         }
     }
 
@@ -138,6 +129,27 @@ internal sealed partial class PageStore
 
             EndCheckpointLocked();
         }
+    }
+
+    // An image or a record that is used again was counted as garbage when its page was copied, and now comes back.
+    private void ReplaceSavedLocked(ref Frame entry, SavedPage saved)
+    {
+        if (entry.DiskSegment == 0)
+        {
+            Interlocked.Add(ref _dirtyBytes, -Bytes(entry.Address).Length);
+        }
+        else
+        {
+            AddLiveLocked(entry, sign: -1);
+        }
+
+        SetSavedLocked(ref entry, saved);
+        if (saved.Patch is null)
+        {
+            AppendLocked(saved.Address);
+        }
+
+        AddLiveLocked(entry, sign: 1);
     }
 
     private void EndCheckpointLocked()
@@ -170,10 +182,26 @@ internal sealed partial class PageStore
 
     private void CountDeadPageLocked(int frame)
     {
-        PageAddress address = _frames[frame].Disk;
-        if (!address.IsNone)
+        ref Frame entry = ref _frames[frame];
+        if (entry.DiskSegment != 0)
         {
-            _deadBytes[address.Segment] = _deadBytes.GetValueOrDefault(address.Segment) + address.Length;
+            CountDeadLocked(entry.Disk);
+            foreach (PageAddress record in EarlierRecords(entry))
+            {
+                CountDeadLocked(record);
+            }
+        }
+    }
+
+    private void CountDeadLocked(PageAddress address) =>
+        _deadBytes[address.Segment] = _deadBytes.GetValueOrDefault(address.Segment) + address.Length;
+
+    private void AddLiveLocked(in Frame entry, int sign)
+    {
+        AddLiveLocked(entry.DiskSegment, sign * entry.DiskLength);
+        foreach (PageAddress record in EarlierRecords(entry))
+        {
+            AddLiveLocked(record.Segment, sign * record.Length);
         }
     }
 
@@ -181,7 +209,7 @@ internal sealed partial class PageStore
     {
         int position = FindLocked(number);
         TreeSegment segment = _segments[position];
-        Invariant.Require(segment.LiveBytes + bytes >= 0);
+        Invariant.Require(segment.LiveBytes + bytes >= 0 && segment.LiveBytes + bytes <= segment.Bytes);
         _segments[position] = segment with { LiveBytes = segment.LiveBytes + bytes };
     }
 
@@ -195,11 +223,7 @@ internal sealed partial class PageStore
         }
 
         TreeSegment segment = _segments[position];
-        _segments[position] = segment with
-        {
-            Bytes = Math.Max(segment.Bytes, address.Offset + address.Length),
-            LiveBytes = segment.LiveBytes + address.Length,
-        };
+        _segments[position] = segment with { Bytes = Math.Max(segment.Bytes, address.Offset + address.Length) };
         _appendSegment = Math.Max(_appendSegment, address.Segment);
     }
 

@@ -38,6 +38,7 @@ internal sealed partial class PageStore : IDisposable
             static segment => (ulong)segment,
             segment => disk.Open(PageAddress.FileName(segment), DiskOpenMode.Existing));
         AllowExcess();
+        ChoosePatchShareLocked();
     }
 
     public PageStoreOptions Options => _options;
@@ -51,7 +52,7 @@ internal sealed partial class PageStore : IDisposable
     /// <summary>Which batches completed recent revisions.</summary>
     public BatchRevisions Revisions { get; } = new();
 
-    /// <summary>Bytes of pages in memory, including those that wait to be freed.</summary>
+    /// <summary>Bytes of pages and patches in memory, including those that wait to be freed.</summary>
     public long ResidentBytes => Interlocked.Read(ref _residentBytes);
 
     /// <summary>Bytes of dirty pages, which is about what a checkpoint would write. Any thread.</summary>
@@ -139,15 +140,7 @@ internal sealed partial class PageStore : IDisposable
     {
         lock (_lock)
         {
-            int frame = _frames.TakeLocked();
-            ref Frame entry = ref _frames[frame];
-            entry.CreatedBatch = Batch;
-            entry.Level = (byte)PageLayout.Level(page.Span);
-            entry.Referenced = true;
-            Volatile.Write(ref entry.Address, page.Address);
-            Interlocked.Add(ref _dirtyBytes, page.Length);
-            CreatedBytes += page.Length;
-            return frame;
+            return CreateLocked(page, PageLayout.Level(page.Span) == 1 ? new PageOrigin() : null);
         }
     }
 
@@ -164,8 +157,12 @@ internal sealed partial class PageStore : IDisposable
             CopiedLeafBytes += block.Length;
         }
 
-        Drop(frame);
-        return Create(block);
+        lock (_lock)
+        {
+            int copy = CreateLocked(block, ShareOriginLocked(frame));
+            Drop(frame);
+            return copy;
+        }
     }
 
     /// <summary>Makes sure that the gap of a page of this batch has at least <paramref name="bytes"/>.</summary>
@@ -225,6 +222,7 @@ internal sealed partial class PageStore : IDisposable
             {
                 Free(_frames[frame].Address);
                 _frames[frame].Address = 0;
+                SetPatchLocked(ref _frames[frame], null);
             }
         }
 
@@ -243,6 +241,20 @@ internal sealed partial class PageStore : IDisposable
         return Math.Max(used, Math.Min(used + slack, full));
     }
 
+    private int CreateLocked(NativeBlock page, PageOrigin? origin)
+    {
+        int frame = _frames.TakeLocked();
+        ref Frame entry = ref _frames[frame];
+        entry.CreatedBatch = Batch;
+        entry.Level = (byte)PageLayout.Level(page.Span);
+        entry.Referenced = true;
+        entry.Origin = origin;
+        Volatile.Write(ref entry.Address, page.Address);
+        Interlocked.Add(ref _dirtyBytes, page.Length);
+        CreatedBytes += page.Length;
+        return frame;
+    }
+
     private void FreeFrameLocked(int frame)
     {
         if (_frames[frame].DiskSegment == 0)
@@ -251,6 +263,7 @@ internal sealed partial class PageStore : IDisposable
         }
 
         Free(_frames[frame].Address);
+        SetPatchLocked(ref _frames[frame], null);
         _frames.ReturnLocked(frame);
     }
 

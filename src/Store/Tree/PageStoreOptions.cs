@@ -46,6 +46,12 @@ internal sealed record PageStoreOptions
     /// </summary>
     public int PieceVisitsMax { get; init; } = 2048;
 
+    /// <summary>The share of a leaf that its patch may take; null to choose it by the size of the trees.</summary>
+    public double? PatchShare { get; init; }
+
+    /// <summary>After this many records, a parent of patched leaves begins a new chain.</summary>
+    public int ChainLengthMax { get; init; } = ParentRecord.ChainLengthMax;
+
     /// <summary>
     /// Whether memory is overwritten before it is freed, so that a test fails when a reader uses a page too late.
     /// </summary>
@@ -61,6 +67,8 @@ internal sealed record PageStoreOptions
         Invariant.Require(SplitBytes is >= SplitBytesMin and <= SplitBytesMax);
         Invariant.Require(ResidentBytesMax > 0 && PieceBytesMax > 0 && PieceVisitsMax > 0);
         Invariant.Require(OpenFilesMax > 0 && FirstSegment > 0);
+        Invariant.Require(PatchShare is null or (>= 0 and <= 1));
+        Invariant.Require(ChainLengthMax is > 0 and <= ParentRecord.ChainLengthMax);
         Invariant.Require(SegmentBytesMax is > 0 and <= uint.MaxValue);
     }
 }

@@ -13,7 +13,8 @@ namespace Keelson.Store.Tree;
 /// <remarks>
 /// <para>
 /// The parents of a dirty page are dirty too, so clean subtrees are skipped. Live pages in segments with much garbage
-/// are also written again, and so are their parents, which contain the new addresses.
+/// are also written again, and so are their parents, which contain the new addresses. In a large tree,
+/// <see cref="PageEncoder"/> stores most leaves as patches in their parents.
 /// </para>
 /// <para>
 /// Example: root R has a clean leaf A and a dirty leaf B. The checkpoint writes B, and then R with A's old and B's new
@@ -28,10 +29,10 @@ internal sealed class TreeCheckpoint : IDisposable
     private readonly IReadOnlySet<int> _relocate;
     private readonly PagePin _pin;
     private readonly Dictionary<int, long> _deadBytes;
-    private readonly Dictionary<int, PageAddress> _written = [];
+    private readonly Dictionary<int, SavedPage> _written = [];
     private readonly Stack<Visit> _path = new();
     private readonly ArrayBufferWriter<byte> _piece = new();
-    private byte[] _page = [];
+    private readonly PageEncoder _encoder;
     private PageAddress _pageAddress;
     private int _pageCopied;
     private int _segment;
@@ -55,6 +56,7 @@ internal sealed class TreeCheckpoint : IDisposable
 
         _pin = pages.Pin([.. _roots]);
         TreeSegment open = pages.BeginCheckpoint(_relocate, out _deadBytes);
+        _encoder = new PageEncoder(pages, _relocate, SavedOf);
         _segment = open.Number;
         _segmentEnd = open.Bytes;
     }
@@ -91,7 +93,7 @@ internal sealed class TreeCheckpoint : IDisposable
 
             int freeBytes = _pages.Options.PieceBytesMax - _piece.WrittenCount;
             int length = Math.Min(freeBytes, _pageAddress.Length - _pageCopied);
-            _piece.Write(_page.AsSpan(_pageCopied, length));
+            _piece.Write(_encoder.Bytes.Span.Slice(_pageCopied, length));
             _pageCopied += length;
         }
 
@@ -111,7 +113,8 @@ internal sealed class TreeCheckpoint : IDisposable
         Invariant.Require(!_completed && IsAtEnd);
         _completed = true;
         _pages.CompleteCheckpoint(_written, _deadBytes);
-        PageAddress[] addresses = [.. _roots.Select(root => root.IsEmpty ? PageAddress.None : AddressOf(root.Frame))];
+        PageAddress[] addresses =
+            [.. _roots.Select(root => root.IsEmpty ? PageAddress.None : SavedOf(root.Frame).Address)];
         _pin.Dispose();
         return addresses;
     }
@@ -140,11 +143,10 @@ internal sealed class TreeCheckpoint : IDisposable
                     return false;
                 }
 
-                Enter(_roots[_nextRoot++].Frame);
+                EnterRoot(_roots[_nextRoot++]);
             }
-            else if (!TryEnterChild(visit) && MustWrite(visit.Frame))
+            else if (!TryEnterChild(visit) && MustWrite(visit.Frame) && Encode(visit.Frame))
             {
-                Encode(visit.Frame);
                 return true;
             }
         }
@@ -167,7 +169,7 @@ internal sealed class TreeCheckpoint : IDisposable
             if (MustVisit(inner.Frame(child)))
             {
                 _path.Push(visit with { NextChild = child + 1 });
-                Enter(inner.Frame(child));
+                _path.Push(new Visit(inner.Frame(child), 0));
                 return true;
             }
         }
@@ -175,11 +177,12 @@ internal sealed class TreeCheckpoint : IDisposable
         return false;
     }
 
-    private void Enter(int frame)
+    // A patched leaf that has become a root has lost the parent that stored its patch.
+    private void EnterRoot(TreeRoot root)
     {
-        if (frame != 0 && MustVisit(frame))
+        if (!root.IsEmpty && (MustVisit(root.Frame) || SavedOf(root.Frame).Patch is not null))
         {
-            _path.Push(new Visit(frame, 0));
+            _path.Push(new Visit(root.Frame, 0));
         }
     }
 
@@ -192,19 +195,16 @@ internal sealed class TreeCheckpoint : IDisposable
                 || (_relocate.Count > 0 && (_pages.LevelOf(frame) > 0 || _relocate.Contains(address.Segment))));
     }
 
+    // A leaf is visited only in order to be written.
     private bool MustWrite(int frame)
     {
         PageAddress address = _pages.AddressOf(frame);
-        return address.IsNone || _relocate.Contains(address.Segment) || HasMovedChild(frame);
+        return address.IsNone || _pages.LevelOf(frame) == 0 || _relocate.Contains(address.Segment)
+            || _encoder.HasRelocatedRecord(frame) || HasMovedChild(frame);
     }
 
     private bool HasMovedChild(int frame)
     {
-        if (_pages.LevelOf(frame) == 0)
-        {
-            return false;
-        }
-
         using EpochPin pin = _pages.Epochs.Enter();
         var inner = new InnerPage(_pages.Page(frame));
         bool moved = false;
@@ -216,41 +216,34 @@ internal sealed class TreeCheckpoint : IDisposable
         return moved;
     }
 
-    private void Encode(int frame)
+    // Returns false if the page takes no bytes of its own.
+    private bool Encode(int frame)
     {
         using EpochPin pin = _pages.Epochs.Enter();
-        ReadOnlySpan<byte> memory = _pages.Page(frame);
-        bool leaf = PageLayout.Level(memory) == 0;
-        int length = leaf ? PageLayout.UsedBytes(memory) : InnerDiskPage.DiskBytes(memory);
-        if (_page.Length < length)
+        SavedPage saved = _encoder.Encode(frame, isRoot: _path.Count == 0);
+        if (saved.Patch is not null)
         {
-            _page = new byte[Math.Max(length, 2 * _pages.Options.SplitBytes)];
+            _written.Add(frame, saved);
+            return false;
         }
 
-        Span<byte> disk = _page.AsSpan(0, length);
-        if (leaf)
-        {
-            PageLayout.CopyTo(memory, disk);
-        }
-        else
-        {
-            InnerDiskPage.FromMemory(memory, disk, AddressOf);
-        }
-
-        if (_segmentEnd > 0 && _segmentEnd + length > _pages.Options.SegmentBytesMax)
+        ReadOnlySpan<byte> disk = _encoder.Bytes.Span;
+        if (_segmentEnd > 0 && _segmentEnd + disk.Length > _pages.Options.SegmentBytesMax)
         {
             _segment++;
             _segmentEnd = 0;
         }
 
-        _pageAddress = new PageAddress(_segment, _segmentEnd, length, Crc32C.Compute(disk));
+        _pageAddress = new PageAddress(_segment, _segmentEnd, disk.Length, Crc32C.Compute(disk));
         _pageCopied = 0;
-        _segmentEnd += length;
-        _written.Add(frame, _pageAddress);
+        _segmentEnd += disk.Length;
+        _written.Add(frame, new SavedPage(_pageAddress, Parent: saved.Parent?.EndingAt(_pageAddress)));
+        return true;
     }
 
-    private PageAddress AddressOf(int frame) =>
-        _written.TryGetValue(frame, out PageAddress address) ? address : _pages.AddressOf(frame);
+    private SavedPage SavedOf(int frame) => _written.TryGetValue(frame, out SavedPage saved)
+        ? saved
+        : new SavedPage(_pages.AddressOf(frame), _pages.PatchOf(frame));
 
     private readonly record struct Visit(int Frame, int NextChild);
 }

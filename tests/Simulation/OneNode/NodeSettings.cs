@@ -83,7 +83,18 @@ internal sealed record NodeSettings
     private static int DrawLogSegmentBytes(SeededRandom random) =>
         LogSegmentBytesMin + (LogOptions.BlockBytes * random.Below(random.Below(2) == 0 ? 8 : 200));
 
-    private static EngineTuning DrawTuning(SeededRandom random) => new()
+    /// <summary>The patches follow from another size, so that recorded seeds keep their draws.</summary>
+    private static EngineTuning DrawTuning(SeededRandom random)
+    {
+        EngineTuning sizes = DrawSizes(random);
+        return sizes with
+        {
+            LeafPatchShare = sizes.TreePieceBytes % 3 == 0 ? null : 1,
+            ParentRecordsMax = 1 + (sizes.TreePieceBytes % 5),
+        };
+    }
+
+    private static EngineTuning DrawSizes(SeededRandom random) => new()
     {
         BatchBytesMax = BatchBytesMax,
         CheckpointRequests = 4 + random.Below(random.Below(2) == 0 ? 40 : 2000),

@@ -32,6 +32,8 @@ internal sealed class CrashRun(CrashWorkload workload, IDisk disk, ulong seed)
         HistorySegmentBytes = 2 << 10,
         HistoryChunkBytes = 512,
         PageSplitBytes = 256,
+        LeafPatchShare = 1,
+        ParentRecordsMax = 3,
         SparseTreeSegmentBytesMin = 256,
         MaintenanceInterval = TimeSpan.FromMilliseconds(1),
     };

@@ -233,7 +233,7 @@ public sealed class NewerFormatTests : IDisposable
 
     private static void RaiseRoot(string directory, string file) => Change(directory, file, static bytes =>
     {
-        bytes[RootLayout.VersionOffset]++;
+        bytes[RootLayout.VersionOffset] = (byte)(FileFormat.Root.Newest + 1);
         uint checksum = Crc32C.Compute(bytes.AsSpan(0, RootLayout.HeaderChecksumOffset));
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(RootLayout.HeaderChecksumOffset), checksum);
     });
@@ -263,9 +263,13 @@ public sealed class NewerFormatTests : IDisposable
         Assert.That(Read(directory), Is.EqualTo(before));
     }
 
-    private static EqualStringConstraint Names(string file) => Throws.TypeOf<StoreVersionException>()
-        .With.Message.EqualTo($"{file} was written by a newer Keelson: format 2; this one reads up to 1. "
+    private static EqualStringConstraint Names(string file)
+    {
+        int known = RootSlots.IsFileName(file) ? FileFormat.Root.Newest : FileFormat.Log.Newest;
+        return Throws.TypeOf<StoreVersionException>().With.Message.EqualTo(
+            $"{file} was written by a newer Keelson: format {known + 1}; this one reads up to {known}. "
             + "Use the newer one, or restore a backup with this one");
+    }
 
     private static void Verify(string directory)
     {

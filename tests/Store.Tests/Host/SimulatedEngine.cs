@@ -24,6 +24,8 @@ internal static class SimulatedEngine
             HistorySegmentBytes = 16 << 10,
             HistoryChunkBytes = 1 << 10,
             PageSplitBytes = 256,
+            LeafPatchShare = 1,
+            ParentRecordsMax = 3,
             MaintenanceInterval = TimeSpan.FromMilliseconds(1),
         },
     };

@@ -40,6 +40,8 @@ public sealed class StateTransferTests
                 HistorySegmentBytes = 4 << 10,
                 HistoryChunkBytes = 1 << 10,
                 PageSplitBytes = 256,
+                LeafPatchShare = 1,
+                ParentRecordsMax = 3,
                 SortedBytesMax = 512,
                 SparseTreeSegmentBytesMin = 256,
                 MaintenanceInterval = TimeSpan.FromMilliseconds(1),

@@ -1,3 +1,4 @@
+using Keelson.Base.Memory;
 using Keelson.Base.Seams;
 using Keelson.Simulation.Disk;
 using Keelson.Store.Tree;
@@ -29,7 +30,8 @@ internal static class CheckpointHost
             return;
         }
 
-        using IDiskFile file = disk.Open(write.File, write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing);
+        using IDiskFile file =
+            disk.Open(write.File, disk.List().Contains(write.File) ? DiskOpenMode.Existing : DiskOpenMode.New);
         file.Write(write.Offset, write.Bytes.Span);
         file.Sync();
         disk.Sync();
@@ -38,7 +40,7 @@ internal static class CheckpointHost
     /// <summary>Creates a second page store that starts from the first one's last checkpoint.</summary>
     public static TreeBench Restart(TreeBench bench, PageAddress address, long residentBytesMax = long.MaxValue)
     {
-        var next = new TreeBench(bench.Options.SplitBytes, bench.Disk, residentBytesMax);
+        var next = new TreeBench(bench.Options.SplitBytes, bench.Disk, residentBytesMax, bench.Options.PatchShare);
         byte[] table = TreeSegment.Encode(bench.Pages.Segments);
         Assert.That(TreeSegment.TryDecode(table, out IReadOnlyList<TreeSegment> segments), Is.True);
         next.Pages.LoadSegments(segments);
@@ -46,5 +48,28 @@ internal static class CheckpointHost
         next.Tree = new EditableTree(next.Pages, root);
         next.Model = bench.Model.Snapshot();
         return next;
+    }
+
+    /// <summary>The live bytes in the segment table must equal the bytes that the tree reaches.</summary>
+    public static void CheckSegments(TreeBench bench)
+    {
+        using EpochPin pin = bench.Epochs.Enter();
+        List<PageAddress> reached = bench.Tree.Root.IsEmpty ? [] : [.. Reached(bench.Pages, bench.Tree.Root.Frame)];
+        Assert.That(
+            bench.Pages.Segments.Where(static each => each.LiveBytes > 0).Select(each => (each.Number, each.LiveBytes)),
+            Is.EquivalentTo(reached.GroupBy(static each => each.Segment)
+                .Select(static segment => (segment.Key, segment.Sum(static each => (long)each.Length)))));
+    }
+
+    private static IEnumerable<PageAddress> Reached(PageStore pages, int frame)
+    {
+        if (pages.LevelOf(frame) == 0)
+        {
+            return [pages.AddressOf(frame)];
+        }
+
+        IEnumerable<PageAddress> below = Enumerable.Range(0, new InnerPage(pages.Page(frame)).Count)
+            .SelectMany(child => Reached(pages, new InnerPage(pages.Page(frame)).Frame(child)));
+        return below.Concat(pages.OriginOf(frame)?.Parent?.Records ?? [pages.AddressOf(frame)]);
     }
 }

@@ -9,7 +9,11 @@ namespace Keelson.Store.Tests.Tree;
 /// <summary>A page store with one tree and its model, and checks that compare them.</summary>
 internal sealed class TreeBench : IDisposable
 {
-    public TreeBench(int splitBytes = 128, SimulatedDisk? disk = null, long residentBytesMax = long.MaxValue)
+    public TreeBench(
+        int splitBytes = 128,
+        SimulatedDisk? disk = null,
+        long residentBytesMax = long.MaxValue,
+        double? patchShare = null)
     {
         Disk = disk ?? new SimulatedDisk(new SeededRandom(1));
         Options = new PageStoreOptions
@@ -19,6 +23,8 @@ internal sealed class TreeBench : IDisposable
             SegmentBytesMax = 16 * 1024,
             PieceBytesMax = 1024,
             PieceVisitsMax = 16,
+            PatchShare = patchShare,
+            ChainLengthMax = 3,
             PoisonFreed = true,
         };
         Pages = new PageStore(Options, Epochs, Disk);

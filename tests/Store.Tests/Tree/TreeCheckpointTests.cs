@@ -29,7 +29,7 @@ public sealed class TreeCheckpointTests
             PageAddress address = CheckpointHost.Write(bench);
             using TreeBench next = CheckpointHost.Restart(bench, address);
             next.Check();
-            CheckSegments(bench);
+            CheckpointHost.CheckSegments(bench);
 
             // The loaded tree can be edited, and its own checkpoint goes into a new segment.
             var later = new TreeScript(seed + 1, next);
@@ -103,7 +103,7 @@ public sealed class TreeCheckpointTests
         bench.Pages.Freeze();
         using TreeBench next = CheckpointHost.Restart(bench, CheckpointHost.Write(bench));
         next.Check();
-        CheckSegments(bench);
+        CheckpointHost.CheckSegments(bench);
     }
 
     [Test]
@@ -145,7 +145,7 @@ public sealed class TreeCheckpointTests
         HashSet<int> poor = [.. bench.Pages.Segments.Where(segment => segment.Number % 2 == (int)(seed % 2))
             .Select(segment => segment.Number)];
         PageAddress address = CheckpointHost.Write(bench, poor);
-        CheckSegments(bench);
+        CheckpointHost.CheckSegments(bench);
         bench.Pages.Freeze();
         bench.Pages.Freeze();
         foreach (int segment in poor)
@@ -321,37 +321,6 @@ public sealed class TreeCheckpointTests
         Assert.That(TreeSegment.TryDecode(table.AsSpan(1), out _), Is.False);
         Assert.That(TreeSegment.TryDecode(TreeSegment.Encode([new(2, 1, 1), new(1, 1, 1)]), out _), Is.False);
         Assert.That(TreeSegment.TryDecode(TreeSegment.Encode([new(1, 1, 2)]), out _), Is.False);
-    }
-
-    // The live bytes in the segment table must equal the bytes that the tree reaches.
-    private static void CheckSegments(TreeBench bench)
-    {
-        var reached = new Dictionary<int, long>();
-        using EpochPin pin = bench.Epochs.Enter();
-        AddReached(bench.Pages, bench.Tree.Root.Frame, reached);
-        foreach (TreeSegment segment in bench.Pages.Segments)
-        {
-            Assert.That(segment.LiveBytes, Is.EqualTo(reached.GetValueOrDefault(segment.Number)));
-        }
-    }
-
-    private static void AddReached(PageStore pages, int frame, Dictionary<int, long> reached)
-    {
-        if (frame == 0)
-        {
-            return;
-        }
-
-        PageAddress address = pages.AddressOf(frame);
-        reached[address.Segment] = reached.GetValueOrDefault(address.Segment) + address.Length;
-        if (pages.LevelOf(frame) > 0)
-        {
-            int count = new InnerPage(pages.Page(frame)).Count;
-            for (int child = 0; child < count; child++)
-            {
-                AddReached(pages, new InnerPage(pages.Page(frame)).Frame(child), reached);
-            }
-        }
     }
 
     private static List<byte[]> DiskPages(TreeBench bench, TreeCheckpoint checkpoint)

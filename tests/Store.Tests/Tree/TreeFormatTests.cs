@@ -16,7 +16,7 @@ public sealed class TreeFormatTests
         ["garbage"] = PageLayout.GarbageOffset,
         ["count"] = PageLayout.CountOffset,
         ["level"] = PageLayout.LevelOffset,
-        ["reserved"] = PageLayout.ReservedOffset,
+        ["kind"] = PageLayout.KindOffset,
         ["prefix length"] = PageLayout.PrefixLengthOffset,
         ["last insert"] = PageLayout.LastInsertOffset,
         ["run length"] = PageLayout.RunLengthOffset,
@@ -45,6 +45,16 @@ public sealed class TreeFormatTests
             ["end"] = PageLayout.DiskSlotBytes,
         });
     }
+
+    [Test]
+    public void Document_ParentRecord_MatchesTheCode() => AssertTable("Parent record", new()
+    {
+        ["reserved"] = 0,
+        ["level"] = PageLayout.LevelOffset,
+        ["kind"] = PageLayout.KindOffset,
+        ["previous"] = ParentRecord.PreviousOffset,
+        ["changes"] = ParentRecord.HeaderBytes,
+    });
 
     [Test]
     public void PageAddress_Written_MatchesTheDocument()

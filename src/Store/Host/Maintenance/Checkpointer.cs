@@ -173,6 +173,7 @@ internal sealed class Checkpointer
         {
             Sequence = _roots.Count == 0 ? 0 : _roots[0].Sequence + 1,
             Lineage = _roots.Count == 0 ? 0 : _roots[0].Lineage,
+            HasPatches = _pages.HasRecords,
             State = state,
             Trees = [.. addresses.Zip(trees, static (address, tree) =>
                 new SavedTree(address, tree.LiveCount, tree.EntryCount))],

@@ -40,7 +40,8 @@ internal sealed class DiskReserve
             long recorded = last.HistoryBytes + _parts.Machine.RecordedBytes - last.RecordedBytes;
             // During a checkpoint, pages become clean before the disk is measured again.
             long pages = Math.Max(last.DirtyBytes, _parts.Pages.DirtyBytes);
-            return WithOverhead(recorded + pages) + RootBytes;
+            // A parent that begins a new chain of records writes all its patches again.
+            return WithOverhead(recorded + pages + _parts.Pages.PatchBytes) + RootBytes;
         }
     }
 

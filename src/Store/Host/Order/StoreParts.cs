@@ -230,6 +230,8 @@ internal sealed class StoreParts : IDisposable
         SplitBytes = options.Tuning.PageSplitBytes,
         SegmentBytesMax = options.Tuning.TreeSegmentBytes,
         PieceBytesMax = options.Tuning.TreePieceBytes,
+        PatchShare = options.Tuning.LeafPatchShare,
+        ChainLengthMax = options.Tuning.ParentRecordsMax,
     };
 
     private static HistoryOptions HistoryOptions(StoreOptions options) => new()

@@ -65,7 +65,7 @@ internal sealed class ScrubPass(IDisk disk, Func<IReadOnlyList<RootRecord>> root
                 continue;
             }
 
-            if (ReadPage(files, address) is { } page && PageLayout.Level(page) > 0)
+            if (ReadPage(files, address, out int bytes) is { } page && PageLayout.Level(page) > 0)
             {
                 inner.Add(address);
                 for (int child = PageLayout.Count(page) - 1; child >= 0; child--)
@@ -74,26 +74,41 @@ internal sealed class ScrubPass(IDisk disk, Func<IReadOnlyList<RootRecord>> root
                 }
             }
 
-            yield return address.Length;
+            yield return bytes;
         }
 
         WalkedFiles = [];
     }
 
     /// <summary>Null if the page is unreadable and its file is no longer needed, as after a low disk took it.</summary>
-    private byte[]? ReadPage(OpenFiles<int> files, PageAddress address)
+    /// <param name="bytes">How many were read for it.</param>
+    private byte[]? ReadPage(OpenFiles<int> files, PageAddress address, out int bytes)
     {
+        bytes = address.Length;
         try
         {
-            var page = new byte[address.Length];
-            int read = files.Read(address.Segment, address.Offset, page);
-            PageStore.Check(address, Frame.LevelUnknown, page.AsSpan(0, read));
-            return page;
+            byte[] page = ReadChecked(files, address);
+            if (!ParentRecord.IsRecord(page))
+            {
+                PageStore.CheckLayout(address, Frame.LevelUnknown, page);
+                return page;
+            }
+
+            SavedParent parent = ParentRecord.ReadChain(address, page, earlier => ReadChecked(files, earlier));
+            bytes = parent.Records.Sum(static record => record.Length);
+            return parent.Page;
         }
         catch (StoreDamageException damage) when (!IsNeeded(damage.File))
         {
             return null;
         }
+    }
+
+    private static byte[] ReadChecked(OpenFiles<int> files, PageAddress address)
+    {
+        var bytes = new byte[address.Length];
+        PageStore.CheckBytes(address, bytes.AsSpan(0, files.Read(address.Segment, address.Offset, bytes)));
+        return bytes;
     }
 
     private IEnumerable<int> CheckHistory()

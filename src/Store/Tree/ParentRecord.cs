@@ -1,0 +1,126 @@
+using System.Buffers;
+using Keelson.Base;
+
+namespace Keelson.Store.Tree;
+
+/// <summary>
+/// The disk form of a parent whose leaves have patches (docs/formats/tree.md). It names the record before it, and holds
+/// only what has changed since: in the page, and in the patches.
+/// </summary>
+/// <remarks>
+/// Example: a put adds an entry to leaf B of parent P. The checkpoint writes no leaf. It appends a record for P, with
+/// B's new counts and with what B's patch has gained. Loading P reads its records; loading B reads B's old image.
+/// </remarks>
+internal static class ParentRecord
+{
+    /// <summary>At <see cref="PageLayout.KindOffset"/>, where a page has 0.</summary>
+    public const byte Kind = 1;
+
+    public const int PreviousOffset = 16;
+    public const int HeaderBytes = PreviousOffset + PageAddress.EncodedBytes;
+
+    /// <summary>The longest chain. Each record of it is one more read when the parent is loaded.</summary>
+    public const int ChainLengthMax = 32;
+
+    public static bool IsRecord(ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= HeaderBytes && bytes[PageLayout.KindOffset] == Kind;
+
+    /// <summary>Replaces the content of <paramref name="record"/> with one that leads from before to after.</summary>
+    /// <param name="buffer">Its content is lost.</param>
+    public static void Encode(
+        SavedParent before, SavedParent after, ArrayBufferWriter<byte> record, ArrayBufferWriter<byte> buffer)
+    {
+        record.ResetWrittenCount();
+        Span<byte> header = record.GetSpan(HeaderBytes)[..HeaderBytes];
+        header.Clear();
+        header[PageLayout.LevelOffset] = 1;
+        header[PageLayout.KindOffset] = Kind;
+        before.Records.LastOrDefault().Write(header[PreviousOffset..]);
+        record.Advance(HeaderBytes);
+        ByteDelta.WriteBytes(record, PagePatch.TryCreate(before.Page, after.Page, int.MaxValue, buffer));
+        byte[]?[] carried = before.CarryPatchesTo(after.Page);
+        for (int slot = 0; slot < carried.Length; slot++)
+        {
+            if (after.Patches[slot] != carried[slot])
+            {
+                ByteDelta.WriteNumber(record, slot);
+                ByteDelta.WriteBytes(record, EncodeChange(carried[slot], after.Patches[slot], buffer));
+            }
+        }
+    }
+
+    /// <summary>Reads a chain from its last record.</summary>
+    /// <param name="last">The bytes at the address, which agree with its checksum.</param>
+    /// <param name="read">Returns such bytes for an earlier record.</param>
+    /// <exception cref="StoreDamageException">A record cannot be applied.</exception>
+    public static SavedParent ReadChain(PageAddress address, byte[] last, Func<PageAddress, byte[]> read)
+    {
+        var chain = new Stack<(PageAddress Address, byte[] Record)>();
+        for (byte[] record = last; ; record = read(address))
+        {
+            if (!IsRecord(record) || chain.Count == ChainLengthMax)
+            {
+                throw address.Damage($"one of at most {ChainLengthMax} records of a parent", $"other bytes");
+            }
+
+            chain.Push((address, record));
+            address = PageAddress.Read(record.AsSpan(PreviousOffset));
+            if (address.IsNone)
+            {
+                break;
+            }
+        }
+
+        SavedParent parent = SavedParent.None;
+        foreach ((PageAddress at, byte[] record) in chain)
+        {
+            parent = TryApply(parent, record.AsSpan(HeaderBytes))
+                ?? throw at.Damage($"a record that fits the one before it", $"other bytes with a valid checksum");
+        }
+
+        return parent with { Records = [.. chain.Select(static link => link.Address)] };
+    }
+
+    private static ReadOnlySpan<byte> EncodeChange(byte[]? before, byte[]? after, ArrayBufferWriter<byte> buffer)
+    {
+        buffer.ResetWrittenCount();
+        ByteDelta.Encode(before, after, buffer);
+        Invariant.Require(TryApplyChange(before, buffer.WrittenSpan, out byte[]? again) && again.SequenceEqual(after));
+        return buffer.WrittenSpan;
+    }
+
+    private static SavedParent? TryApply(SavedParent before, ReadOnlySpan<byte> body)
+    {
+        if (!ByteDelta.TryReadBytes(ref body, out ReadOnlySpan<byte> patch)
+            || !PagePatch.TryMeasure(before.Page, patch, out int length))
+        {
+            return null;
+        }
+
+        var page = new byte[length];
+        if (!PagePatch.TryApply(before.Page, patch, page) || PageCheck.Find(page, level: 1) != PageError.None)
+        {
+            return null;
+        }
+
+        byte[]?[] patches = before.CarryPatchesTo(page);
+        while (!body.IsEmpty)
+        {
+            if (!ByteDelta.TryReadNumber(ref body, out int slot) || slot >= patches.Length
+                || !ByteDelta.TryReadBytes(ref body, out ReadOnlySpan<byte> change)
+                || !TryApplyChange(patches[slot], change, out patches[slot]))
+            {
+                return null;
+            }
+        }
+
+        return new SavedParent(page, patches);
+    }
+
+    private static bool TryApplyChange(byte[]? before, ReadOnlySpan<byte> change, out byte[]? after)
+    {
+        bool isMeasured = ByteDelta.TryMeasure(before, change, out int length);
+        after = isMeasured && length > 0 ? new byte[length] : null;
+        return isMeasured && ByteDelta.TryApply(before, change, after);
+    }
+}
