@@ -1,4 +1,5 @@
 using System.Buffers;
+using Keelson.Base;
 
 namespace Keelson.Store.Tree;
 
@@ -23,6 +24,7 @@ internal static class ByteDelta
     /// <summary>Appends the delta that turns the source into the target.</summary>
     public static void Encode(ReadOnlySpan<byte> source, ReadOnlySpan<byte> target, ArrayBufferWriter<byte> delta)
     {
+        int start = delta.WrittenCount;
         WriteNumber(delta, target.Length);
         int done = 0;
         int shift = 0;
@@ -38,6 +40,10 @@ internal static class ByteDelta
         {
             WriteBytes(delta, target[done..]);
         }
+
+        // The target may be about to leave memory, so a delta that does not bring it back must never be written.
+        Span<byte> again = delta.GetSpan(target.Length)[..target.Length];
+        Invariant.Require(TryApply(source, delta.WrittenSpan[start..], again) && again.SequenceEqual(target));
     }
 
     /// <summary>The length of the result; false if it is impossible, since no byte is copied twice.</summary>

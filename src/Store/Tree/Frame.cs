@@ -1,3 +1,5 @@
+using Keelson.Base.Memory;
+
 namespace Keelson.Store.Tree;
 
 /// <summary>
@@ -10,8 +12,8 @@ internal struct Frame
 
     public nint Address;
 
-    /// <summary>What turns the image at <see cref="Disk"/> into this leaf.</summary>
-    public byte[]? Patch;
+    /// <summary>What turns the image at <see cref="Disk"/> into this leaf; null if that is all of it.</summary>
+    public NativeBlock Patch;
 
     public PageOrigin? Origin;
     public long CreatedBatch;
@@ -21,6 +23,7 @@ internal struct Frame
     public uint DiskChecksum;
     public byte Level;
     public bool Referenced;
+    public bool IsCopied;
 
     public PageAddress Disk
     {

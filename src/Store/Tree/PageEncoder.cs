@@ -1,11 +1,12 @@
 using System.Buffers;
+using Keelson.Base.Memory;
 
 namespace Keelson.Store.Tree;
 
 /// <summary>Chooses how a checkpoint stores each page: whole, as a leaf's patch, or as a parent's record.</summary>
 /// <param name="relocate">Segments of which nothing may be used any more.</param>
-/// <param name="savedOf">How a child is stored, by this checkpoint or an earlier one.</param>
-internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, Func<int, SavedPage> savedOf)
+/// <param name="written">What this checkpoint has stored so far.</param>
+internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, Dictionary<int, SavedPage> written)
 {
     private readonly double _patchShare = pages.PatchShare;
     private readonly ArrayBufferWriter<byte> _page = new();
@@ -13,7 +14,7 @@ internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, F
     private readonly ArrayBufferWriter<byte> _image = new();
     private readonly ArrayBufferWriter<byte> _buffer = new();
 
-    /// <summary>What to write for the last page; nothing for a patched leaf.</summary>
+    /// <summary>What to write for the last page, unless that was patched.</summary>
     public ReadOnlyMemory<byte> Bytes { get; private set; }
 
     /// <summary>
@@ -32,16 +33,31 @@ internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, F
             return isRoot ? default : PatchLeaf(frame, disk);
         }
 
-        InnerDiskPage.FromMemory(memory, disk, child => savedOf(child).Address);
-        bool mayHavePatches = PageLayout.Level(memory) == 1 && (_patchShare > 0 || pages.HasRecords);
-        return mayHavePatches && FindPatches(new InnerPage(memory)) is { } patches
-            ? EncodeRecord(frame, new SavedParent(disk.ToArray(), patches))
+        InnerDiskPage.FromMemory(memory, disk, AddressOf);
+        var inner = new InnerPage(memory);
+        return pages.OriginOf(frame) is ParentOrigin origin && HasPatchedChild(inner)
+            ? EncodeRecord(origin, inner, disk)
             : default;
     }
 
     /// <summary>Whether a record of this parent is in a segment that is to be emptied.</summary>
-    public bool HasRelocatedRecord(int frame) =>
-        pages.OriginOf(frame)?.Parent?.Records.Any(record => relocate.Contains(record.Segment)) == true;
+    public bool HasRelocatedRecord(PageOrigin? origin) =>
+        origin is ParentOrigin parent && parent.Records.Exists(record => relocate.Contains(record.Segment));
+
+    /// <summary>Keeps the pages that records have stored, for the next ones. The checkpoint is complete.</summary>
+    public void RememberParents()
+    {
+        using EpochPin pin = pages.Epochs.Enter();
+        foreach ((int frame, SavedPage saved) in written)
+        {
+            if (saved.ChainLength > 0)
+            {
+                ReadOnlySpan<byte> memory = pages.Page(frame);
+                Span<byte> page = ((ParentOrigin)pages.OriginOf(frame)!).ReplacePage(InnerDiskPage.DiskBytes(memory));
+                InnerDiskPage.FromMemory(memory, page, pages.AddressOf);
+            }
+        }
+    }
 
     private static Span<byte> Reset(ArrayBufferWriter<byte> buffer, int length)
     {
@@ -54,53 +70,75 @@ internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, F
     /// <summary>The image is read again, since keeping it would double the memory of changed leaves.</summary>
     private SavedPage PatchLeaf(int frame, ReadOnlySpan<byte> leaf)
     {
-        if (_patchShare == 0 || !pages.AddressOf(frame).IsNone
-            || pages.OriginOf(frame)?.Image is not { } address || relocate.Contains(address.Segment))
+        if (!pages.AddressOf(frame).IsNone
+            || pages.OriginOf(frame) is not LeafOrigin { Image: var address } || relocate.Contains(address.Segment))
         {
             return default;
         }
 
         int bytesMax = (int)(_patchShare * Math.Min(leaf.Length, pages.Options.SplitBytes));
-        if (Math.Abs(leaf.Length - address.Length) > bytesMax)
+        if (Math.Abs(leaf.Length - address.Length) >= bytesMax)
         {
             return default;
         }
 
         Span<byte> image = Reset(_image, address.Length);
-        if (!pages.TryReadImage(address, image) || PagePatch.TryCreate(image, leaf, bytesMax, _buffer) is not { } patch)
+        if (!pages.TryReadImage(address, image))
         {
             return default;
         }
 
-        Bytes = default;
-        return new SavedPage(address, patch);
+        ReadOnlySpan<byte> patch = PagePatch.Create(image, leaf, _buffer);
+        return patch.Length <= bytesMax ? new SavedPage(address, pages.KeepPatch(patch)) : default;
     }
 
-    /// <summary>Null if no child has a patch.</summary>
-    private byte[]?[]? FindPatches(InnerPage inner)
+    private bool HasPatchedChild(InnerPage inner)
     {
-        byte[]?[]? patches = null;
-        for (int slot = 0; slot < inner.Count; slot++)
+        for (int slot = 0; slot < inner.Count && pages.PatchBytes > 0; slot++)
         {
-            if (savedOf(inner.Frame(slot)).Patch is { } patch)
+            if (!PatchOf(inner.Frame(slot)).IsEmpty)
             {
-                (patches ??= new byte[]?[inner.Count])[slot] = patch;
+                return true;
             }
         }
 
-        return patches;
+        return false;
     }
 
-    private SavedPage EncodeRecord(int frame, SavedParent after)
+    private PageAddress AddressOf(int frame) =>
+        written.TryGetValue(frame, out SavedPage saved) ? saved.Address : pages.AddressOf(frame);
+
+    private ReadOnlySpan<byte> PatchOf(int frame) =>
+        written.TryGetValue(frame, out SavedPage saved) ? saved.Patch.Span : pages.PatchOf(frame);
+
+    private SavedPage EncodeRecord(ParentOrigin origin, InnerPage inner, ReadOnlySpan<byte> page)
     {
-        SavedParent before = pages.OriginOf(frame)?.Parent ?? SavedParent.None;
-        if (before.Records.Length >= pages.Options.ChainLengthMax || HasRelocatedRecord(frame))
+        int chained = origin.Records.Count;
+        if (chained >= pages.Options.ChainLengthMax || HasRelocatedRecord(origin))
         {
-            before = SavedParent.None;
+            chained = 0;
         }
 
-        ParentRecord.Encode(before, after, _record, _buffer);
+        ReadOnlySpan<byte> earlier = chained > 0 ? origin.Page : [];
+        PageAddress previous = chained > 0 ? origin.Records[^1] : PageAddress.None;
+        ParentRecord.Begin(_record, previous, PagePatch.Create(earlier, page, _buffer));
+        int next = 0;
+        for (int slot = 0; slot < inner.Count; slot++)
+        {
+            int child = inner.Frame(slot);
+            if (ParentRecord.FindImage(earlier, page, slot, ref next) < 0)
+            {
+                ParentRecord.AddPatch(_record, slot, before: [], PatchOf(child), _buffer);
+            }
+            else if (written.TryGetValue(child, out SavedPage saved))
+            {
+                // A leaf that has changed and kept its image was patched.
+                byte[] before = ((LeafOrigin)pages.OriginOf(child)!).Patch;
+                ParentRecord.AddPatch(_record, slot, before, saved.Patch.Span, _buffer);
+            }
+        }
+
         Bytes = _record.WrittenMemory;
-        return new SavedPage(PageAddress.None, Parent: after with { Records = before.Records });
+        return new SavedPage(PageAddress.None, ChainLength: chained + 1);
     }
 }

@@ -4,11 +4,4 @@ namespace Keelson.Store.Tree;
 /// What the last checkpoint has of a page, so that the next one can write only the difference. A page shares it with
 /// its copies, because a running checkpoint may store the page after it was copied. Only one of them is in any root.
 /// </summary>
-internal sealed class PageOrigin
-{
-    /// <summary>For a leaf, the last one that was written whole.</summary>
-    public PageAddress Image { get; set; }
-
-    /// <summary>For a parent of leaves; null unless it was written as a record.</summary>
-    public SavedParent? Parent { get; set; }
-}
+internal abstract class PageOrigin;

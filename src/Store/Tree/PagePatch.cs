@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using Keelson.Base;
 using Keelson.Base.Codec;
 
 namespace Keelson.Store.Tree;
@@ -13,24 +12,15 @@ internal static class PagePatch
 {
     private const int ChecksumBytes = sizeof(uint);
 
-    /// <summary>Null if the patch would be longer than <paramref name="bytesMax"/>.</summary>
-    /// <param name="buffer">Its content is lost.</param>
-    public static byte[]? TryCreate(
-        ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> page, int bytesMax, ArrayBufferWriter<byte> buffer)
+    /// <summary>The result is in the buffer, whose earlier content is lost.</summary>
+    public static ReadOnlySpan<byte> Create(
+        ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> page, ArrayBufferWriter<byte> buffer)
     {
         buffer.ResetWrittenCount();
         BinaryPrimitives.WriteUInt32LittleEndian(buffer.GetSpan(ChecksumBytes), Crc32C.Compute(page));
         buffer.Advance(ChecksumBytes);
         ByteDelta.Encode(earlier, page, buffer);
-        if (buffer.WrittenCount > bytesMax)
-        {
-            return null;
-        }
-
-        // The page is about to leave memory, so a patch that does not bring it back must never be written.
-        byte[] patch = buffer.WrittenSpan.ToArray();
-        Invariant.Require(TryApply(earlier, patch, buffer.GetSpan(page.Length)[..page.Length]));
-        return patch;
+        return buffer.WrittenSpan;
     }
 
     /// <inheritdoc cref="ByteDelta.TryMeasure"/>

@@ -38,19 +38,22 @@ internal sealed partial class PageStore
     {
         // Loading may evict other pages, so a reader without a pin would use freed memory.
         Invariant.Require(_epochs.HasReaders);
-        Frame stored;
+        PageAddress address;
+        int level;
+        byte[] patch;
         lock (_lock)
         {
-            stored = _frames[frame];
+            // A checkpoint that moves the leaf frees its patch at once.
+            (address, level, patch) = (_frames[frame].Disk, _frames[frame].Level, _frames[frame].Patch.Span.ToArray());
         }
 
         try
         {
-            nint page = Fetch(frame, stored);
+            nint page = Fetch(frame, address, level, patch);
             EvictWhenFarOver();
             return page;
         }
-        catch (StoreDamageException) when (HasMoved(frame, stored.Disk))
+        catch (StoreDamageException) when (HasMoved(frame, address))
         {
             // A checkpoint has moved the page meanwhile, and its old file is deleted.
             return Load(frame);
@@ -65,27 +68,26 @@ internal sealed partial class PageStore
         }
     }
 
-    private nint Fetch(int frame, in Frame stored)
+    private nint Fetch(int frame, PageAddress address, int level, byte[] patch)
     {
-        PageAddress address = stored.Disk;
         Invariant.Require(!address.IsNone);
         RequireInsideFile(address);
         NativeBlock read = Allocate(address.Length);
         try
         {
             ReadChecked(address, read.Span);
-            if (stored.Patch is { } patch)
+            if (patch.Length > 0)
             {
                 ApplyPatch(address, patch, ref read);
             }
 
-            if (stored.Level is 1 or Frame.LevelUnknown && ParentRecord.IsRecord(read.Span))
+            if (level is 1 or Frame.LevelUnknown && ParentRecord.IsRecord(read.Span))
             {
                 SavedParent parent = ParentRecord.ReadChain(address, read.Span.ToArray(), ReadRecord);
                 return InstallInner(frame, parent.Page, parent);
             }
 
-            CheckLayout(address, stored.Level, read.Span);
+            CheckLayout(address, level, read.Span);
             if (PageLayout.Level(read.Span) > 0)
             {
                 return InstallInner(frame, read.Span, parent: null);
@@ -158,14 +160,8 @@ internal sealed partial class PageStore
             NativeBlock page = Allocate(InnerDiskPage.MemoryBytes(disk));
             int childLevel = PageLayout.Level(disk) - 1;
             InnerDiskPage.ToMemory(disk, page.Span, child => TakeUnloadedLocked(child, childLevel));
-            for (int slot = 0; slot < parent?.Patches.Length; slot++)
-            {
-                SetPatchLocked(ref _frames[new InnerPage(page.Span).Frame(slot)], parent.Patches[slot]);
-            }
-
-            HasRecords |= parent is not null;
             entry.Level = (byte)(childLevel + 1);
-            entry.Origin = childLevel == 0 ? new PageOrigin { Parent = parent } : null;
+            entry.Origin = childLevel == 0 ? InstallPatchesLocked(new InnerPage(page.Span), parent) : null;
             Volatile.Write(ref entry.Address, page.Address);
             return page.Address;
         }

@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using Keelson.Base.Memory;
 using Keelson.Base.Seams;
 
 namespace Keelson.Store.Tree;
@@ -25,11 +27,34 @@ internal sealed partial class PageStore
     /// <summary>The share of a leaf that its patch may take; 0 while the trees fit the cache.</summary>
     public double PatchShare { get; private set; }
 
-    /// <summary>The patch of a clean leaf; null if its address has all of it.</summary>
-    public byte[]? PatchOf(int frame) => _frames[frame].Patch;
+    /// <summary>The patch of a clean leaf; empty if its address has all of it. Only a checkpoint changes it.</summary>
+    public ReadOnlySpan<byte> PatchOf(int frame) => _frames[frame].Patch.Span;
 
     /// <summary>Null for a page that can only be written whole.</summary>
     public PageOrigin? OriginOf(int frame) => _frames[frame].Origin;
+
+    /// <summary>Copies a patch out of the managed heap, where replaced ones would pile up until a collection.</summary>
+    public NativeBlock KeepPatch(ReadOnlySpan<byte> patch)
+    {
+        if (patch.IsEmpty)
+        {
+            return default;
+        }
+
+        NativeBlock block = NativeBlock.Allocate(patch.Length);
+        patch.CopyTo(block.Span);
+        CountPatch(patch.Length);
+        return block;
+    }
+
+    public void FreePatch(NativeBlock patch)
+    {
+        if (!patch.IsNull)
+        {
+            CountPatch(-patch.Length);
+            patch.Free();
+        }
+    }
 
     /// <summary>Reads the image of a leaf that is in memory. False if it is damaged.</summary>
     public bool TryReadImage(PageAddress address, Span<byte> image)
@@ -63,9 +88,10 @@ internal sealed partial class PageStore
     private PageOrigin? ShareOriginLocked(int frame)
     {
         ref Frame entry = ref _frames[frame];
+        entry.IsCopied = true;
         if (PatchShare > 0 && entry.Level == 0 && entry.DiskSegment != 0)
         {
-            entry.Origin = new PageOrigin { Image = entry.Disk };
+            entry.Origin = new LeafOrigin { Image = entry.Disk, Patch = entry.Patch.Span.ToArray() };
         }
 
         return entry.Origin;
@@ -74,33 +100,58 @@ internal sealed partial class PageStore
     /// <summary>Notes what a checkpoint has stored, for the page and for a copy that has replaced it.</summary>
     private void SetSavedLocked(ref Frame entry, SavedPage saved)
     {
-        entry.Disk = saved.Address;
-        SetPatchLocked(ref entry, saved.Patch);
-        HasRecords |= saved.Parent is not null;
-        if (entry.Origin is { } origin)
+        FreePatch(entry.Patch);
+        (entry.Disk, entry.Patch) = (saved.Address, saved.Patch);
+        if (entry.Origin is ParentOrigin parent)
         {
-            (origin.Image, origin.Parent) = (saved.Address, saved.Parent);
+            if (saved.ChainLength <= 1)
+            {
+                parent.Records.Clear();
+            }
+
+            if (saved.ChainLength > 0)
+            {
+                parent.Records.Add(saved.Address);
+                HasRecords = true;
+            }
+
+            return;
         }
 
-        if (entry.Level == 0)
+        if (entry is { IsCopied: true, Origin: LeafOrigin leaf })
         {
-            // Leaves are many, and get a new origin with their next copy.
-            entry.Origin = null;
+            (leaf.Image, leaf.Patch) = (saved.Address, saved.Patch.Span.ToArray());
         }
+
+        // Leaves are many, and get a new origin with their next copy.
+        entry.Origin = null;
     }
 
-    private void SetPatchLocked(ref Frame entry, byte[]? patch)
+    /// <summary>The origin of a parent that was just read, whose leaves get their patches.</summary>
+    private ParentOrigin InstallPatchesLocked(InnerPage page, SavedParent? saved)
     {
-        int growth = (patch?.Length ?? 0) - (entry.Patch?.Length ?? 0);
-        entry.Patch = patch;
-        if (growth != 0)
+        var origin = new ParentOrigin();
+        if (saved is not null)
         {
-            Interlocked.Add(ref _patchBytes, growth);
-            Interlocked.Add(ref _residentBytes, growth);
+            HasRecords = true;
+            origin.Records.AddRange(saved.Records);
+            saved.Page.CopyTo(origin.ReplacePage(saved.Page.Length));
+            for (int slot = 0; slot < page.Count; slot++)
+            {
+                _frames[page.Frame(slot)].Patch = KeepPatch(saved.Patches[slot]);
+            }
         }
+
+        return origin;
+    }
+
+    private void CountPatch(int bytes)
+    {
+        Interlocked.Add(ref _patchBytes, bytes);
+        Interlocked.Add(ref _residentBytes, bytes);
     }
 
     /// <summary>What a clean page needs on disk besides its own address.</summary>
     private static ReadOnlySpan<PageAddress> EarlierRecords(in Frame entry) =>
-        entry.Origin?.Parent is { } parent ? parent.Records.AsSpan(..^1) : [];
+        entry.Origin is ParentOrigin { Records: [_, ..] records } ? CollectionsMarshal.AsSpan(records)[..^1] : [];
 }

@@ -144,7 +144,7 @@ internal sealed partial class PageStore
         }
 
         SetSavedLocked(ref entry, saved);
-        if (saved.Patch is null)
+        if (saved.Patch.IsNull)
         {
             AppendLocked(saved.Address);
         }

@@ -140,7 +140,7 @@ internal sealed partial class PageStore : IDisposable
     {
         lock (_lock)
         {
-            return CreateLocked(page, PageLayout.Level(page.Span) == 1 ? new PageOrigin() : null);
+            return CreateLocked(page, PageLayout.Level(page.Span) == 1 ? new ParentOrigin() : null);
         }
     }
 
@@ -221,8 +221,8 @@ internal sealed partial class PageStore : IDisposable
             for (int frame = 1; frame < _frames.End; frame++)
             {
                 Free(_frames[frame].Address);
-                _frames[frame].Address = 0;
-                SetPatchLocked(ref _frames[frame], null);
+                FreePatch(_frames[frame].Patch);
+                (_frames[frame].Address, _frames[frame].Patch) = (0, default);
             }
         }
 
@@ -263,7 +263,7 @@ internal sealed partial class PageStore : IDisposable
         }
 
         Free(_frames[frame].Address);
-        SetPatchLocked(ref _frames[frame], null);
+        FreePatch(_frames[frame].Patch);
         _frames.ReturnLocked(frame);
     }
 

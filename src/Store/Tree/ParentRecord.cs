@@ -1,5 +1,4 @@
 using System.Buffers;
-using Keelson.Base;
 
 namespace Keelson.Store.Tree;
 
@@ -25,28 +24,53 @@ internal static class ParentRecord
     public static bool IsRecord(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= HeaderBytes && bytes[PageLayout.KindOffset] == Kind;
 
-    /// <summary>Replaces the content of <paramref name="record"/> with one that leads from before to after.</summary>
-    /// <param name="buffer">Its content is lost.</param>
-    public static void Encode(
-        SavedParent before, SavedParent after, ArrayBufferWriter<byte> record, ArrayBufferWriter<byte> buffer)
+    /// <summary>Replaces the content of <paramref name="record"/> with one that changes no leaf's patch yet.</summary>
+    public static void Begin(ArrayBufferWriter<byte> record, PageAddress previous, ReadOnlySpan<byte> pagePatch)
     {
         record.ResetWrittenCount();
         Span<byte> header = record.GetSpan(HeaderBytes)[..HeaderBytes];
         header.Clear();
         header[PageLayout.LevelOffset] = 1;
         header[PageLayout.KindOffset] = Kind;
-        before.Records.LastOrDefault().Write(header[PreviousOffset..]);
+        previous.Write(header[PreviousOffset..]);
         record.Advance(HeaderBytes);
-        ByteDelta.WriteBytes(record, PagePatch.TryCreate(before.Page, after.Page, int.MaxValue, buffer));
-        byte[]?[] carried = before.CarryPatchesTo(after.Page);
-        for (int slot = 0; slot < carried.Length; slot++)
+        ByteDelta.WriteBytes(record, pagePatch);
+    }
+
+    /// <summary>Appends the change of a slot's patch, if there is one.</summary>
+    /// <param name="buffer">Its content is lost.</param>
+    public static void AddPatch(
+        ArrayBufferWriter<byte> record,
+        int slot,
+        ReadOnlySpan<byte> before,
+        ReadOnlySpan<byte> after,
+        ArrayBufferWriter<byte> buffer)
+    {
+        if (!after.SequenceEqual(before))
         {
-            if (after.Patches[slot] != carried[slot])
+            buffer.ResetWrittenCount();
+            ByteDelta.Encode(before, after, buffer);
+            ByteDelta.WriteNumber(record, slot);
+            ByteDelta.WriteBytes(record, buffer.WrittenSpan);
+        }
+    }
+
+    /// <summary>The slot of an earlier page that has the same image, and so passes on its patch; -1 for none.</summary>
+    /// <param name="next">Where the search goes on, from 0. Leaves come and go, but keep their order.</param>
+    public static int FindImage(ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> page, int slot, ref int next)
+    {
+        PageAddress image = InnerDiskPage.Address(InnerDiskPage.Slot(page, slot));
+        int count = earlier.IsEmpty ? 0 : PageLayout.Count(earlier);
+        for (int found = next; found < count; found++)
+        {
+            if (InnerDiskPage.Address(InnerDiskPage.Slot(earlier, found)) == image)
             {
-                ByteDelta.WriteNumber(record, slot);
-                ByteDelta.WriteBytes(record, EncodeChange(carried[slot], after.Patches[slot], buffer));
+                next = found + 1;
+                return found;
             }
         }
+
+        return -1;
     }
 
     /// <summary>Reads a chain from its last record.</summary>
@@ -71,7 +95,7 @@ internal static class ParentRecord
             }
         }
 
-        SavedParent parent = SavedParent.None;
+        var parent = new SavedParent([], []);
         foreach ((PageAddress at, byte[] record) in chain)
         {
             parent = TryApply(parent, record.AsSpan(HeaderBytes))
@@ -79,14 +103,6 @@ internal static class ParentRecord
         }
 
         return parent with { Records = [.. chain.Select(static link => link.Address)] };
-    }
-
-    private static ReadOnlySpan<byte> EncodeChange(byte[]? before, byte[]? after, ArrayBufferWriter<byte> buffer)
-    {
-        buffer.ResetWrittenCount();
-        ByteDelta.Encode(before, after, buffer);
-        Invariant.Require(TryApplyChange(before, buffer.WrittenSpan, out byte[]? again) && again.SequenceEqual(after));
-        return buffer.WrittenSpan;
     }
 
     private static SavedParent? TryApply(SavedParent before, ReadOnlySpan<byte> body)
@@ -103,7 +119,7 @@ internal static class ParentRecord
             return null;
         }
 
-        byte[]?[] patches = before.CarryPatchesTo(page);
+        byte[][] patches = CarryPatches(before, page);
         while (!body.IsEmpty)
         {
             if (!ByteDelta.TryReadNumber(ref body, out int slot) || slot >= patches.Length
@@ -117,10 +133,23 @@ internal static class ParentRecord
         return new SavedParent(page, patches);
     }
 
-    private static bool TryApplyChange(byte[]? before, ReadOnlySpan<byte> change, out byte[]? after)
+    private static byte[][] CarryPatches(SavedParent before, ReadOnlySpan<byte> page)
+    {
+        var patches = new byte[PageLayout.Count(page)][];
+        int next = 0;
+        for (int slot = 0; slot < patches.Length; slot++)
+        {
+            int found = FindImage(before.Page, page, slot, ref next);
+            patches[slot] = found < 0 ? [] : before.Patches[found];
+        }
+
+        return patches;
+    }
+
+    private static bool TryApplyChange(byte[] before, ReadOnlySpan<byte> change, out byte[] after)
     {
         bool isMeasured = ByteDelta.TryMeasure(before, change, out int length);
-        after = isMeasured && length > 0 ? new byte[length] : null;
+        after = isMeasured ? new byte[length] : [];
         return isMeasured && ByteDelta.TryApply(before, change, after);
     }
 }

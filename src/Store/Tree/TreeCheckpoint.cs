@@ -56,7 +56,7 @@ internal sealed class TreeCheckpoint : IDisposable
 
         _pin = pages.Pin([.. _roots]);
         TreeSegment open = pages.BeginCheckpoint(_relocate, out _deadBytes);
-        _encoder = new PageEncoder(pages, _relocate, SavedOf);
+        _encoder = new PageEncoder(pages, _relocate, _written);
         _segment = open.Number;
         _segmentEnd = open.Bytes;
     }
@@ -113,8 +113,9 @@ internal sealed class TreeCheckpoint : IDisposable
         Invariant.Require(!_completed && IsAtEnd);
         _completed = true;
         _pages.CompleteCheckpoint(_written, _deadBytes);
+        _encoder.RememberParents();
         PageAddress[] addresses =
-            [.. _roots.Select(root => root.IsEmpty ? PageAddress.None : SavedOf(root.Frame).Address)];
+            [.. _roots.Select(root => root.IsEmpty ? PageAddress.None : _pages.AddressOf(root.Frame))];
         _pin.Dispose();
         return addresses;
     }
@@ -126,6 +127,10 @@ internal sealed class TreeCheckpoint : IDisposable
         {
             _completed = true;
             _pages.AbandonCheckpoint(_deadBytes);
+            foreach (SavedPage saved in _written.Values)
+            {
+                _pages.FreePatch(saved.Patch);
+            }
         }
 
         _pin.Dispose();
@@ -180,7 +185,7 @@ internal sealed class TreeCheckpoint : IDisposable
     // A patched leaf that has become a root has lost the parent that stored its patch.
     private void EnterRoot(TreeRoot root)
     {
-        if (!root.IsEmpty && (MustVisit(root.Frame) || SavedOf(root.Frame).Patch is not null))
+        if (!root.IsEmpty && (MustVisit(root.Frame) || IsPatchedStill(root.Frame)))
         {
             _path.Push(new Visit(root.Frame, 0));
         }
@@ -200,7 +205,7 @@ internal sealed class TreeCheckpoint : IDisposable
     {
         PageAddress address = _pages.AddressOf(frame);
         return address.IsNone || _pages.LevelOf(frame) == 0 || _relocate.Contains(address.Segment)
-            || _encoder.HasRelocatedRecord(frame) || HasMovedChild(frame);
+            || _encoder.HasRelocatedRecord(_pages.OriginOf(frame)) || HasMovedChild(frame);
     }
 
     private bool HasMovedChild(int frame)
@@ -221,7 +226,7 @@ internal sealed class TreeCheckpoint : IDisposable
     {
         using EpochPin pin = _pages.Epochs.Enter();
         SavedPage saved = _encoder.Encode(frame, isRoot: _path.Count == 0);
-        if (saved.Patch is not null)
+        if (!saved.Patch.IsNull)
         {
             _written.Add(frame, saved);
             return false;
@@ -237,13 +242,11 @@ internal sealed class TreeCheckpoint : IDisposable
         _pageAddress = new PageAddress(_segment, _segmentEnd, disk.Length, Crc32C.Compute(disk));
         _pageCopied = 0;
         _segmentEnd += disk.Length;
-        _written.Add(frame, new SavedPage(_pageAddress, Parent: saved.Parent?.EndingAt(_pageAddress)));
+        _written.Add(frame, saved with { Address = _pageAddress });
         return true;
     }
 
-    private SavedPage SavedOf(int frame) => _written.TryGetValue(frame, out SavedPage saved)
-        ? saved
-        : new SavedPage(_pages.AddressOf(frame), _pages.PatchOf(frame));
+    private bool IsPatchedStill(int frame) => !_written.ContainsKey(frame) && !_pages.PatchOf(frame).IsEmpty;
 
     private readonly record struct Visit(int Frame, int NextChild);
 }

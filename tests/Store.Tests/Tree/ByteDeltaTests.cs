@@ -57,7 +57,7 @@ public sealed class ByteDeltaTests
     public void Patch_OnAnotherImage_IsRefused()
     {
         byte[] image = Draw(new SeededRandom(1), 200, 256);
-        byte[] patch = PagePatch.TryCreate(image, [.. image, 7], 50, new ArrayBufferWriter<byte>())!;
+        byte[] patch = PagePatch.Create(image, [.. image, 7], new ArrayBufferWriter<byte>()).ToArray();
         var page = new byte[201];
         Assert.That(PagePatch.TryApply(image, patch, page), Is.True);
 

@@ -70,6 +70,7 @@ internal static class CheckpointHost
 
         IEnumerable<PageAddress> below = Enumerable.Range(0, new InnerPage(pages.Page(frame)).Count)
             .SelectMany(child => Reached(pages, new InnerPage(pages.Page(frame)).Frame(child)));
-        return below.Concat(pages.OriginOf(frame)?.Parent?.Records ?? [pages.AddressOf(frame)]);
+        return below.Concat(
+            pages.OriginOf(frame) is ParentOrigin { Records: [_, ..] records } ? records : [pages.AddressOf(frame)]);
     }
 }

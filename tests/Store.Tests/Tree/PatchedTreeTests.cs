@@ -61,7 +61,7 @@ public sealed class PatchedTreeTests
         }
 
         bench.Pages.Freeze();
-        Assert.That((bench.Tree.Root.Frame, bench.Pages.PatchOf(leaf) is null), Is.EqualTo((leaf, false)));
+        Assert.That((bench.Tree.Root.Frame, bench.Pages.PatchOf(leaf).IsEmpty), Is.EqualTo((leaf, false)));
 
         using TreeBench next = CheckpointHost.Restart(bench, CheckpointHost.Write(bench));
         next.Check();

@@ -70,9 +70,10 @@ internal sealed class StoreParts : IDisposable
 
     /// <summary>
     /// So many bytes of changed leaves make a checkpoint due: half of the cache, unless that is so small that writes
-    /// would mostly wait for checkpoints.
+    /// would mostly wait for checkpoints. Patches take a quarter of the cache, and make checkpoints cheap.
     /// </summary>
-    public long LeafBytesDue => Math.Max(Pages.Options.ResidentBytesMax / 2, Tuning.LeafBytesDueMin);
+    public long LeafBytesDue =>
+        Math.Max(Pages.Options.ResidentBytesMax / (Pages.PatchBytes > 0 ? 4 : 2), Tuning.LeafBytesDueMin);
 
     /// <summary>The state after replay.</summary>
     public StoreState State { get; private set; }
