@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using Grpc.Core;
+using Keelson.Base.Codec;
 using Keelson.Etcd.Messages;
 
 namespace Keelson.Etcd;
@@ -11,6 +13,17 @@ internal static class EtcdMethods
         {
             IsRead = true,
         };
+
+    /// <summary>
+    /// <see cref="Range"/> for a page, whose memory is reused after the reply was disposed of. A new array for each
+    /// page would be a large object, and every few of those start a collection of the whole heap.
+    /// </summary>
+    public static readonly Method<RangeCommand, RangeReply> Page = new(
+        MethodType.Unary,
+        Range.Definition.ServiceName,
+        Range.Definition.Name,
+        Range.Definition.RequestMarshaller,
+        new Marshaller<RangeReply>(static (_, _) => throw new NotSupportedException(), ReadPage));
 
     public static readonly EtcdMethod<PutCommand, PutReply> Put =
         new("KV", "Put", MessageMapping.ToMessage, ReplyReader.ReadPut);
@@ -44,6 +57,14 @@ internal static class EtcdMethods
         {
             IsRead = true,
         };
+
+    private static RangeReply ReadPage(DeserializationContext context)
+    {
+        var message = new PooledBuffer();
+        context.PayloadAsReadOnlySequence().CopyTo(message.GetSpan(context.PayloadLength));
+        message.Advance(context.PayloadLength);
+        return ReplyReader.ReadRange(message.WrittenMemory, message.Release);
+    }
 
     private static IMessage Same(IMessage message) => message;
 

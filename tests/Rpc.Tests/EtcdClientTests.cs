@@ -69,6 +69,19 @@ public sealed class EtcdClientTests
         AssertAnyPair(result.Values[0]);
     }
 
+    /// <summary>The suites overwrite memory that goes back to the pool, and refuse a second return.</summary>
+    [Test]
+    public async Task Range_AsAPage_HasItsMemoryUntilItIsDisposedOf()
+    {
+        var query = new RangeCommand(KeyBounds.All) { Limit = 10, BytesMax = 1 << 20 };
+        using RangeReply kept = (await _client.RangeAsync(query, CancellationToken.None)).Value!;
+        using RangeReply returned = (await _client.RangeAsync(query, CancellationToken.None)).Value!;
+        returned.Dispose();
+        Assert.That(returned.Values[0].Value.ToArray(), Is.Not.EqualTo(AnyPair.Value.ToByteArray()));
+        Assert.That((kept.More, kept.Count), Is.EqualTo((true, 17L)));
+        AssertAnyPair(kept.Values[0]);
+    }
+
     [Test]
     public async Task Put_WithLease_TravelsBothWays()
     {

@@ -85,7 +85,7 @@ public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
     {
         const int Divisor = 16;
         RpcResult<RangeReply> page = await _channel.CallAsync(
-            EtcdMethods.Range.Definition, command, _read with { IsPage = true }, cancellationToken);
+            EtcdMethods.Page, command, _read with { IsPage = true }, cancellationToken);
         return page.Status.Code == Rpc.StatusCode.ResourceExhausted && page.Status != EtcdErrors.TooManyRequests
             ? await RangeAsync(command with { Limit = Math.Max(1, command.Limit / Divisor) }, cancellationToken)
             : page;
