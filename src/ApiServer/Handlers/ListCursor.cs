@@ -13,11 +13,16 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
 {
     private readonly AttributesReader _reader = new(kind.Description, parameters.Selection);
     private long _items;
+    private long _visited;
     private string? _lastKey;
     private long _remaining;
     private bool _hasMore;
 
     public bool IsDone => !source.HasMore || IsFull;
+
+    /// <summary>The share of the list that was read, by the number of objects; 0 if it is unknown.</summary>
+    public double Progress => source.Remaining is null || _visited == 0 ? 0 : Math.Max(
+        _visited / (double)(_visited + _remaining), parameters.Limit > 0 ? _items / (double)parameters.Limit : 0);
 
     private bool IsFull => parameters.Limit > 0 && _items == parameters.Limit;
 
@@ -84,6 +89,7 @@ internal sealed class ListCursor(ApiCall call, ServedKind kind, ListParameters p
             }
         }
 
+        _visited += index;
         // A full page has a token if any object follows, even one that does not match (apiserver, pkg/storage/cacher).
         _hasMore = index < page.Values.Count || source.HasMore || source.IsFollowed;
     }

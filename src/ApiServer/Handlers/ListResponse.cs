@@ -63,6 +63,11 @@ internal sealed class ListResponse : Response
             memory.Set(CopiesOfContent * (_content.Length + Serializer.BufferedBytes));
             long bytesMax =
                 memory.IsTooMuch ? PieceBytes : Math.Min(BufferedBytesMax, _call.Unsent.Capacity / MemoryDivisor);
+            if (Cursor.Progress is > 0 and var progress)
+            {
+                Serializer.PlanBuffering(progress, bytesMax);
+            }
+
             if (await (Serializer.BufferedBytes > bytesMax ? RestartAsync(memory) : ReadPageAsync()) is { } error)
             {
                 await FailAsync(http, error, cancellation);
@@ -70,17 +75,18 @@ internal sealed class ListResponse : Response
             }
         }
 
-        PooledBuffer[] pieces = [_content, .. Serializer.EndListInPieces(_content, Cursor.BuildMetadata())];
-        pieces[^1].Write(Serializer.Terminator);
+        IReadOnlyList<ListPiece> rest = Serializer.EndListInPieces(_content, Cursor.BuildMetadata());
+        _content.Write(Serializer.Terminator);
+        ListPiece[] pieces = [new ListPiece(_content), .. rest];
         if (!http.Response.HasStarted)
         {
             http.Response.ContentType = Serializer.ContentType;
             http.Response.ContentLength = pieces.Sum(static piece => (long)piece.Length);
         }
 
-        foreach (PooledBuffer piece in pieces)
+        foreach (ListPiece piece in pieces)
         {
-            await http.Response.BodyWriter.WriteAsync(piece.WrittenMemory, cancellation);
+            await http.Response.BodyWriter.WriteAsync(piece.Open(), cancellation);
             piece.Release();
         }
     }

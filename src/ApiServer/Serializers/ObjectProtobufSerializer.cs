@@ -8,8 +8,8 @@ namespace Keelson.ApiServer.Serializers;
 
 /// <summary>
 /// Objects in protobuf, which Kubernetes' own components prefer (apimachinery, runtime/serializer/protobuf). A document
-/// begins with its length, so a short list is buffered. A long one is sent as JSON if the client accepts that, and is
-/// otherwise encoded twice: to measure it, and to send it.
+/// begins with its length, so a list is buffered, compressed if it would not fit otherwise. One that is too long even
+/// then is sent as JSON if the client accepts that, and is otherwise encoded twice: to measure it, and to send it.
 /// </summary>
 internal sealed class ObjectProtobufSerializer(MessageSource source) : Serializer
 {
@@ -22,11 +22,18 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
     /// <summary>A list is buffered in pieces, because one buffer would be copied each time that it grows.</summary>
     private const int PieceBytes = 256 << 10;
 
+    /// <summary>
+    /// Objects of one kind have most of their bytes in common, so a list may shrink by this factor. Compressing a
+    /// longer one would probably only delay its restart.
+    /// </summary>
+    private const int CompressionFactor = 8;
+
     private readonly ProtoBuffer _document = new();
     private ProtoBuffer _items = new();
 
     /// <summary>The full pieces that precede <see cref="_items"/>.</summary>
-    private List<PooledBuffer>? _pieces;
+    private List<ListPiece>? _pieces;
+    private bool _compresses;
     private TypeMeta _listType;
     private ListMode _mode;
     private Serializer? _activeFallback;
@@ -50,15 +57,25 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
     public override string? SharedFormat => source is ObjectMessages ? MediaRange.Protobuf : null;
 
-    public override long BufferedBytes => _items.Length + (_pieces?.Sum(static piece => (long)piece.Length) ?? 0);
+    public override long BufferedBytes =>
+        _items.Length + (_pieces?.Sum(static piece => (long)piece.BufferedBytes) ?? 0);
 
     public override bool IsStreamed => _mode == ListMode.Streaming;
+
+    /// <summary>The length that the buffered part of the list has in the response.</summary>
+    private long BufferedLength => _items.Length + (_pieces?.Sum(static piece => (long)piece.Length) ?? 0);
+
+    public override void PlanBuffering(double progress, long bytesMax)
+    {
+        double expected = BufferedLength / progress;
+        _compresses = expected > bytesMax && expected <= CompressionFactor * bytesMax;
+    }
 
     public override void StopBuffering()
     {
         _activeFallback = Fallback;
         _mode = Fallback is null ? ListMode.Measuring : ListMode.Streaming;
-        _measured = BufferedBytes;
+        _measured = BufferedLength;
         _pieces?.ForEach(static piece => piece.Release());
         _pieces = null;
         _items.Release();
@@ -98,9 +115,7 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
         source.Write(_document, value);
         if (_items.Length > 0 && _items.Length + _document.Length + (2 * ProtoSize.VarintBytesMax) > PieceBytes)
         {
-            (_pieces ??= []).Add(_items);
-            _items = new ProtoBuffer();
-            _items.GetSpan(PieceBytes);
+            BeginPiece();
         }
 
         _items.Message(ListItemField, _document.Written);
@@ -109,29 +124,29 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
 
     public override void EndList(PooledBuffer output, ListMetadata facts)
     {
-        foreach (PooledBuffer piece in EndListInPieces(output, facts))
+        foreach (ListPiece piece in EndListInPieces(output, facts))
         {
-            Copy(piece.Written, output);
+            Copy(piece.Open().Span, output);
             piece.Release();
         }
     }
 
-    public override IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts)
+    public override IReadOnlyList<ListPiece> EndListInPieces(PooledBuffer output, ListMetadata facts)
     {
         if (_activeFallback is not null)
         {
             return _activeFallback.EndListInPieces(output, facts);
         }
 
-        PooledBuffer[] rest = [];
+        ListPiece[] rest = [];
         ListMeta.WriteProto(_items, ListMetadataField, facts.ToMetadata());
         Drain(output);
         switch (_mode)
         {
             case ListMode.Buffering when _pieces is not null:
-                ProtobufDocument.Begin(output, _listType, BufferedBytes);
+                ProtobufDocument.Begin(output, _listType, BufferedLength);
                 ProtobufDocument.End(_items);
-                rest = [.. _pieces, _items];
+                rest = [.. _pieces, new ListPiece(_items)];
                 (_pieces, _items) = (null, new ProtoBuffer());
                 break;
             case ListMode.Buffering:
@@ -180,6 +195,19 @@ internal sealed class ObjectProtobufSerializer(MessageSource source) : Serialize
     {
         bytes.CopyTo(output.GetSpan(bytes.Length));
         output.Advance(bytes.Length);
+    }
+
+    private void BeginPiece()
+    {
+        var full = new ListPiece(_items);
+        if (_compresses)
+        {
+            full.Compress();
+        }
+
+        (_pieces ??= []).Add(full);
+        _items = new ProtoBuffer();
+        _items.GetSpan(PieceBytes);
     }
 
     /// <summary>Encodes the object as a document of its own.</summary>

@@ -35,6 +35,13 @@ internal abstract class Serializer
     /// <summary>What follows an object or a list that is a whole response. Go's JSON encoder ends the line.</summary>
     public virtual ReadOnlySpan<byte> Terminator => ContentType == MediaRange.Json ? "\n"u8 : [];
 
+    /// <summary>Lets a format that buffers its list estimate how long that will be, and save memory in time.</summary>
+    /// <param name="progress">The share of the list that was written, above 0 and up to 1.</param>
+    /// <param name="bytesMax">The limit of <see cref="BufferedBytes"/>.</param>
+    public virtual void PlanBuffering(double progress, long bytesMax)
+    {
+    }
+
     /// <summary>
     /// Drops the buffered items; the caller writes the list again, and it is streamed then. Unless
     /// <see cref="IsStreamed"/> is true at once, the caller must first finish this list, which is only measured.
@@ -58,9 +65,9 @@ internal abstract class Serializer
 
     /// <summary>
     /// Like <see cref="EndList"/>, but may hand over what it has buffered instead of copying it. The pieces follow the
-    /// output, and the caller releases them.
+    /// output, and the caller releases them. A format with pieces has no <see cref="Terminator"/>.
     /// </summary>
-    public virtual IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts)
+    public virtual IReadOnlyList<ListPiece> EndListInPieces(PooledBuffer output, ListMetadata facts)
     {
         EndList(output, facts);
         return [];

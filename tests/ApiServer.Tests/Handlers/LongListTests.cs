@@ -1,10 +1,12 @@
 using System.Net;
 using System.Reflection;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Serializers;
 using Keelson.Base.Codec;
 using Keelson.Client.Yaml;
 using Keelson.Etcd;
+using Keelson.Objects;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
@@ -23,13 +25,32 @@ public sealed class LongListTests
         await using TestApiServer server = await TestApiServer.StartAsync();
         // The first part of the list is short, so that the response has begun before the format changes.
         await CreateAsync(server, "a", 40, bytes: 1);
-        await CreateAsync(server, "b", 18, bytes: 1_000_000);
+        await CreateAsync(server, "b", 28, Convert.ToBase64String(RandomNumberGenerator.GetBytes(750_000)));
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps);
         request.Headers.Accept.ParseAdd("application/vnd.kubernetes.protobuf,application/json");
         using HttpResponseMessage response = await server.Admin.SendAsync(request);
         Assert.That(response.Content.Headers.ContentType?.MediaType, Is.EqualTo("application/json"));
         JsonNode list = await TestApiServer.ReadAsync(response);
-        Assert.That(list["items"]!.AsArray(), Has.Count.EqualTo(58));
+        Assert.That(list["items"]!.AsArray(), Has.Count.EqualTo(68));
+    }
+
+    [TestCase("application/vnd.kubernetes.protobuf")]
+    [TestCase("application/vnd.kubernetes.protobuf,application/json")]
+    public async Task List_ThatFitsOnlyCompressed_IsProtobufAndReadOnce(string accept)
+    {
+        await using TestApiServer first = await TestApiServer.StartAsync();
+        IKeyValueStore store = DispatchProxy.Create<IKeyValueStore, PageCounter>();
+        var pages = (PageCounter)store;
+        pages.Store = first.Store;
+        await using TestApiServer server = await TestApiServer.StartAsync(store: store);
+        await CreateAsync(server, "a", 200, bytes: 100_000);
+        int before = pages.Count;
+        using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps);
+        request.Headers.Accept.ParseAdd(accept);
+        using HttpResponseMessage response = await server.Admin.SendAsync(request);
+        byte[] list = await response.Content.ReadAsByteArrayAsync();
+        Assert.That(ObjectProtobuf.Open(list, out _).Count((byte)'x'), Is.GreaterThanOrEqualTo(20_000_000));
+        Assert.That(pages.Count - before, Is.LessThan(25), "the whole list has 20 pages");
     }
 
     [TestCase("application/yaml")]
@@ -101,9 +122,11 @@ public sealed class LongListTests
         Assert.That((await server.SendAsync(HttpMethod.Get, ConfigMaps)).Body["items"], Is.Empty);
     }
 
-    private static async Task CreateAsync(TestApiServer server, string prefix, int count, int bytes)
+    private static Task CreateAsync(TestApiServer server, string prefix, int count, int bytes) =>
+        CreateAsync(server, prefix, count, new string('x', bytes));
+
+    private static async Task CreateAsync(TestApiServer server, string prefix, int count, string filling)
     {
-        string filling = new('x', bytes);
         await Parallel.ForAsync(0, count, async (index, _) =>
         {
             string value = $$$"""{"metadata":{"name":"{{{prefix}}}{{{index}}}"},"data":{"a":"{{{filling}}}"}}""";

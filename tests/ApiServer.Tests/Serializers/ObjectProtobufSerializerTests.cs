@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Text.Json.Nodes;
 using Keelson.ApiServer.Registry.Resources;
@@ -123,6 +124,43 @@ public sealed class ObjectProtobufSerializerTests
         Assert.That(Write(Objects()).SequenceEqual(streamed), Is.True);
     }
 
+    /// <summary>The list has about 2.5 MB.</summary>
+    [TestCase(10_000_000, false, Description = "fits as it is")]
+    [TestCase(1_000_000, true)]
+    [TestCase(100_000, false, Description = "is too long anyway")]
+    public void List_ThatFitsOnlyCompressed_IsCompressedAndStaysTheSame(int bytesMax, bool isCompressed)
+    {
+        var (plain, output) = (new PooledBuffer(), new PooledBuffer());
+        WriteLongList(Objects(), plain, bytesMax: int.MaxValue);
+        long buffered = WriteLongList(Objects(), output, bytesMax);
+        Assert.That(buffered < plain.Length / 4, Is.EqualTo(isCompressed), $"{buffered} of {plain.Length} bytes");
+        Assert.That(output.Written.SequenceEqual(plain.Written), Is.True);
+    }
+
+    [Test]
+    public void List_GivenUpAfterItWasCompressed_IsMeasuredInFull()
+    {
+        var (plain, output) = (new PooledBuffer(), new PooledBuffer());
+        WriteLongList(Objects(), plain, bytesMax: int.MaxValue);
+        ObjectProtobufSerializer twice = Objects();
+        WriteLongList(twice, output, bytesMax: 1_000_000, stopsBufferingAt: 900);
+        WriteLongList(twice, output, bytesMax: 1_000_000);
+        Assert.That(output.Written.SequenceEqual(plain.Written), Is.True);
+    }
+
+    [Test]
+    public void Piece_ThatDoesNotShrink_StaysAsItIs()
+    {
+        byte[] noise = new byte[100_000];
+        TestContext.CurrentContext.Random.NextBytes(noise);
+        var content = new PooledBuffer();
+        content.Write(noise);
+        var piece = new ListPiece(content);
+        piece.Compress();
+        Assert.That(piece.BufferedBytes, Is.EqualTo(noise.Length));
+        Assert.That(piece.Open().Span.SequenceEqual(noise), Is.True);
+    }
+
     [Test]
     public void Stream_OfEvents_IsFramesWithLengths()
     {
@@ -159,6 +197,28 @@ public sealed class ObjectProtobufSerializerTests
         serializer.WriteItem(output, First);
         serializer.WriteItem(output, Second);
         serializer.EndList(output, new ListMetadata(new Revision(9)) { Continue = "more" });
+    }
+
+    /// <summary>Returns how many bytes were buffered at the end.</summary>
+    private static long WriteLongList(
+        Serializer serializer, PooledBuffer output, int bytesMax, int stopsBufferingAt = -1)
+    {
+        const int Items = 1000;
+        StoredObject pod = TestObjects.Store("v1 Pod", $$""" "status":{"message":"{{new string('x', 2400)}}"} """);
+        serializer.BeginList(output, pod.Kind);
+        for (int count = 1; count <= Items; count++)
+        {
+            serializer.WriteItem(output, pod with { Revision = new Revision(count) });
+            serializer.PlanBuffering(count / (double)Items, bytesMax);
+            if (count == stopsBufferingAt)
+            {
+                serializer.StopBuffering();
+            }
+        }
+
+        long buffered = serializer.BufferedBytes;
+        serializer.EndList(output, new ListMetadata(new Revision(9)));
+        return buffered;
     }
 
     private static (ListMeta Metadata, List<string> Items) ReadList(

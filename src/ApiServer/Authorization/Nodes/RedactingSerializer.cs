@@ -57,6 +57,8 @@ internal sealed class RedactingSerializer : Serializer
             : new RedactingSerializer(form, isByName ? node : null);
     }
 
+    public override void PlanBuffering(double progress, long bytesMax) => _inner.PlanBuffering(progress, bytesMax);
+
     public override void StopBuffering() => _inner.StopBuffering();
 
     public override void WriteObject(PooledBuffer output, in StoredObject value) =>
@@ -69,7 +71,7 @@ internal sealed class RedactingSerializer : Serializer
 
     public override void EndList(PooledBuffer output, ListMetadata facts) => _inner.EndList(output, facts);
 
-    public override IReadOnlyList<PooledBuffer> EndListInPieces(PooledBuffer output, ListMetadata facts) =>
+    public override IReadOnlyList<ListPiece> EndListInPieces(PooledBuffer output, ListMetadata facts) =>
         _inner.EndListInPieces(output, facts);
 
     public override void WriteEvent(PooledBuffer output, string type, in StoredObject value) =>

@@ -6,6 +6,10 @@ using Keelson.Objects.Json;
 namespace Keelson.ApiServer.Pipeline.Audit;
 
 /// <summary>Writes a response in the client's format, and once more as JSON for its audit event.</summary>
+/// <remarks>
+/// It ends a list in one buffer, so it does not pass on <see cref="Serializer.PlanBuffering"/>: a list that fits only
+/// compressed would exceed the limit there.
+/// </remarks>
 internal sealed class AuditingSerializer : Serializer
 {
     private readonly Serializer _client;
