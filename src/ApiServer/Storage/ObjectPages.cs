@@ -25,6 +25,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     private byte[] _first = Encoding.UTF8.GetBytes(prefix);
     private byte[]? _next;
     private int _keys = FirstKeys;
+    private long _read;
 
     public required CancellationToken Cancellation { get; init; }
 
@@ -53,16 +54,18 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     public ObjectPages Restart()
     {
         var again = (ObjectPages)MemberwiseClone();
-        (again._next, again._keys, again.HasMore) = (null, FirstKeys, true);
+        (again._next, again._keys, again._read, again.HasMore) = (null, FirstKeys, 0, true);
         return again;
     }
 
     /// <summary>Reads the next page; its memory is valid until it is disposed of.</summary>
     public async ValueTask<ApiResult<RangeReply>> ReadNextAsync()
     {
+        // A caller reads on beyond its need if it has left out objects that cannot be decoded.
+        long needed = _read < KeysNeeded ? KeysNeeded - _read : KeysNeeded;
         var query = new RangeCommand(new KeyBounds(_next ?? _first, _end))
         {
-            Limit = Math.Min(Turns.IsContended ? (_keys / ContendedDivisor) + 1 : _keys, KeysNeeded),
+            Limit = Math.Min(Turns.IsContended ? (_keys / ContendedDivisor) + 1 : _keys, needed),
             // The estimate fails where large objects follow small ones.
             BytesMax = PageBytes,
             Revision = Revision,
@@ -109,6 +112,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
 
         HasMore = page.More;
         Remaining = page.Count;
+        _read += page.Values.Count;
         if (page.Values.Count == 0)
         {
             return;
