@@ -7,6 +7,10 @@ namespace Keelson.ApiServer.Storage;
 /// <summary>
 /// Reads all keys below a prefix as of one revision, page by page, so that a large collection needs little memory.
 /// </summary>
+/// <remarks>
+/// For each page, etcd visits all keys up to the end of the range to count them (3.5, mvcc/index.go: Revisions). The
+/// pages within a large namespace therefore ask only for the rest of that namespace.
+/// </remarks>
 internal sealed class ObjectPages(ObjectStorage storage, string prefix)
 {
     /// <summary>The target size of a page. The number of keys is estimated from the previous page.</summary>
@@ -21,11 +25,20 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     private const int KeysMax = 1000;
     private const int GrowthMax = 8;
 
+    /// <summary>Counting fewer keys costs less than one more request, which the end of a namespace may take.</summary>
+    private const int CountedKeysMin = 1000;
+
     private readonly byte[] _end = KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix)).RangeEnd.ToArray();
     private byte[] _first = Encoding.UTF8.GetBytes(prefix);
     private byte[]? _next;
     private int _keys = FirstKeys;
     private long _read;
+
+    /// <summary>The number of keys after the last page.</summary>
+    private long _unread;
+
+    /// <summary>Where the range of the next page ends, if that is before the end of the collection.</summary>
+    private byte[]? _namespaceEnd;
 
     public required CancellationToken Cancellation { get; init; }
 
@@ -54,7 +67,8 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     public ObjectPages Restart()
     {
         var again = (ObjectPages)MemberwiseClone();
-        (again._next, again._keys, again._read, again.HasMore) = (null, FirstKeys, 0, true);
+        (again._next, again._namespaceEnd) = (null, null);
+        (again._keys, again._read, again.HasMore) = (FirstKeys, 0, true);
         return again;
     }
 
@@ -63,7 +77,7 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
     {
         // A caller reads on beyond its need if it has left out objects that cannot be decoded.
         long needed = _read < KeysNeeded ? KeysNeeded - _read : KeysNeeded;
-        var query = new RangeCommand(new KeyBounds(_next ?? _first, _end))
+        var query = new RangeCommand(new KeyBounds(_next ?? _first, _namespaceEnd ?? _end))
         {
             Limit = Math.Min(Turns.IsContended ? (_keys / ContendedDivisor) + 1 : _keys, needed),
             // The estimate fails where large objects follow small ones.
@@ -110,15 +124,36 @@ internal sealed class ObjectPages(ObjectStorage storage, string prefix)
             Revision = page.Header.Revision;
         }
 
-        HasMore = page.More;
-        Remaining = page.Count;
+        Remaining = _namespaceEnd is null ? page.Count : _unread;
+        _unread = Remaining - page.Values.Count;
         _read += page.Values.Count;
-        if (page.Values.Count == 0)
+        if (_namespaceEnd is not null && !page.More)
         {
+            (_next, _namespaceEnd, HasMore) = (_namespaceEnd, null, _unread > 0);
             return;
         }
 
-        _next = [.. page.Values[^1].Key.Span, 0];
+        HasMore = page.More;
+        if (page.Values is [var first, ..] and [.., var last])
+        {
+            _next = [.. last.Key.Span, 0];
+            _namespaceEnd ??= FindNamespaceEnd(first.Key, last.Key);
+            EstimateKeys(page);
+        }
+    }
+
+    /// <summary>Null unless the page lies within one of several namespaces, and many keys follow it.</summary>
+    private byte[]? FindNamespaceEnd(ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> last)
+    {
+        ReadOnlyMemory<byte> space = last[..(last.Span.LastIndexOf((byte)'/') + 1)];
+        bool isWithinOne = space.Length > Encoding.UTF8.GetByteCount(prefix) && first.Span.StartsWith(space.Span);
+        return storage.CountsKeyByKey && isWithinOne && _unread >= CountedKeysMin
+            ? KeyBounds.Prefix(space).RangeEnd.ToArray()
+            : null;
+    }
+
+    private void EstimateKeys(RangeReply page)
+    {
         long bytes = 1;
         foreach (StoredValue value in page.Values)
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.Etcd;
+using Keelson.Etcd.Client;
 using Keelson.Rpc;
 
 namespace Keelson.ApiServer.Storage;
@@ -28,6 +29,7 @@ internal sealed class ObjectStorage
     {
         (_store, Time) = (store, time);
         _leases = new SharedLeases(store, time);
+        CountsKeyByKey = store is EtcdClient;
     }
 
     /// <summary>Encrypts what is written and decrypts what is read; null if all is stored as it comes.</summary>
@@ -35,6 +37,12 @@ internal sealed class ObjectStorage
 
     /// <summary>Null if the store enforces its quota itself.</summary>
     public IStoreSpace? Space { get; init; }
+
+    /// <summary>
+    /// Whether the store may be etcd, where even a short page takes time for each key of its range. Our own store
+    /// remembers the count for the next page, provided that the range keeps its end.
+    /// </summary>
+    public bool CountsKeyByKey { get; init; }
 
     /// <summary>Limits this server's concurrent passes over the revision history, which are expensive.</summary>
     public SemaphoreSlim HistoryPasses { get; } = new(HistoryPassesMax);
