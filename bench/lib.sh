@@ -52,10 +52,12 @@ prepare_work() {
 }
 
 # $@: flags of keelson up, whose data is in $work/data. Sets server, its process, and address. Its token is "bench".
+# It listens on api_port if that is set.
 start_up() {
     echo 'bench,bench,1,"system:masters"' >"$work/tokens.csv"
     : >"$work/up.log"
-    "$program" up --data-dir "$work/data" --api-port 0 --token-auth-file "$work/tokens.csv" "$@" >"$work/up.log" 2>&1 &
+    "$program" up --data-dir "$work/data" --api-port "${api_port:-0}" --token-auth-file "$work/tokens.csv" "$@" \
+        >"$work/up.log" 2>&1 &
     server=$!
     until grep -q 'Ctrl+C stops it;' "$work/up.log"; do
         kill -0 "$server" 2>/dev/null || fail "keelson up exited: $(cat "$work/up.log")"
