@@ -10,6 +10,9 @@ namespace Keelson.Chaos;
 /// <summary>Runs clients and faults against a target, and checks the history however the run ends.</summary>
 internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord run)
 {
+    /// <summary>A server that syncs late loses nothing if a cut comes just after a sync.</summary>
+    private const int PowerCutsPerRound = 3;
+
     /// <summary>Each client adds its number to the seed, so the seeds of two stretches are far apart.</summary>
     private const int SeedsPerStretch = 1000;
 
@@ -86,6 +89,7 @@ internal sealed class ChaosRun(ITarget target, ChaosOptions options, RunRecord r
             .. from recipe in target.ListFaults(options, _clock)
                from aim in target.Members.Count > 1 ? options.Aims : [Aim.Leader]
                where aim != Aim.Majority || recipe.MayOverlap
+               from repetition in Enumerable.Range(0, recipe.CutsPower && aim == Aim.Majority ? PowerCutsPerRound : 1)
                select (recipe, aim),
         ];
         if (_round.Length == 0)

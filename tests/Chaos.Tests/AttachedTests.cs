@@ -113,6 +113,9 @@ internal sealed class AttachedTests
     [TestCase("no order in transactions", Guarantee.Linearizable, "not the state")]
     [TestCase("no nested deletions", Guarantee.Linearizable, "not the state")]
     [TestCase("empty values keep the old", Guarantee.WatchCompleteness, "did not happen so")]
+    [TestCase("updates leave their lease", Guarantee.Leases, "wrong keys")]
+    [TestCase("locks on another lease", Guarantee.Locks, "holder's lease")]
+    [TestCase("refused puts are applied", Guarantee.WatchCompleteness, "an event")]
     [TestCase("grants stop", Guarantee.Converges, "did not recover")]
     [Category("Native")]
     public async Task Error_InARareCase_ViolatesItsGuarantee(string lie, Guarantee broken, string summary)
@@ -255,6 +258,26 @@ internal sealed class AttachedTests
         Assert.That(run.With(GuaranteeState.NotExercised), Has.Member(Guarantee.Leases));
         Assert.That(run.Code, Is.EqualTo(2));
         Assert.That(run.Files, Does.Contain("&lt;script&gt;no").And.Not.Match("<script|<link|src=|'NaN"));
+    }
+
+    [Test]
+    [Category("Native")]
+    public async Task Options_ThatAlwaysFail_AreNotHeld()
+    {
+        ToolRun run = await RunAsync(
+            static proxy =>
+            {
+                proxy.Fail<RangeRequest>(StatusCode.Internal, static list => list.KeysOnly);
+                proxy.Fail<TxnRequest>(StatusCode.Internal, static txn => txn.Compare.Count > 2);
+                proxy.Fail<WatchRequest>(StatusCode.Internal, static each => each.CreateRequest is { PrevKv: false });
+            },
+            ["chaos", "--seconds=10"]);
+
+        Assert.That(run.With(GuaranteeState.Violated), Is.Empty);
+        Assert.That(
+            run.Files,
+            Does.Contain("lists of keys failed").And.Contain("transactions with many conditions failed")
+                .And.Contain("watches without previous values failed"));
     }
 
     [Test]

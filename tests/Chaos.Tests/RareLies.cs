@@ -102,6 +102,22 @@ internal static class RareLies
             proxy.Edit<PutRequest>(
                 put => !written.TryAdd(put.Key, true) && put.Value.IsEmpty, static put => put.IgnoreValue = true);
         },
+        ["updates leave their lease"] = static proxy =>
+        {
+            ConcurrentDictionary<ByteString, bool> attached = [];
+            proxy.Edit<PutRequest>(
+                put => put.Lease != 0 && Lies.IsLeased(put.Key) && !attached.TryAdd(put.Key, true),
+                static put => put.Lease = 0);
+        },
+        ["locks on another lease"] = static proxy =>
+        {
+            long lasting = 0;
+            proxy.Edit<LeaseGrantRequest>(_ => lasting == 0, grant => lasting = grant.ID);
+            proxy.Edit<LockRequest>(static _ => true, wish => wish.Lease = lasting);
+        },
+        ["refused puts are applied"] = static proxy => proxy.Edit<PutResponse>(
+            static put => put.Header.Revision % 50 == 0,
+            static _ => throw new RpcException(new(StatusCode.InvalidArgument, "etcdserver: request is too large"))),
         ["grants stop"] = static proxy =>
         {
             int grants = 0;

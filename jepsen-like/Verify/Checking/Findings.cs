@@ -3,11 +3,15 @@ namespace Keelson.Chaos.Checking;
 /// <summary>What the checks found, and how much they had to go on.</summary>
 internal sealed class Findings
 {
+    /// <summary>Faults make calls fail too, so a rare kind may have failed a few times by chance.</summary>
+    private const int FailuresMin = 5;
+
     private readonly Dictionary<Guarantee, (string? Refusal, (int Count, int Needed, string Unit)[] Basis)> _covered =
         [];
 
     private readonly Dictionary<Guarantee, string> _halted = [];
     private readonly Dictionary<Guarantee, string> _omitted = [];
+    private readonly Dictionary<(Guarantee Guarantee, string Kind), (long Served, long Failed)> _kinds = [];
 
     public List<Anomaly> Anomalies { get; } = [];
 
@@ -36,6 +40,10 @@ internal sealed class Findings
         _covered[guarantee] = (refusal, basis);
     }
 
+    /// <summary>A guarantee has not held if a kind of its calls has always failed.</summary>
+    public void CountKind(Guarantee guarantee, string kind, bool isServed) =>
+        AddKind((guarantee, kind), isServed ? (1, 0) : (0, 1));
+
     /// <summary>These checks have not seen the whole history, so no count makes them hold.</summary>
     public void Halt(string reason, params Guarantee[] guarantees) =>
         Array.ForEach(guarantees, guarantee => _halted.TryAdd(guarantee, reason));
@@ -61,12 +69,34 @@ internal sealed class Findings
             Cover(guarantee, refusal, basis);
         }
 
+        foreach (var (kind, counts) in later._kinds)
+        {
+            AddKind(kind, counts);
+        }
+
         foreach (IGrouping<Guarantee, Anomaly> kind in later.Anomalies.GroupBy(static each => each.Guarantee))
         {
             // One of each sort says more than the same one again.
             Anomalies.AddRange(kind.DistinctBy(static each => string.Concat(each.Summary.Where(char.IsLetter)))
                 .Union(kind).Take(perGuaranteeMax - Anomalies.Count(each => each.Guarantee == kind.Key)));
         }
+    }
+
+    private void AddKind((Guarantee, string) kind, (long Served, long Failed) counts)
+    {
+        (long served, long failed) = _kinds.GetValueOrDefault(kind);
+        _kinds[kind] = (served + counts.Served, failed + counts.Failed);
+    }
+
+    private string? FindFailingKinds(Guarantee guarantee)
+    {
+        string[] failing =
+        [
+            .. from each in _kinds
+               where each.Key.Guarantee == guarantee && each.Value is { Served: 0, Failed: >= FailuresMin }
+               select $"all {each.Value.Failed:N0} {each.Key.Kind} failed",
+        ];
+        return failing.Length > 0 ? string.Join(", ", failing) : null;
     }
 
     private GuaranteeResult ResultOf(Guarantee guarantee)
@@ -84,7 +114,7 @@ internal sealed class Findings
 
         string text = string.Join(", ", basis.Select(static each =>
             $"{each.Count:N0} {each.Unit}{(each.Count < each.Needed ? $" ({each.Needed} needed)" : "")}"));
-        if (_halted.TryGetValue(guarantee, out string? reason))
+        if ((_halted.GetValueOrDefault(guarantee) ?? FindFailingKinds(guarantee)) is { } reason)
         {
             return new(guarantee, GuaranteeState.NotExercised, $"{reason}; {text}");
         }

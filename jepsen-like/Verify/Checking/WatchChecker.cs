@@ -108,10 +108,10 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
             : null;
     }
 
-    /// <summary>Each key has its put, and one deletion between the last read that found it and the next.</summary>
+    /// <summary>Each key has its puts, and one deletion between the last read that found it and the next.</summary>
     private Anomaly? CheckLease(LeaseLife lease, ILookup<string, WatchEvent> byKey)
     {
-        long born = lease.Keys.Min(static key => key.ModRevision);
+        long born = lease.Keys.Min(static key => key.CreateRevision);
         RecordedWatch? witness = watches.FirstOrDefault(watch =>
             watch.Log.Key.Length == 0 && watch.Log.Start <= born && watch.Reached >= lease.Gone.Revision);
         if (witness is null)
@@ -125,7 +125,8 @@ internal sealed class WatchChecker(StoreChecker truth, IReadOnlyList<RecordedWat
         {
             WatchEvent[] came = [.. byKey[key.Key].OrderBy(static change => change.KeyValue.ModRevision)];
             ended ??= came.LastOrDefault()?.KeyValue.ModRevision;
-            if (came is not [{ Deleted: false } put, { Deleted: true } end] || put.KeyValue != key
+            if (came is not [.., { Deleted: false } put, { Deleted: true } end] || put.KeyValue != key
+                || came.Length != key.Version + 1
                 || end.KeyValue.ModRevision != ended || ended <= lease.Alive.Revision || ended > lease.Gone.Revision
                 || !HasPrevious(end, key))
             {

@@ -107,7 +107,7 @@ internal sealed class LeaseHolder(
         return grant.Succeeded ? new Holding(id, grant) : null;
     }
 
-    /// <summary>Gives the lease three keys, and takes one away again. Returns whether all that is certain.</summary>
+    /// <summary>Gives the lease three keys, updates one and takes one away. Returns whether all is certain.</summary>
     private async Task<bool> AttachAsync(Holding lease, long lasting)
     {
         // If this has no answer, it may bring the lease back at any time.
@@ -129,7 +129,9 @@ internal sealed class LeaseHolder(
             _ => [new Operation.DeleteRange(lease.Detached, ""), Put(lease.Detached, 0)],
         };
         var both = new Operation.Txn([], [Put(lease.Keys[1], lease.Id), Put(lease.Detached, lease.Id)], []);
-        foreach (Operation step in (Operation[])[Put(lease.Keys[0], lease.Id), both, .. detachment])
+        Operation.Put first = Put(lease.Keys[0], lease.Id);
+        Operation.Put update = _detachments % 2 == 0 ? first : first with { Lease = 0, IgnoreLease = true };
+        foreach (Operation step in (Operation[])[first, both, update, .. detachment])
         {
             lease.Last = await CallAsync(step);
             if (lease.Last.Result?.Error == EtcdError.LeaseNotFound && !detachment.Contains(step))

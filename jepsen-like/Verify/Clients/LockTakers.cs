@@ -33,7 +33,7 @@ internal sealed class LockTakers(
     private static readonly TimeSpan WaitStep = TimeSpan.FromSeconds(0.3);
 
     private readonly ConcurrentQueue<Turn> _turns = [];
-    private readonly ConcurrentQueue<Anomaly> _unreleased = [];
+    private readonly ConcurrentQueue<Anomaly> _anomalies = [];
     private string? _refusal;
     private int _taken;
 
@@ -47,12 +47,15 @@ internal sealed class LockTakers(
         findings.Anomalies.AddRange(pairs.Where(static pair => pair.Second.From < pair.First.To).Select(static pair =>
             new Anomaly(
                 Guarantee.Locks, pair.Second.From, "two clients held one lock", [$"{pair.First}", $"{pair.Second}"])));
-        findings.Anomalies.AddRange(_unreleased);
+        findings.Anomalies.AddRange(_anomalies);
         int contended = pairs.Count(static pair => pair.Second.Asked < pair.First.To);
         int outlasting = turns.Count(static turn => turn.IsLong);
         findings.Cover(
             Guarantee.Locks, _refusal, (contended, 10, "contended turns"), (outlasting, 1, "that outlasted a wait"));
     }
+
+    private static Operation.Range ReadOf(MemberCalls member, ByteString key) =>
+        new(key.ToStringUtf8()[member.Access.Prefix.Length..], "");
 
     private async Task TakeTurnsAsync(int number, CancellationToken stopping)
     {
@@ -104,11 +107,17 @@ internal sealed class LockTakers(
         {
             TimeSpan from = clock.Now;
             bool isLong = Interlocked.Increment(ref _taken) % TurnsPerCycle == LongTurn;
+            Task<Call> inspection = recorder.CallAsync(member, ReadOf(member, taken.Value.Key));
             await Task.Delay(isLong ? LongHoldingTime : HoldingTime);
             var turn = new Turn(member.Name, lease, asked, from, clock.Now) { IsLong = isLong };
             if ((turn.To - granted).TotalSeconds < TtlSeconds - 1)
             {
                 _turns.Enqueue(turn);
+            }
+
+            if (await inspection is { Succeeded: true, Result.KeyValues: [var held] } found && held.Lease != lease)
+            {
+                _anomalies.Enqueue(Anomaly.Of(Guarantee.Locks, "a lock is not on its holder's lease", turn, found));
             }
 
             await UnlockAsync(member, taken.Value.Key, turn);
@@ -123,10 +132,10 @@ internal sealed class LockTakers(
             return;
         }
 
-        var read = new Operation.Range(key.ToStringUtf8()[member.Access.Prefix.Length..], "");
+        Operation.Range read = ReadOf(member, key);
         if (await recorder.CallAsync(member, read) is { Succeeded: true, Result.KeyValues.Count: > 0 } found)
         {
-            _unreleased.Enqueue(Anomaly.Of(Guarantee.Locks, "a lock is still held after its release", turn, found));
+            _anomalies.Enqueue(Anomaly.Of(Guarantee.Locks, "a lock is still held after its release", turn, found));
         }
     }
 

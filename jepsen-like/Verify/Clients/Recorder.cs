@@ -9,6 +9,9 @@ internal sealed class Recorder(RunClock clock)
 {
     public const string NoSpace = "database space exceeded";
 
+    /// <summary>etcd says this before it proposes a request (v3_server.go: processInternalRaftRequestOnce).</summary>
+    private const string TooLarge = "etcdserver: request is too large";
+
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -39,7 +42,8 @@ internal sealed class Recorder(RunClock clock)
         }
         else
         {
-            call.Outcome = MemberCalls.IsRefusal(reply.Status) ? CallOutcome.Refused : CallOutcome.Unknown;
+            bool isRefused = MemberCalls.IsRefusal(reply.Status) || reply.Status.Message == TooLarge;
+            call.Outcome = isRefused ? CallOutcome.Refused : CallOutcome.Unknown;
             call.Error = reply.Status.Message is { Length: > 0 } text ? text : $"{reply.Status.Code}";
         }
 

@@ -146,6 +146,8 @@ internal sealed class StoreWorkload : IChaosWorkload
         };
         watchChecker.Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
         _findings.Anomalies.AddRange(histories.SelectMany(static each => each.Anomalies));
+        CallKinds.Count(_findings, _recorder.Calls);
+        Array.ForEach(histories, history => CallKinds.Count(_findings, history));
         if (!_hasSettled)
         {
             _findings.Halt("the run ended before all watches had caught up", Guarantee.WatchCompleteness);

@@ -8,6 +8,9 @@ internal sealed class WatchHistory
 {
     public ConcurrentQueue<RecordedWatch> Watches { get; } = [];
 
+    /// <summary>Watches whose stream failed before their first event, confirmed or not.</summary>
+    public ConcurrentQueue<RecordedWatch> Failed { get; } = [];
+
     /// <summary>Those that show without the model.</summary>
     public ConcurrentQueue<Anomaly> Anomalies { get; } = [];
 

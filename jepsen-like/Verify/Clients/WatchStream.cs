@@ -72,6 +72,17 @@ internal sealed class WatchStream : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (!IsOpen && !_ended.IsCancellationRequested)
+        {
+            foreach (RecordedWatch? watch in _watches.Append(_asked))
+            {
+                if (watch is { Reached: 0, HasEnded: false })
+                {
+                    _history.Failed.Enqueue(watch);
+                }
+            }
+        }
+
         await _ended.CancelAsync();
         await _reading;
         _call.Dispose();

@@ -1,0 +1,91 @@
+using Keelson.Chaos.Clients;
+using Keelson.Simulation.Model;
+
+namespace Keelson.Chaos.Checking;
+
+/// <summary>
+/// Counts which options a store has served. A call that fails contradicts nothing, so a store that failed every call
+/// with some option would otherwise hold all guarantees.
+/// </summary>
+internal static class CallKinds
+{
+    private const int NearRevisions = 100;
+    private const int FarRevisions = 1000;
+
+    public static void Count(Findings findings, IEnumerable<Call> calls)
+    {
+        // An error that the model knows is judged as a result.
+        foreach (Call call in calls.Where(static call => call.Succeeded || call.Result is null))
+        {
+            bool isTransaction = call.Request is Operation.Txn;
+            foreach (string kind in KindsOf(call.Request).Distinct())
+            {
+                findings.CountKind(
+                    isTransaction ? Guarantee.Transactions : Guarantee.Linearizable,
+                    isTransaction ? $"transactions with {kind}" : kind,
+                    call.Succeeded);
+            }
+        }
+    }
+
+    public static void Count(Findings findings, WatchHistory history)
+    {
+        foreach (RecordedWatch watch in history.Watches.Where(static watch => watch.Reached > 0 || watch.HasEnded))
+        {
+            // The store may have passed the start meanwhile, and then has not served a future revision.
+            Count(watch, Math.Max(watch.Floor, watch.Log.Items[0].HeaderRevision), isServed: true);
+        }
+
+        foreach (RecordedWatch watch in history.Failed)
+        {
+            Count(watch, watch.Floor, isServed: false);
+        }
+
+        void Count(RecordedWatch watch, long present, bool isServed)
+        {
+            foreach (string kind in KindsOf(watch, present))
+            {
+                findings.CountKind(Guarantee.WatchCompleteness, $"watches {kind}", isServed);
+            }
+        }
+    }
+
+    private static IEnumerable<string> KindsOf(RecordedWatch watch, long present) => Those(
+        (watch.Log.NoPut, "without puts"),
+        (watch.Log.NoDelete, "without deletions"),
+        (!watch.Log.PreviousKeyValue, "without previous values"),
+        (watch.Log.Key.StartsWith(LeaseHolder.KeyPrefix, StringComparison.Ordinal), "of leased keys"),
+        (!watch.IsFromNow && watch.Floor > 0 && watch.Log.Start > present + 1, "from the future"),
+        (!watch.IsFromNow && watch.Log.Start < watch.Floor - NearRevisions, $"over {NearRevisions} revisions back"),
+        (!watch.IsFromNow && watch.Log.Start < watch.Floor - FarRevisions, $"over {FarRevisions} revisions back"));
+
+    private static IEnumerable<string> KindsOf(Operation request) => request switch
+    {
+        Operation.Put put => Those(
+            (put.Lease != 0, "puts on a lease"),
+            (put.PreviousKeyValue, "puts that return the previous value"),
+            (put.IgnoreValue, "puts that keep the value"),
+            (put.IgnoreLease, "puts that keep the lease"),
+            (put is { IgnoreValue: false, Value.Length: 0 }, "puts of an empty value")),
+        Operation.DeleteRange deletion => Those(
+            (deletion.RangeEnd.Length == 0, "deletions of a key"),
+            (deletion.RangeEnd.Length > 0, "deletions of a range"),
+            (deletion.PreviousKeyValues, "deletions that return the previous values")),
+        Operation.Range read => Those(
+            (read.Serializable, "serializable reads"),
+            (read.Limit > 0, "lists with a limit"),
+            (read.KeysOnly, "lists of keys"),
+            (read.CountOnly, "counts"),
+            (read.Order != RangeOrder.None, $"lists in the order of {read.Target}"),
+            (read.ModRevisionMin > 0 || read.ModRevisionMax > 0, "lists filtered by the last change"),
+            (read.CreateRevisionMin > 0 || read.CreateRevisionMax > 0, "lists filtered by the creation")),
+        Operation.Txn txn => Those(
+            (txn.Compares.Count > 2, "many conditions"),
+            (txn.Compares.Any(static each => each.RangeEnd.Length > 0), "conditions on a range"))
+            .Concat(txn.Success.Concat(txn.Failure).SelectMany(KindsOf)),
+        _ => [],
+    };
+
+    private static IEnumerable<string> Those(params (bool Applies, string Kind)[] kinds) =>
+        kinds.Where(static each => each.Applies).Select(static each => each.Kind);
+}
