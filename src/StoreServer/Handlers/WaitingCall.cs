@@ -27,7 +27,9 @@ internal sealed class WaitingCall : IDisposable
     {
         try
         {
-            return await wait(Token);
+            // A wait that succeeded as its deadline passed has given its ticket up, and the client may still listen.
+            RpcStatus status = await wait(Token);
+            return status.IsOK && IsAbandoned ? _call.CancellationStatus : status;
         }
         catch (OperationCanceledException)
         {

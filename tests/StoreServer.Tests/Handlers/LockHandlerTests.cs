@@ -28,8 +28,42 @@ internal sealed class LockHandlerTests
             Is.EqualTo(new[] { held.Value!.Key }));
     }
 
+    /// <summary>A client whose own timer is late would take the response, and hold the lock beside the next.</summary>
+    [Test]
+    public async Task Wait_ThatSucceedsAsItsDeadlinePasses_IsNotReportedAsWon([Values] bool isElection)
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        IKeyValueStore store = UncancelledStore.Over(node.Node.KeyValues!);
+        var name = ByteString.CopyFromUtf8("lock");
+        var call = new LocalCall("", new CancellationToken(canceled: true));
+
+        RpcStatus status = isElection
+            ? (await new ElectionHandler(store, default).CampaignAsync(call, new() { Name = name })).Status
+            : (await new LockHandler(store, default).LockAsync(call, new() { Name = name })).Status;
+
+        using RangeReply places =
+            (await store.RangeAsync(new RangeCommand(KeyBounds.Prefix("lock/"u8.ToArray())), default)).Value!;
+        Assert.That((status, places.Values.Count), Is.EqualTo((call.CancellationStatus, 0)));
+    }
+
     private static async Task<RpcResult<LockResponse>> LockAsync(IKeyValueStore store, LockRequest request) =>
         await new LockHandler(store, CancellationToken.None).LockAsync(LocalCall.OfServer, request);
+
+    /// <summary>A store whose calls all end just before they would notice a cancellation.</summary>
+    private class UncancelledStore : DispatchProxy
+    {
+        private IKeyValueStore? _store;
+
+        public static IKeyValueStore Over(IKeyValueStore store)
+        {
+            IKeyValueStore uncancelled = Create<IKeyValueStore, UncancelledStore>();
+            ((UncancelledStore)uncancelled)._store = store;
+            return uncancelled;
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.Invoke(
+            _store, [.. args!.Select(static each => each is CancellationToken ? CancellationToken.None : each)]);
+    }
 
     /// <summary>A store that is compacted each time before a watch begins.</summary>
     private class CompactedStore : DispatchProxy
