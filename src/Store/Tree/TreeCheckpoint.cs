@@ -24,6 +24,9 @@ namespace Keelson.Store.Tree;
 /// </remarks>
 internal sealed class TreeCheckpoint : IDisposable
 {
+    /// <summary>A page that may need a read counts as this many visits, so that its piece ends soon.</summary>
+    private const int VisitsOfRead = 32;
+
     private readonly PageStore _pages;
     private readonly IReadOnlyList<TreeRoot> _roots;
     private readonly IReadOnlySet<int> _relocate;
@@ -225,6 +228,11 @@ internal sealed class TreeCheckpoint : IDisposable
     private bool Encode(int frame)
     {
         using EpochPin pin = _pages.Epochs.Enter();
+        if (!_pages.AddressOf(frame).IsNone || _pages.OriginOf(frame) is LeafOrigin)
+        {
+            _visits += VisitsOfRead;
+        }
+
         SavedPage saved = _encoder.Encode(frame, isRoot: _path.Count == 0);
         if (!saved.Patch.IsNull)
         {

@@ -35,6 +35,9 @@ public sealed class SlowReadsTests
             Schedule = ScheduleSettings.Quiet,
             Disk = DiskTiming.Good with { Read = new Distribution(3 * Second, 4 * Second) },
         };
+
+        // A store this small has no patches, whose images a checkpoint would read.
+        machine = machine with { Tuning = machine.Tuning with { LeafPatchShare = null } };
         _network = new SimulatedNetwork<MemberMessage>(_world, NetworkSettings.Good, MemberMessage.Format);
         _nodes = [.. members.Select(id => new ClusterNode(_world, machine, cluster, _network, id))];
     }

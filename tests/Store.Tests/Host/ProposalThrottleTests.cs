@@ -70,7 +70,7 @@ internal sealed class ProposalThrottleTests
         StoreOptions small = SimulatedEngine.Options with
         {
             TreeCacheBytesMax = 32 << 10,
-            Tuning = new EngineTuning { LeafBytesDueMin = 1 },
+            Tuning = new EngineTuning { LeafBytesDueMin = 1, LeafPatchShare = 0 },
         };
         await using StoreEngine engine = SimulatedEngine.Open(disk, new SystemClock(), small);
         disk.CloseGate();

@@ -149,14 +149,14 @@ public sealed class PatchedTreeTests
         var random = new SeededRandom(1);
         long[] revisions = [.. Enumerable.Range(1, keys)];
         Array.ForEach(revisions, each => bench.Tree.Insert(KeyOf(each - 1), new(each, 0), [1, 2, 3], live: true));
-        long loaded = 0;
+        long? loaded = null;
         for (long revision = keys + 1; revision <= keys + 1000; revision++)
         {
             if (revision % 25 == 1)
             {
                 bench.Pages.Freeze();
                 CheckpointHost.Write(bench);
-                loaded = loaded == 0 ? bench.Pages.Segments.Sum(static each => each.Bytes) : loaded;
+                loaded ??= bench.Pages.Segments.Sum(static each => each.Bytes);
             }
 
             long key = overwrites ? random.Below(keys) : revision;
@@ -168,7 +168,7 @@ public sealed class PatchedTreeTests
             }
         }
 
-        return (bench.Pages.Segments.Sum(static each => each.Bytes) - loaded, bench.Pages.HasRecords);
+        return (bench.Pages.Segments.Sum(static each => each.Bytes) - loaded!.Value, bench.Pages.HasRecords);
     }
 
     private static byte[] KeyOf(long number)
