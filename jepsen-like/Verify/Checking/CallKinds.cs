@@ -82,7 +82,8 @@ internal static class CallKinds
         Operation.Txn txn => Those(
             (txn.Compares.Count > 2, "many conditions"),
             (txn.Compares.Any(static each => each.RangeEnd.Length > 0), "conditions on a range"))
-            .Concat(txn.Success.Concat(txn.Failure).SelectMany(KindsOf)),
+            .Concat(txn.Success.Concat(txn.Failure).SelectMany(static inner =>
+                KindsOf(inner).Select(kind => inner is Operation.Txn ? $"nested {kind}" : kind))),
         _ => [],
     };
 
