@@ -12,7 +12,6 @@ done
 for workload in txn get-serializable watch lease lease-once mixed; do
     compare "$workload"
 done
-paced put 1000
 # A page of a million keys costs etcd a quarter of a second: more in flight would only measure its queue.
 for workload in list count; do
     compare "$workload" --shape 1x4

@@ -6,6 +6,7 @@ source "$(dirname "$0")/../lib.sh"
 beside_etcd
 compare memory
 paced put 100 --members 3
+paced put 1000
 paced get 1000
 [ -n "${ETCD:-}" ] || servers+=("$(etcd_at .peers/etcd-server-bookworm/usr/bin/etcd)")
 compare get put
