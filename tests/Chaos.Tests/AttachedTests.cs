@@ -282,6 +282,29 @@ internal sealed class AttachedTests
 
     [Test]
     [Category("Native")]
+    public async Task Watches_ThatAreAlwaysCanceledWithAReason_AreNotHeld([Values] bool isConfirmedFirst)
+    {
+        ToolRun run = await RunAsync(
+            proxy =>
+            {
+                // The store refuses a range that ends before it begins, and gives that reason.
+                Lies.EditWatches(
+                    proxy, static watch => !watch.PrevKv, static watch => watch.RangeEnd = ByteString.CopyFrom(1));
+                proxy.Replace<WatchResponse>(each => isConfirmedFirst && each is { Created: true, Canceled: true }
+                    ? ConfirmAndCancel(each)
+                    : [each]);
+            },
+            ["chaos", "--seconds=10"]);
+
+        Assert.That(run.With(GuaranteeState.Held), Has.No.Member(Guarantee.WatchCompleteness));
+        Assert.That(run.Files, Does.Contain("watches without previous values failed"));
+
+        static WatchResponse[] ConfirmAndCancel(WatchResponse refusal) =>
+            [new(refusal) { Canceled = false, CancelReason = "" }, new(refusal) { Created = false }];
+    }
+
+    [Test]
+    [Category("Native")]
     public async Task Leases_ThatCannotBeRevoked_AreNotServed()
     {
         ToolRun run = await RunAsync(

@@ -9,8 +9,8 @@ namespace Keelson.Chaos.Checking;
 /// </summary>
 internal static class CallKinds
 {
-    private const int NearRevisions = 100;
-    private const int FarRevisions = 1000;
+    private const int NearRevisions = Roamer.RevisionsBack;
+    private const int FarRevisions = Roamer.RevisionsInResponse;
 
     public static void Count(Findings findings, IEnumerable<Call> calls)
     {
@@ -30,7 +30,7 @@ internal static class CallKinds
 
     public static void Count(Findings findings, WatchHistory history)
     {
-        foreach (RecordedWatch watch in history.Watches.Where(static watch => watch.Reached > 0 || watch.HasEnded))
+        foreach (RecordedWatch watch in history.Watches.Where(WasServed))
         {
             // The store may have passed the start meanwhile, and then has not served a future revision.
             Count(watch, Math.Max(watch.Floor, watch.Log.Items[0].HeaderRevision), isServed: true);
@@ -49,6 +49,8 @@ internal static class CallKinds
             }
         }
     }
+
+    private static bool WasServed(RecordedWatch watch) => watch.Reached > 0 || (watch.HasEnded && !watch.IsRefused);
 
     private static IEnumerable<string> KindsOf(RecordedWatch watch, long present) => Those(
         (watch.Log.NoPut, "without puts"),

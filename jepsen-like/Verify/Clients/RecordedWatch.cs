@@ -29,6 +29,9 @@ internal sealed class RecordedWatch(string member, TimeSpan began, WatchLog requ
 
     public bool HasEnded { get; private set; }
 
+    /// <summary>Whether the store canceled it unasked, before its first event.</summary>
+    public bool IsRefused { get; private set; }
+
     /// <summary>The revision of its last event.</summary>
     public long Reached { get; private set; }
 
@@ -55,6 +58,7 @@ internal sealed class RecordedWatch(string member, TimeSpan began, WatchLog requ
             }
         }
 
+        IsRefused |= item is WatchItem.Canceled && !IsCanceling && Reached == 0;
         HasEnded |= item is WatchItem.Compacted or WatchItem.Canceled;
         IsConfirmed = true;
     }

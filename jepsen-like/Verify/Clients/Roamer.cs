@@ -11,13 +11,16 @@ namespace Keelson.Chaos.Clients;
 internal sealed class Roamer(
     int number, ChaosOptions options, RunClock clock, Stretch stretch, Func<Random, long> chooseStart)
 {
+    /// <summary>Most watches from the past start at most this far back.</summary>
+    public const int RevisionsBack = 100;
+
+    /// <summary>The most revisions that etcd sends in one response (watchBatchMaxRevs).</summary>
+    public const int RevisionsInResponse = 1000;
+
+    private const int RevisionsFarBack = RevisionsInResponse * 3 / 2;
+    private const int RevisionsDropped = 20;
     private const int WatchesMax = 4;
     private const int RequestsMax = 15;
-    private const int RevisionsBack = 100;
-    private const int RevisionsDropped = 20;
-
-    /// <summary>More than the 1,000 revisions that etcd sends in one response (watchBatchMaxRevs).</summary>
-    private const int RevisionsFarBack = 1500;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan EdgeInterval = TimeSpan.FromSeconds(3);

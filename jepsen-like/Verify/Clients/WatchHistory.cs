@@ -8,7 +8,7 @@ internal sealed class WatchHistory
 {
     public ConcurrentQueue<RecordedWatch> Watches { get; } = [];
 
-    /// <summary>Watches whose stream failed before their first event, confirmed or not.</summary>
+    /// <summary>Watches that were refused, or whose stream failed before their first event.</summary>
     public ConcurrentQueue<RecordedWatch> Failed { get; } = [];
 
     /// <summary>Those that show without the model.</summary>

@@ -186,6 +186,10 @@ internal sealed class WatchStream : IAsyncDisposable
             }
 
             named.Add(item, _clock.Now);
+            if (named.IsRefused)
+            {
+                _history.Failed.Enqueue(named);
+            }
         }
         else if (item is WatchItem.Events events)
         {
@@ -209,5 +213,9 @@ internal sealed class WatchStream : IAsyncDisposable
         }
 
         watch.Add(item, _clock.Now);
+        if (watch.IsRefused)
+        {
+            _history.Failed.Enqueue(watch);
+        }
     }
 }
