@@ -90,8 +90,14 @@ internal sealed class MemberRepair(MemberEngineOptions options, IClock clock, St
     {
         _log = log;
         _yieldedMilliseconds = null;
-        _pausedUntil = Now + (ListeningHeartbeats * options.Replica.HeartbeatMilliseconds);
         IsHopeless = false;
+        _pausedUntil = Now + (ListeningHeartbeats * options.Replica.HeartbeatMilliseconds);
+        if (options.Repair!.IsWornOut())
+        {
+            // A small state would arrive from the first member that responds, before the others have shown that the
+            // cluster can do without this disk.
+            _pausedUntil = Now + (FreshTimeouts * ElectionMilliseconds);
+        }
     }
 
     /// <summary>Called when the damaged store runs again.</summary>

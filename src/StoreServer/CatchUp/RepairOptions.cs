@@ -17,6 +17,9 @@ internal sealed record RepairOptions
     /// </summary>
     public Action<StoreDamageException> Dispensable { get; init; } = static _ => { };
 
+    /// <summary>Whether <see cref="Dispensable"/> would throw, because the disk has had too many repairs.</summary>
+    public Func<bool> IsWornOut { get; init; } = static () => false;
+
     /// <summary>Called when the damage has disappeared before it was repaired.</summary>
     public Action Gone { get; init; } = static () => { };
 

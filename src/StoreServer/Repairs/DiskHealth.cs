@@ -93,6 +93,7 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
         ListOthers = () => peers.Members,
         Beginning = damage => logger.Repairing(damage.Message),
         Dispensable = damage => _journal?.RequireWorthRepair(damage.Message),
+        IsWornOut = () => _journal is { IsWornOut: true },
         Gone = () => Interlocked.Increment(ref _recoveries),
         Repaired = NoteRepair,
         Hopeless = damage => logger.NoSoundMember(damage.Message),

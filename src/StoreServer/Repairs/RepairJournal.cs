@@ -27,6 +27,9 @@ internal sealed class RepairJournal(string directory, TimeProvider time, ILogger
 
     public int RecentRepairs => FindRecent(Records, time.GetUtcNow()).Length;
 
+    /// <summary>Whether another repair would be one too many.</summary>
+    public bool IsWornOut => RecentRepairs >= RepairsMax;
+
     /// <summary>A damaged line is skipped.</summary>
     public static IReadOnlyList<RepairRecord> Read(string directory) =>
         [.. (NoteFile.Read(directory, FileName) ?? []).Select(RepairRecord.Parse).OfType<RepairRecord>()];
@@ -52,7 +55,7 @@ internal sealed class RepairJournal(string directory, TimeProvider time, ILogger
     /// <exception cref="IOException">There were too many, so the disk is retired.</exception>
     public void RequireWorthRepair(string cause)
     {
-        if (RecentRepairs >= RepairsMax)
+        if (IsWornOut)
         {
             Add(RepairEvent.Retired, cause);
         }
