@@ -12,19 +12,23 @@ internal sealed class HeartbeatBatches(TimeProvider time)
     public const int SizeMax = 25;
 
     /// <summary>
-    /// Less than a renewal takes at kube-apiserver's 99th percentile. With 1,000 nodes, a wait of 100 ms would save
-    /// only a few hundredths of a core.
+    /// Renewals wait only when more than this many come in a second, as from 2,500 nodes. Fewer would mostly wait in
+    /// vain, and for several times as long as they take.
     /// </summary>
+    public const int PerSecondMin = 250;
+
+    /// <summary>A longer wait would be the whole tail of their latency, and would save little more.</summary>
     public static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(8);
 
-    /// <summary>A batch begins only this soon after another node's renewal, so a lone writer never waits.</summary>
-    public static readonly TimeSpan GapMax = 2 * WaitMax;
+    private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private TaskCompletionSource? _batch;
     private int _size;
     private string? _lastNode;
-    private long _lastAt;
+    private long _windowBeganAt;
+    private int _inWindow;
+    private int _inWindowBefore;
 
     /// <summary>Completes when the request may go on, which any other than a renewal may at once.</summary>
     public Task WaitAsync(RequestInfo request) =>
@@ -36,9 +40,10 @@ internal sealed class HeartbeatBatches(TimeProvider time)
     {
         lock (_lock)
         {
-            bool isAlone = _lastNode is null || _lastNode == node || time.GetElapsedTime(_lastAt) > GapMax;
-            (_lastNode, _lastAt) = (node, time.GetTimestamp());
-            if (_batch is null && isAlone)
+            // A writer that only waits for its own last call has nobody to share a batch with.
+            bool isAlone = _lastNode == node;
+            _lastNode = node;
+            if ((isAlone || CountRenewal() <= PerSecondMin) && _batch is null)
             {
                 return Task.CompletedTask;
             }
@@ -51,6 +56,19 @@ internal sealed class HeartbeatBatches(TimeProvider time)
 
             return batch.Task;
         }
+    }
+
+    /// <summary>Returns the renewals of this second or of the one before, whichever are more.</summary>
+    private int CountRenewal()
+    {
+        TimeSpan age = time.GetElapsedTime(_windowBeganAt);
+        if (age >= Window)
+        {
+            _inWindowBefore = age < 2 * Window ? _inWindow : 0;
+            (_windowBeganAt, _inWindow) = (time.GetTimestamp(), 0);
+        }
+
+        return Math.Max(++_inWindow, _inWindowBefore);
     }
 
     private TaskCompletionSource Begin()

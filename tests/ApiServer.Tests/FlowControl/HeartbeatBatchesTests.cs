@@ -14,9 +14,11 @@ public sealed class HeartbeatBatchesTests
         Namespace = "kube-node-lease",
     };
 
-    [TestCase(5000, 3)]
-    [TestCase(50_000, 20)]
-    public void Renewals_OfManyNodes_GoInBatches_AndNoneWaitsLong(int nodes, int meanSizeMin) =>
+    [TestCase(1000, 1, 0)]
+    [TestCase(2400, 1, 0)]
+    [TestCase(5000, 3, 8)]
+    [TestCase(50_000, 20, 8)]
+    public void Renewals_GoInBatches_OnlyOfManyNodes_AndNoneWaitsLong(int nodes, int meanSizeMin, int waitMax) =>
         VirtualThread.Run(async time =>
         {
             var batches = new HeartbeatBatches(time);
@@ -32,36 +34,44 @@ public sealed class HeartbeatBatchesTests
 
             int[] sizes = [.. renewals.CountBy(renewal => renewal.Released).Select(batch => batch.Value)];
             Assert.That(sizes.Average(), Is.InRange(meanSizeMin, HeartbeatBatches.SizeMax));
-            Assert.That(renewals.Max(renewal => renewal.Released - renewal.Due), Is.AtMost(HeartbeatBatches.WaitMax));
+            Assert.That(renewals.Max(each => (each.Released - each.Due).TotalMilliseconds), Is.AtMost(waitMax));
         });
 
     [Test]
-    public void Renewals_OfOneNode_OrFarApart_DoNotWait()
+    public void Renewals_OfOneNode_OrAfterABurst_DoNotWait() => VirtualThread.Run(async time =>
     {
-        var time = new VirtualTime();
         var batches = new HeartbeatBatches(time);
         bool Passes(string node) => batches.WaitAsync(Renewal with { Name = node }).IsCompleted;
 
-        bool[] atOnce = [Passes("a"), Passes("a"), Passes("a")];
-        time.Pass(2 * HeartbeatBatches.GapMax);
-        bool[] later = [Passes("b"), Passes("c")];
+        Assert.That(Enumerable.Repeat("a", 2 * HeartbeatBatches.PerSecondMin).Select(Passes).ToList(), Is.All.True);
+        Crowd(batches);
+        Assert.That(Passes("b"), Is.False);
 
-        Assert.That(atOnce, Is.All.True);
-        Assert.That(later, Is.EqualTo([true, false]));
-    }
+        await Task.Delay(TimeSpan.FromSeconds(2), time);
+        Assert.That(new[] { Passes("c"), Passes("d") }, Is.All.True);
+    });
 
     [Test]
     public void OtherRequests_WhileABatchWaits_DoNotWait()
     {
         var batches = new HeartbeatBatches(new VirtualTime());
+        Crowd(batches);
         RequestInfo[] requests =
         [
-            Renewal with { Name = "a" }, Renewal with { Name = "b" }, Renewal with { Namespace = "kube-system" },
+            Renewal with { Name = "b" }, Renewal with { Namespace = "kube-system" },
             Renewal with { Verb = "get" }, Renewal with { Verb = "create" }, Renewal with { Resource = "configmaps" },
         ];
 
         Assert.That(
             requests.Select(request => batches.WaitAsync(request).IsCompleted),
-            Is.EqualTo([true, false, true, true, true, true]));
+            Is.EqualTo([false, true, true, true, true]));
+    }
+
+    private static void Crowd(HeartbeatBatches batches)
+    {
+        for (int node = 0; node < HeartbeatBatches.PerSecondMin; node++)
+        {
+            _ = batches.WaitAsync(Renewal with { Name = $"n{node}" });
+        }
     }
 }

@@ -12,7 +12,7 @@ public sealed class HeartbeatTests
 {
     [TestCase(40_000, true)]
     [TestCase(0, false)]
-    public void SecondRenewal_WaitsForMore_IfItComesOverTheNetwork(int port, bool waits) =>
+    public void RenewalInACrowd_WaitsForMore_IfItComesOverTheNetwork(int port, bool waits) =>
         VirtualThread.Run(async time =>
         {
             var http = new HttpServer(new HttpServerOptions { Listen = [] });
@@ -22,10 +22,14 @@ public sealed class HeartbeatTests
                 new DirectHandler(core.Application, KnownUser.Of("nodes", ["system:masters"])) { Port = port });
             long began = time.GetTimestamp();
 
-            await RenewAsync(client, "first");
+            for (int node = 0; node < HeartbeatBatches.PerSecondMin; node++)
+            {
+                await RenewAsync(client, $"n{node}");
+            }
+
             Assert.That(time.GetElapsedTime(began), Is.EqualTo(TimeSpan.Zero));
 
-            await RenewAsync(client, "second");
+            await RenewAsync(client, "last");
             Assert.That(time.GetElapsedTime(began), Is.EqualTo(waits ? HeartbeatBatches.WaitMax : TimeSpan.Zero));
         });
 
