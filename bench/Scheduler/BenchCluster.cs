@@ -20,6 +20,7 @@ internal sealed class BenchCluster : IDisposable
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PacedInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly List<int> _placements = [];
     private readonly SchedulingCase _test;
@@ -42,6 +43,9 @@ internal sealed class BenchCluster : IDisposable
             clientConnection: {kubeconfig: "{{kubeconfig}}", qps: 50000, burst: 50000}
             """);
     }
+
+    /// <summary>Whether pods come with pauses between them, which leaves a scheduler nothing to batch.</summary>
+    public bool IsPaced { get; init; }
 
     /// <returns>A figure for each of <see cref="Columns"/>.</returns>
     public async Task<string[]> MeasureAsync(int nodes, int pods)
@@ -90,6 +94,21 @@ internal sealed class BenchCluster : IDisposable
         new ParallelOptions { MaxDegreeOfParallelism = 64 },
         async (number, stop) => await _client.CreateAsync(objectOf(number), stop));
 
+    private async Task CreatePodsAsync(int first, int end)
+    {
+        if (!IsPaced)
+        {
+            await CreateAsync(first, end, _test.PodOf);
+            return;
+        }
+
+        using var pace = new PeriodicTimer(PacedInterval);
+        for (int number = first; number < end && await pace.WaitForNextTickAsync(); number++)
+        {
+            await _client.CreateAsync(_test.PodOf(number));
+        }
+    }
+
     /// <summary>Creates pods, and checks where they are placed. Returns the time until each had a node.</summary>
     private async Task<TimeSpan> ScheduleAsync(int count)
     {
@@ -99,7 +118,7 @@ internal sealed class BenchCluster : IDisposable
         var took = Stopwatch.StartNew();
         try
         {
-            await Task.WhenAll(WatchAsync(version, end, stalled), CreateAsync(first, end, _test.PodOf));
+            await Task.WhenAll(WatchAsync(version, end, stalled), CreatePodsAsync(first, end));
         }
         catch (OperationCanceledException)
         {

@@ -25,24 +25,39 @@ if (kubernetes.Length > 0)
 
 List<string[]> rows = [];
 int exitCode = 0;
-foreach (SchedulingCase test in SchedulingCase.All.Where(each => only.Length == 0 || only.Contains(each.Name)))
+SchedulingCase[] tests = [.. SchedulingCase.All.Where(each => only.Length == 0 || only.Contains(each.Name))];
+foreach (SchedulingCase test in tests)
 {
+    await CompareAsync(test, isControl: false);
+}
+
+await CompareAsync(tests[0], isControl: true);
+Screen.Show($"{nodes:N0} nodes", ["workload", "scheduler", .. BenchCluster.Columns], rows);
+return exitCode;
+
+// The control shows how much of a figure comes from the burst.
+async Task CompareAsync(SchedulingCase test, bool isControl)
+{
+    const int controlPodsMax = 600;
+    string name = isControl ? $"{test.Name}, paced" : test.Name;
+    int count = test.NeedsOwnNodes ? Math.Min(pods, nodes / 2) : pods;
+    if (isControl)
+    {
+        count = Math.Min(count, controlPodsMax);
+    }
+
     foreach (ServerKind scheduler in schedulers)
     {
-        Screen.Progress($"{test.Name}, {scheduler.Name}");
+        Screen.Progress($"{name}, {scheduler.Name}");
         try
         {
-            using var cluster = new BenchCluster(keelson, scheduler, test);
-            int count = test.NeedsOwnNodes ? Math.Min(pods, nodes / 2) : pods;
-            rows.Add([test.Name, scheduler.Name, .. await cluster.MeasureAsync(nodes, count)]);
+            using var cluster = new BenchCluster(keelson, scheduler, test) { IsPaced = isControl };
+            rows.Add([name, scheduler.Name, .. await cluster.MeasureAsync(nodes, count)]);
         }
         catch (Exception failure) when (failure is IOException or HttpRequestException or Win32Exception)
         {
-            Console.Error.WriteLine($"{test.Name} failed with {scheduler.Name}: {failure.Message}");
+            Console.Error.WriteLine($"{name} failed with {scheduler.Name}: {failure.Message}");
             exitCode = 1;
         }
     }
 }
-
-Screen.Show($"{nodes:N0} nodes", ["workload", "scheduler", .. BenchCluster.Columns], rows);
-return exitCode;

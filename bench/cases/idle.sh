@@ -17,10 +17,19 @@ counts() {
         | awk '$1 == "etcd_disk_wal_fsync_duration_seconds_count" { print $2 }'
 }
 
-# $1: a name. Measures the servers after they have settled, and stops them.
+# $1: a name. Measures the servers after they have settled, and stops them. The control shows whether they had.
 measure() {
-    say "$1: waiting for a minute, then measuring for $idle_seconds s"
+    say "$1: waiting for a minute, then measuring twice for $idle_seconds s"
     sleep 60
+    report_once "$1"
+    report_once "    again, as a control"
+    kill "${pids[@]}"
+    wait "${pids[@]}" || true
+    pids=()
+}
+
+# $1: a name
+report_once() {
     local before after memory
     sync
     before=$(counts)
@@ -32,9 +41,6 @@ measure() {
         printf "%s: together %.1f ms of CPU a second and %d MB; each %.2f synced writes a second and %d MB a day\n",
             name, ($4 - $1) * 10 / time, kb * 1.024e-3, ($6 - $3) / time, ($5 - $2) * 512e-6 / 3 * 86400 / time
     }' <<<"$before $after"
-    kill "${pids[@]}"
-    wait "${pids[@]}" || true
-    pids=()
 }
 
 # $1: NAME=COMMAND

@@ -23,7 +23,8 @@ await() {
     done
 }
 
-# $1: a folder with both programs. Prints milliseconds: of the start, and of the servers' CPU time.
+# $1: a folder with both programs; $2: seconds to wait once they serve.
+# Prints milliseconds: of the start with that wait, and of the servers' CPU time.
 start_once() {
     local began=$EPOCHREALTIME servers=()
     rm -rf "$work/data"
@@ -39,6 +40,7 @@ start_once() {
     servers+=($!)
     await "$api/healthz"
     await "$api/api/v1/namespaces/default"
+    [ "$2" = 0 ] || sleep "$2"
     awk -v began="$began" -v now="$EPOCHREALTIME" '{ ticks += $14 + $15 }
         END { printf "%.0f %d\n", (now - began) * 1000, ticks * 10 }' \
         "/proc/${servers[0]}/stat" "/proc/${servers[1]}/stat"
@@ -55,11 +57,13 @@ make_certificate admin /CN=admin/O=system:masters
 for ((round = 1; round <= rounds; round++)); do
     say "round $round of $rounds"
     for index in "${!folders[@]}"; do
-        start_once "${folders[index]}" >>"$work/$index.times"
+        start_once "${folders[index]}" 0 >>"$work/$index.times"
     done
 done
 names=(Keelson Kubernetes)
 for index in "${!folders[@]}"; do
     times=$work/$index.times
     echo "${names[index]}: serves after $(median "$times" 1) ms, with $(median "$times" 2) ms of CPU"
+    # The control shows work that a server has only put off.
+    echo "    as a control, five seconds later: $(start_once "${folders[index]}" 5 | cut -d ' ' -f 2) ms of CPU"
 done

@@ -72,6 +72,19 @@ internal sealed class LoadTests
         Assert.That(members, Is.EqualTo([.. Enumerable.Repeat(false, own), .. Enumerable.Repeat(true, control)]));
     }
 
+    [TestCase("failover")]
+    [TestCase("handover")]
+    [Category("Native")]
+    public async Task Control_OfAChangeOfTheLeader_IsReportedBesideIt(string scenario)
+    {
+        string server = $"a={string.Join(' ', ChaosRunTests.Program)}";
+
+        ToolRun run =
+            await ToolRun.OfAsync(["bench", scenario, $"--server={server}", "--control", "--keys=100", "--rounds=1"]);
+
+        Assert.That((run.Code, run.Files.Contains("a-control", StringComparison.Ordinal)), Is.EqualTo((0, true)));
+    }
+
     private sealed class StallingServer : ILoadTarget
     {
         private int _rounds;

@@ -23,6 +23,7 @@ internal static class FailoverScenario
         Facts facts = new(kind.Name);
         for (int round = 1; round <= values.Rounds; round++)
         {
+            Control.Settle(values, kind, cluster);
             Kill(cluster, facts);
             Screen.Progress($"failover, {kind.Name}, kill {round} of {values.Rounds}: "
                 + $"{Screen.Number(facts.Milliseconds[^1])} ms");

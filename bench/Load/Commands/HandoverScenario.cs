@@ -29,6 +29,7 @@ internal static class HandoverScenario
         Facts facts = new(kind.Name);
         for (int round = 1; round <= values.Rounds; round++)
         {
+            Control.Settle(values, kind, cluster);
             HandOver(cluster, probe, facts);
             Screen.Progress($"handover, {kind.Name}, {round} of {values.Rounds}: "
                 + $"{Screen.Number(facts.Pauses[^1])} ms, slowest write {Screen.Number(facts.Slowest[^1])} ms");

@@ -14,6 +14,9 @@ internal static class DurableComparison
     private const int RoundBatches = 200;
     private const int WarmUpBatches = 100;
 
+    /// <summary>They fill three of our largest segments.</summary>
+    private const int ControlWarmUpBatches = 10_000;
+
     public static async Task<IReadOnlyList<MicroResult>> RunAsync()
     {
         using var ours = new DurableFolder("keelson");
@@ -22,26 +25,36 @@ internal static class DurableComparison
         using KeelsonLog log = KeelsonLog.Open(ours.Disk);
         using var faster = new FasterBatches(theirs.Path, isFast: false);
         using var fasterFast = new FasterBatches(theirsFast.Path, isFast: true);
-        (string Name, Func<Task> Commit, List<DurableRound> Rounds)[] sides =
+        Side[] sides =
         [
-            ("Durable.Keelson", () => { log.Commit(); return Task.CompletedTask; }, []),
-            ("Durable.Faster", faster.CommitAsync, []),
-            ("Durable.FasterFastCommit", fasterFast.CommitAsync, []),
+            new("Durable.Keelson", () => { log.Commit(); return Task.CompletedTask; }),
+            new("Durable.Faster", faster.CommitAsync),
+            new("Durable.FasterFastCommit", fasterFast.CommitAsync),
         ];
-        foreach ((_, Func<Task> commit, _) in sides)
+        MicroResult[] fresh = await MeasureAsync(sides, WarmUpBatches, "");
+
+        // The control shows what a figure owes to a new log: cold code, and files that still grow.
+        log.Recycles = true;
+        return [.. fresh, .. await MeasureAsync(sides, ControlWarmUpBatches, ".Control")];
+    }
+
+    private static async Task<MicroResult[]> MeasureAsync(Side[] sides, int warmUpBatches, string suffix)
+    {
+        foreach (Side side in sides)
         {
-            await DurableRound.MeasureAsync(WarmUpBatches, commit);
+            await DurableRound.MeasureAsync(warmUpBatches, side.Commit);
         }
 
+        Dictionary<Side, List<DurableRound>> rounds = sides.ToDictionary(side => side, _ => new List<DurableRound>());
         for (int round = 0; round < Rounds; round++)
         {
-            foreach ((_, Func<Task> commit, List<DurableRound> rounds) in sides)
+            foreach (Side side in sides)
             {
-                rounds.Add(await DurableRound.MeasureAsync(RoundBatches, commit));
+                rounds[side].Add(await DurableRound.MeasureAsync(RoundBatches, side.Commit));
             }
         }
 
-        return [.. sides.Select(side => Summarise(side.Name, side.Rounds))];
+        return [.. sides.Select(side => Summarise(side.Name + suffix, rounds[side]))];
     }
 
     private static MicroResult Summarise(string name, List<DurableRound> rounds) => new()
@@ -55,4 +68,6 @@ internal static class DurableComparison
     };
 
     private static double Median(IEnumerable<double> values) => values.Order().ElementAt(Rounds / 2);
+
+    private sealed record Side(string Name, Func<Task> Commit);
 }

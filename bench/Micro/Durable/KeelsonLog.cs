@@ -26,6 +26,9 @@ internal sealed class KeelsonLog : IDisposable
         RunSegmentWork();
     }
 
+    /// <summary>Whether written segments are used again, as a store does after its checkpoints.</summary>
+    public bool Recycles { get; set; }
+
     public static KeelsonLog Open(IDisk disk)
     {
         LogRecovery recovery = LogRecovery.Open(disk, new LogOptions(), new LogRecoveryPoint(default, default, 1));
@@ -51,6 +54,11 @@ internal sealed class KeelsonLog : IDisposable
         LogWrite write = _appender.TakeWrite();
         FileOf(write).WriteDurable(write.Offset, write.Bytes);
         _appender.Complete(write);
+        if (Recycles && _appender.Reclaim(new LogIndex(_index), LogRetention.None) is > 0 and var freed)
+        {
+            _appender.KeepSpare(freed);
+        }
+
         RunSegmentWork();
     }
 

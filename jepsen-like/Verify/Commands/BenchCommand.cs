@@ -31,13 +31,13 @@ internal sealed class BenchCommand : TargetCommand
         ["catch-up"] = CatchUpScenario.Run,
     };
 
-    /// <summary>These restart their servers anyway, or load nothing. A curve's calls have their own case.</summary>
-    private static readonly string[] WithoutControl = ["memory", "large", "restart", "failover", "handover", Curve];
+    /// <summary>These restart their servers anyway. A curve's calls have their own case.</summary>
+    private static readonly string[] WithoutControl = ["memory", "large", "restart", Curve];
 
     private readonly Settings _settings = new();
     private readonly Option<bool> _control = new("--control")
     {
-        Description = "add a round that shows whether a restart after the loading changes a figure",
+        Description = "add a round that shows whether a figure depends on how the servers were prepared",
     };
 
     private readonly Option<string> _results = Text("--results", "also append the rounds to files in this folder");
@@ -98,7 +98,7 @@ internal sealed class BenchCommand : TargetCommand
                 await RunAsync(values, name, write);
                 if (line.GetValue(_control) && !WithoutControl.Contains(name))
                 {
-                    await RunAsync(Control.Of(values), name, write);
+                    await RunAsync(Control.Of(values, isTimed: name is "failover" or "handover"), name, write);
                     Control.WarnOfDoubts(values.Results);
                 }
 
