@@ -44,7 +44,8 @@ internal sealed class TreePageTarget : FuzzTarget
         return true;
     }
 
-    protected override IReadOnlyList<FuzzInput> CreateCorpus() => [Sample(3), Sample(60), Sample(EntriesMax)];
+    protected override IReadOnlyList<FuzzInput> CreateCorpus() =>
+        [Sample(3), Sample(60), Sample(EntriesMax), Sample(30, patches: 1), Sample(60, patches: 4)];
 
     private static int RootBytes => PageAddress.EncodedBytes + (2 * sizeof(long));
 
@@ -93,19 +94,35 @@ internal sealed class TreePageTarget : FuzzTarget
         }
     }
 
-    private static FuzzInput Sample(int entries)
+    /// <param name="patches">How many more entries get a checkpoint each, which patches their leaves.</param>
+    private static FuzzInput Sample(int entries, int patches = 0)
     {
         SimulatedDisk disk = DiskImage.Empty();
         using var epochs = new EpochGate();
-        using var pages = new PageStore(Options, epochs, disk);
+        using var pages = new PageStore(Options with { PatchShare = patches > 0 ? 1 : 0 }, epochs, disk);
         var tree = new EditableTree(pages, TreeRoot.Empty);
-        for (int index = 0; index < entries; index++)
+        var root = new byte[RootBytes];
+        for (int index = 0; index < entries + patches; index++)
         {
             string name = $"prefix/{index * 7919 % 1000:d4}{new string('x', index % 9)}";
             byte[] key = System.Text.Encoding.ASCII.GetBytes(name);
             tree.Insert(key, new ChangeRevision(index + 2, index % 3), Payload(index % 80), index % 4 != 0);
+            if (index >= entries - 1)
+            {
+                Checkpoint(pages, tree, disk).Write(root);
+            }
         }
 
+        BinaryPrimitives.WriteInt64LittleEndian(root.AsSpan(PageAddress.EncodedBytes), tree.Root.LiveCount);
+        BinaryPrimitives.WriteInt64LittleEndian(
+            root.AsSpan(PageAddress.EncodedBytes + sizeof(long)), tree.Root.EntryCount);
+        byte[] file = DiskImage.Read(disk, Names)[0];
+        FuzzViolationException.Require(patches == 0 || pages.PatchBytes > 0, "a sample has no patch");
+        return new FuzzInput([root, file]);
+    }
+
+    private static PageAddress Checkpoint(PageStore pages, EditableTree tree, SimulatedDisk disk)
+    {
         pages.Freeze();
         using var checkpoint = new TreeCheckpoint(pages, [tree.Root]);
         while (checkpoint.TryTake(out PageWrite write))
@@ -114,12 +131,7 @@ internal sealed class TreePageTarget : FuzzTarget
             file.Write(write.Offset, write.Bytes.Span);
         }
 
-        var root = new byte[RootBytes];
-        checkpoint.Complete()[0].Write(root);
-        BinaryPrimitives.WriteInt64LittleEndian(root.AsSpan(PageAddress.EncodedBytes), tree.Root.LiveCount);
-        BinaryPrimitives.WriteInt64LittleEndian(
-            root.AsSpan(PageAddress.EncodedBytes + sizeof(long)), tree.Root.EntryCount);
-        return new FuzzInput([root, DiskImage.Read(disk, Names)[0]]);
+        return checkpoint.Complete()[0];
     }
 
     private static byte[] Payload(int length)
