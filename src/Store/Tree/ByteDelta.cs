@@ -25,20 +25,20 @@ internal static class ByteDelta
     public static void Encode(ReadOnlySpan<byte> source, ReadOnlySpan<byte> target, ArrayBufferWriter<byte> delta)
     {
         int start = delta.WrittenCount;
-        WriteNumber(delta, target.Length);
+        Fields.WriteNumber(delta, target.Length);
         int done = 0;
         int shift = 0;
         while (FindCopy(source, target, done, shift) is { } copy)
         {
-            WriteBytes(delta, target[done..copy.Start]);
-            WriteNumber(delta, copy.Length);
-            WriteNumber(delta, (long)Varint.ZigZag(copy.Shift - shift));
+            Fields.WriteBytes(delta, target[done..copy.Start]);
+            Fields.WriteNumber(delta, copy.Length);
+            Fields.WriteNumber(delta, (long)Varint.ZigZag(copy.Shift - shift));
             (done, shift) = (copy.Start + copy.Length, copy.Shift);
         }
 
         if (done < target.Length)
         {
-            WriteBytes(delta, target[done..]);
+            Fields.WriteBytes(delta, target[done..]);
         }
 
         // The target may be about to leave memory, so a delta that does not bring it back must never be written.
@@ -48,17 +48,17 @@ internal static class ByteDelta
 
     /// <summary>The length of the result; false if it is impossible, since no byte is copied twice.</summary>
     public static bool TryMeasure(ReadOnlySpan<byte> source, ReadOnlySpan<byte> delta, out int resultBytes) =>
-        TryReadNumber(ref delta, out resultBytes) && resultBytes <= (long)source.Length + delta.Length;
+        Fields.TryReadNumber(ref delta, out resultBytes) && resultBytes <= (long)source.Length + delta.Length;
 
     /// <summary>Fills the result, which has the measured length. False if the delta does not fit the source.</summary>
     public static bool TryApply(ReadOnlySpan<byte> source, ReadOnlySpan<byte> delta, Span<byte> result)
     {
-        bool isValid = TryReadNumber(ref delta, out _);
+        bool isValid = Fields.TryReadNumber(ref delta, out _);
         int done = 0;
         long shift = 0;
         while (isValid && done < result.Length)
         {
-            if (!TryReadBytes(ref delta, out ReadOnlySpan<byte> added) || !added.TryCopyTo(result[done..]))
+            if (!Fields.TryReadBytes(ref delta, out ReadOnlySpan<byte> added) || !added.TryCopyTo(result[done..]))
             {
                 return false;
             }
@@ -73,36 +73,10 @@ internal static class ByteDelta
         return isValid && delta.IsEmpty;
     }
 
-    public static void WriteNumber(ArrayBufferWriter<byte> target, long number) =>
-        target.Advance(Varint.Write(target.GetSpan(Varint.BytesMax), (ulong)number));
-
-    /// <summary>Writes the length, and then the bytes.</summary>
-    public static void WriteBytes(ArrayBufferWriter<byte> target, ReadOnlySpan<byte> bytes)
-    {
-        WriteNumber(target, bytes.Length);
-        target.Write(bytes);
-    }
-
-    public static bool TryReadNumber(ref ReadOnlySpan<byte> source, out int number)
-    {
-        bool isRead = Varint.TryRead(source, out ulong value, out int size) && value <= int.MaxValue;
-        number = isRead ? (int)value : 0;
-        source = source[size..];
-        return isRead;
-    }
-
-    public static bool TryReadBytes(scoped ref ReadOnlySpan<byte> source, out ReadOnlySpan<byte> bytes)
-    {
-        bool isRead = TryReadNumber(ref source, out int length) && length <= source.Length;
-        bytes = isRead ? source[..length] : default;
-        source = source[bytes.Length..];
-        return isRead;
-    }
-
     private static bool TryCopy(
         ReadOnlySpan<byte> source, ref ReadOnlySpan<byte> delta, Span<byte> result, ref int done, ref long shift)
     {
-        if (!TryReadNumber(ref delta, out int length) || !TryReadNumber(ref delta, out int move))
+        if (!Fields.TryReadNumber(ref delta, out int length) || !Fields.TryReadNumber(ref delta, out int move))
         {
             return false;
         }

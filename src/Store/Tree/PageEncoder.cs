@@ -45,6 +45,7 @@ internal sealed class PageEncoder(PageStore pages, IReadOnlySet<int> relocate, D
         origin is ParentOrigin parent && parent.Records.Exists(record => relocate.Contains(record.Segment));
 
     /// <summary>Keeps the pages that records have stored, for the next ones. The checkpoint is complete.</summary>
+    /// <remarks>Each page is encoded again, because keeping the first result would leave an array of garbage.</remarks>
     public void RememberParents()
     {
         using EpochPin pin = pages.Epochs.Enter();

@@ -34,7 +34,7 @@ internal static class ParentRecord
         header[PageLayout.KindOffset] = Kind;
         previous.Write(header[PreviousOffset..]);
         record.Advance(HeaderBytes);
-        ByteDelta.WriteBytes(record, pagePatch);
+        Fields.WriteBytes(record, pagePatch);
     }
 
     /// <summary>Appends the change of a slot's patch, if there is one.</summary>
@@ -50,8 +50,8 @@ internal static class ParentRecord
         {
             buffer.ResetWrittenCount();
             ByteDelta.Encode(before, after, buffer);
-            ByteDelta.WriteNumber(record, slot);
-            ByteDelta.WriteBytes(record, buffer.WrittenSpan);
+            Fields.WriteNumber(record, slot);
+            Fields.WriteBytes(record, buffer.WrittenSpan);
         }
     }
 
@@ -107,7 +107,7 @@ internal static class ParentRecord
 
     private static SavedParent? TryApply(SavedParent before, ReadOnlySpan<byte> body)
     {
-        if (!ByteDelta.TryReadBytes(ref body, out ReadOnlySpan<byte> patch)
+        if (!Fields.TryReadBytes(ref body, out ReadOnlySpan<byte> patch)
             || !PagePatch.TryMeasure(before.Page, patch, out int length))
         {
             return null;
@@ -122,8 +122,8 @@ internal static class ParentRecord
         byte[][] patches = CarryPatches(before, page);
         while (!body.IsEmpty)
         {
-            if (!ByteDelta.TryReadNumber(ref body, out int slot) || slot >= patches.Length
-                || !ByteDelta.TryReadBytes(ref body, out ReadOnlySpan<byte> change)
+            if (!Fields.TryReadNumber(ref body, out int slot) || slot >= patches.Length
+                || !Fields.TryReadBytes(ref body, out ReadOnlySpan<byte> change)
                 || !TryApplyChange(patches[slot], change, out patches[slot]))
             {
                 return null;

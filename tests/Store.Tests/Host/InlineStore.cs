@@ -24,7 +24,7 @@ internal sealed class InlineStore : IDisposable
     {
         _disk = disk;
         _parts = StoreParts.Open(disk, new StoreOptions { LogSegmentBytes = 64 << 10 }, random);
-        _segments = new SegmentMaintenance(disk, static _ => true);
+        _segments = new SegmentMaintenance(disk, static _ => true, new ManualClock());
         _checkpointer = new Checkpointer(_parts, () => _betweenPieces());
         try
         {

@@ -23,7 +23,7 @@ public sealed class SegmentMaintenanceTests
     {
         (_disk, _fits) = (new SimulatedDisk(new SeededRandom(1)), true);
         _log = new LogDriver(_disk, segmentBytes: 4 * SegmentBytes);
-        _segments = new SegmentMaintenance(_disk, _ => _fits) { StepBytes = StepBytes };
+        _segments = new SegmentMaintenance(_disk, _ => _fits, new ManualClock()) { StepBytes = StepBytes };
         _log.Append(1, new byte[100]);
         Step();
     }

@@ -17,7 +17,7 @@ public sealed class SingleNodeOrderTests
     {
         var options = new StoreOptions { LogSegmentBytes = 64 << 10 };
         using var parts = StoreParts.Open(new SimulatedDisk(new SeededRandom(1)), options, new SeededRandom(2));
-        var segments = new SegmentMaintenance(parts.Disk, static _ => true);
+        var segments = new SegmentMaintenance(parts.Disk, static _ => true, new ManualClock());
         SingleNodeOrder? order = null;
         Action<LogWrite> write = write =>
         {

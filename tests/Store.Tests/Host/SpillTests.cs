@@ -82,7 +82,8 @@ public sealed class SpillTests : IDisposable
     {
         WriteOnlyToLog(Revoke);
         Start(Small);
-        var backlog = new ReplayBacklog(_store.Parts!, new SegmentMaintenance(_disk, static _ => true));
+        var segments = new SegmentMaintenance(_disk, static _ => true, new ManualClock());
+        var backlog = new ReplayBacklog(_store.Parts!, segments);
         Assert.That(backlog.Deletions, Is.LessThan(2));
         Assert.That(backlog.IsDue, Is.True);
     }

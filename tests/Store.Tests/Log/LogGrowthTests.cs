@@ -56,7 +56,7 @@ public sealed class LogGrowthTests
     {
         var clock = new ManualClock();
         using var driver = new LogDriver(_disk, segmentBytes: SegmentBytes);
-        var segments = new SegmentMaintenance(_disk, static _ => true) { Pace = new LogPace(clock) };
+        var segments = new SegmentMaintenance(_disk, static _ => true, clock);
         for (long index = 1; index <= 700; index++)
         {
             driver.Append(index, LogPayload.Of(index, 100));

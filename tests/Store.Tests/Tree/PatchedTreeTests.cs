@@ -217,11 +217,6 @@ public sealed class PatchedTreeTests
         bench.Pages.Evict();
     }
 
-    private static void Flip(TreeBench bench, PageAddress address, int at)
-    {
-        using IDiskFile file = bench.Disk.Open(PageAddress.FileName(address.Segment), DiskOpenMode.Existing);
-        var one = new byte[1];
-        file.Read(address.Offset + at, one);
-        file.Write(address.Offset + at, [(byte)(one[0] ^ 0xFF)]);
-    }
+    private static void Flip(TreeBench bench, PageAddress address, int at) =>
+        bench.Disk.FlipBit(PageAddress.FileName(address.Segment), address.Offset + at, at % 8);
 }

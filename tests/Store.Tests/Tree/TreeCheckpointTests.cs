@@ -208,7 +208,7 @@ public sealed class TreeCheckpointTests
         {
             for (long at = 0; at < segment.Bytes; at += 97)
             {
-                Flip(bench.Disk, segment.FileName, at);
+                bench.Disk.FlipBit(segment.FileName, at, 4);
                 StoreDamageException? damage = Assert.Throws<StoreDamageException>(() =>
                 {
                     using TreeBench next = CheckpointHost.Restart(bench, address);
@@ -216,7 +216,7 @@ public sealed class TreeCheckpointTests
                 });
                 Assert.That(damage!.Offset, Is.LessThanOrEqualTo(at));
                 found++;
-                Flip(bench.Disk, segment.FileName, at);
+                bench.Disk.FlipBit(segment.FileName, at, 4);
             }
         }
 
@@ -377,14 +377,5 @@ public sealed class TreeCheckpointTests
         {
             script.Edit();
         }
-    }
-
-    private static void Flip(SimulatedDisk disk, string name, long offset)
-    {
-        using IDiskFile file = disk.Open(name, DiskOpenMode.Existing);
-        var bytes = new byte[1];
-        file.Read(offset, bytes);
-        bytes[0] ^= 0x10;
-        file.Write(offset, bytes);
     }
 }

@@ -9,6 +9,8 @@ namespace Keelson.StoreServer.Tests.Handlers;
 
 internal sealed class LockHandlerTests
 {
+    private static readonly object Never = CancellationToken.None;
+
     /// <summary>Its lease may be kept alive for long, and nobody would get the lock.</summary>
     [Test]
     public async Task Lock_WhoseWaitFails_GivesItsPlaceUp()
@@ -18,7 +20,7 @@ internal sealed class LockHandlerTests
         var request = new LockRequest { Name = ByteString.CopyFromUtf8("lock") };
         RpcResult<LockResponse> held = await LockAsync(store, request);
         Assert.That(held.Status, Is.EqualTo(RpcStatus.OK));
-        Assert.That((await LockAsync(CompactedStore.Over(store), request)).Status, Is.EqualTo(EtcdErrors.Compacted));
+        Assert.That((await LockAsync(Compacted(store), request)).Status, Is.EqualTo(EtcdErrors.Compacted));
 
         RpcResult<RangeReply> places = await store.RangeAsync(
             new RangeCommand(KeyBounds.Prefix("lock/"u8.ToArray())), CancellationToken.None);
@@ -33,7 +35,7 @@ internal sealed class LockHandlerTests
     public async Task Wait_ThatSucceedsAsItsDeadlinePasses_IsNotReportedAsWon([Values] bool isElection)
     {
         await using TestNode node = await TestNode.StartAsync();
-        IKeyValueStore store = UncancelledStore.Over(node.Node.KeyValues!);
+        IKeyValueStore store = Uncancelled(node.Node.KeyValues!);
         var name = ByteString.CopyFromUtf8("lock");
         var call = new LocalCall("", new CancellationToken(canceled: true));
 
@@ -50,36 +52,26 @@ internal sealed class LockHandlerTests
         await new LockHandler(store, CancellationToken.None).LockAsync(LocalCall.OfServer, request);
 
     /// <summary>A store whose calls all end just before they would notice a cancellation.</summary>
-    private class UncancelledStore : DispatchProxy
-    {
-        private IKeyValueStore? _store;
-
-        public static IKeyValueStore Over(IKeyValueStore store)
-        {
-            IKeyValueStore uncancelled = Create<IKeyValueStore, UncancelledStore>();
-            ((UncancelledStore)uncancelled)._store = store;
-            return uncancelled;
-        }
-
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => targetMethod!.Invoke(
-            _store, [.. args!.Select(static each => each is CancellationToken ? CancellationToken.None : each)]);
-    }
+    private static IKeyValueStore Uncancelled(IKeyValueStore store) => AlteredStore.Of((method, arguments) =>
+        method.Invoke(store, [.. arguments.Select(static each => each is CancellationToken ? Never : each)]));
 
     /// <summary>A store that is compacted each time before a watch begins.</summary>
-    private class CompactedStore : DispatchProxy
-    {
-        private IKeyValueStore? _store;
+    private static IKeyValueStore Compacted(IKeyValueStore store) => AlteredStore.Of((method, arguments) =>
+        method.Name == nameof(IKeyValueStore.WatchAsync)
+            ? new[] { new WatchReply(default, []) { End = EtcdErrors.Compacted } }.ToAsyncEnumerable()
+            : method.Invoke(store, arguments));
 
-        public static IKeyValueStore Over(IKeyValueStore store)
+    private class AlteredStore : DispatchProxy
+    {
+        private Func<MethodInfo, object?[], object?>? _call;
+
+        public static IKeyValueStore Of(Func<MethodInfo, object?[], object?> call)
         {
-            IKeyValueStore compacted = Create<IKeyValueStore, CompactedStore>();
-            ((CompactedStore)compacted)._store = store;
-            return compacted;
+            IKeyValueStore altered = Create<IKeyValueStore, AlteredStore>();
+            ((AlteredStore)altered)._call = call;
+            return altered;
         }
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod!.Name == nameof(IKeyValueStore.WatchAsync)
-                ? new[] { new WatchReply(default, []) { End = EtcdErrors.Compacted } }.ToAsyncEnumerable()
-                : targetMethod.Invoke(_store, args);
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => _call!(targetMethod!, args!);
     }
 }

@@ -22,7 +22,7 @@ internal sealed class SteppedOrder : IDisposable
         var random = new SeededRandom(options.Self.Value);
         _parts = StoreParts.Open(
             new SimulatedDisk(random), new StoreOptions { LogSegmentBytes = segmentBytes }, random, ordering);
-        Segments = new SegmentMaintenance(_parts.Disk, static _ => true);
+        Segments = new SegmentMaintenance(_parts.Disk, static _ => true, new ManualClock());
         ordering.Create(new OrderContext(_parts, Segments, new LogWriting(Write, Write), new BatchPool())
         {
             Threads = EngineThreads.Instance,

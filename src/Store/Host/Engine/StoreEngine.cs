@@ -66,10 +66,9 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         var batches = new BatchPool(options.Observer, options.Tuning.BatchBytesMax);
         var revisionPins = new RevisionPins(clock);
         _reserve = new DiskReserve(parts);
-        var segments = new SegmentMaintenance(parts.Disk, _reserve.Fits)
+        var segments = new SegmentMaintenance(parts.Disk, _reserve.Fits, clock)
         {
             StepBytes = parts.Tuning.PrewriteStepBytes,
-            Pace = new LogPace(clock),
         };
         _limits = new GrowthLimits(parts, _reserve, new ReplayBacklog(parts, segments));
         Readers = new StoreReaders(parts.Pages, parts.History, parts.Epochs, () => Apply!.State)

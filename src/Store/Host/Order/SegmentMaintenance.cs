@@ -15,7 +15,8 @@ namespace Keelson.Store.Host.Order;
 /// </remarks>
 /// <param name="disk">Where the segments are.</param>
 /// <param name="fits">Whether the disk has space for this many more bytes.</param>
-internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
+/// <param name="clock">Tells how long segments last.</param>
+internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits, IClock clock)
 {
     /// <summary>With less free disk space, no log is retained for lagging members.</summary>
     private const long RetainFreeBytesMin = 1L << 30;
@@ -27,6 +28,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 
     private readonly ConcurrentQueue<LogSegmentWork> _wanted = new();
     private readonly ConcurrentQueue<LogSegmentWork> _done = new();
+    private readonly LogPace _pace = new(clock);
     private Action _wakeMaintenance = static () => { };
     private Action _wakeCommit = static () => { };
     private long _neededAfter;
@@ -45,9 +47,6 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
 
     /// <inheritdoc cref="EngineTuning.PrewriteStepBytes"/>
     public int StepBytes { get; init; } = EngineTuning.Default.PrewriteStepBytes;
-
-    /// <summary>Null to let segments grow whenever one is full.</summary>
-    public LogPace? Pace { get; init; }
 
     /// <summary>Whether <see cref="Run()"/> has more steps to do. Maintenance thread.</summary>
     public bool IsPrewriting => _unfinished is not null;
@@ -160,7 +159,7 @@ internal sealed class SegmentMaintenance(IDisk disk, Func<long, bool> fits)
             _outline = log.Outline;
         }
 
-        log.IsSlow = log.Begun is { } current && Pace is not null && Pace.IsSlow(current);
+        log.IsSlow = log.Begun is { } current && _pace.IsSlow(current);
         Want(FindAlternative(log));
         while (log.TakeSegmentWork() is { } work)
         {

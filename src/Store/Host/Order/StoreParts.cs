@@ -72,8 +72,15 @@ internal sealed class StoreParts : IDisposable
     /// So many bytes of changed leaves make a checkpoint due: half of the cache, unless that is so small that writes
     /// would mostly wait for checkpoints. Patches take a quarter of the cache, and make checkpoints cheap.
     /// </summary>
-    public long LeafBytesDue =>
-        Math.Max(Pages.Options.ResidentBytesMax / (Pages.PatchBytes > 0 ? 4 : 2), Tuning.LeafBytesDueMin);
+    public long LeafBytesDue
+    {
+        get
+        {
+            long half = Pages.Options.ResidentBytesMax / 2;
+            long besidePatches = half / 2;
+            return Math.Max(Pages.PatchBytes > 0 ? besidePatches : half, Tuning.LeafBytesDueMin);
+        }
+    }
 
     /// <summary>The state after replay.</summary>
     public StoreState State { get; private set; }
