@@ -25,6 +25,9 @@ public sealed class LeaderElector
     /// <summary>Whether <see cref="_seen"/> was tied to a term of the store that had ended by then.</summary>
     private bool _hasTermEnded;
 
+    /// <summary>Whether the lease was found to be deleted after <see cref="_seen"/>.</summary>
+    private bool _isDeleted;
+
     /// <summary>When this candidate last wrote the lease, and for how long reads may renew it.</summary>
     private (long At, TimeSpan Pause) _written;
 
@@ -204,6 +207,11 @@ public sealed class LeaderElector
         {
             Observe(found, _time.GetTimestamp());
         }
+        else if (found is null && !IsLeader && !_isDeleted)
+        {
+            // The holder may have renewed it just before the deletion, and then still works.
+            (_isDeleted, _seenAt) = (true, _time.GetTimestamp());
+        }
 
         StoreTerm store = _options.ReadStoreTerm();
         if (!IsLeader && !_hasTermEnded && store.Number > StoreFollowing.TermOf(_seen))
@@ -217,7 +225,7 @@ public sealed class LeaderElector
             wait += StoreFollowing.HeadStart;
         }
 
-        bool isFree = found is null || IsLeader || _time.GetElapsedTime(_seenAt) >= wait;
+        bool isFree = _seen is null || IsLeader || _time.GetElapsedTime(_seenAt) >= wait;
         return isFree && await TryWriteAsync(found, cancellation);
     }
 
@@ -227,7 +235,8 @@ public sealed class LeaderElector
         Lease lease = before?.Clone() ?? new Lease();
         lease.Metadata.Namespace = _options.Namespace;
         lease.Metadata.Name = _options.Name;
-        lease.Spec = ElectionRules.Hold(before?.Spec, _options, _time.GetUtcNow());
+        // The count of transitions outlasts a deletion, because the holder's writes name it.
+        lease.Spec = ElectionRules.Hold((before ?? _seen)?.Spec, _options, _time.GetUtcNow());
         StoreFollowing.Tie(lease, _options.ReadStoreTerm());
         long start = _time.GetTimestamp();
         // The pause ends between two attempts, so that the next write falls on the tick.
@@ -295,5 +304,6 @@ public sealed class LeaderElector
         _seen = lease;
         _seenAt = at;
         _hasTermEnded = false;
+        _isDeleted = false;
     }
 }

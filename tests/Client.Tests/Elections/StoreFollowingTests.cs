@@ -67,6 +67,37 @@ public sealed class StoreFollowingTests
     });
 
     [Test]
+    public void DeletedLease_IsWrittenAgainByItsHolder_InTheSameTerm([Values] bool isTied) =>
+        WithLeader(async masters =>
+        {
+            masters.CutOff.Add("a");
+            masters.Elect("b");
+            await masters.PassAsync(5);
+            masters.CutOff.Clear();
+            masters.Elect(isTied ? "b" : null);
+            for (int deletion = 0; deletion < 20; deletion++)
+            {
+                await masters.PassAsync(1.13);
+                masters.Server.Remove(new ObjectKey("kube-system", "test"));
+            }
+
+            await masters.PassAsync(1);
+            Assert.That(masters.Leaders, Is.EqualTo(["a", "b"]));
+            Assert.That(masters.Lease.Spec.LeaseTransitions, Is.EqualTo(1));
+        });
+
+    [Test]
+    public void DeletedLease_OfAHolderThatIsCutOff_IsTakenWhenItWouldHaveEnded() => WithLeader(async masters =>
+    {
+        masters.CutOff.Add("a");
+        masters.Server.Remove(new ObjectKey("kube-system", "test"));
+        masters.Elect("b");
+        await masters.PassAsync(3 + 1.1);
+
+        Assert.That(masters.Leaders, Is.EqualTo(["a", "b"]));
+    });
+
+    [Test]
     public void OlderMaster_MakesTheLeaseShortAgain() => WithLeader(async masters =>
     {
         masters.AddOlderMaster();
