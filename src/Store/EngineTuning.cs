@@ -106,7 +106,7 @@ internal sealed record EngineTuning
     public long PortionBytes { get; init; } = 8L << 20;
 
     /// <summary>The memory in which such a load sorts its keys, unless the tree's cache is smaller.</summary>
-    public long SortedBytesMax { get; init; } = 128L << 20;
+    public long SortedBytesMax { get; init; } = 32L << 20;
 
     /// <summary>
     /// The size at which a piece of a state transfer is complete. A larger frame is a piece of its own.

@@ -4,7 +4,7 @@ using Keelson.Store.Tree;
 
 namespace Keelson.Store.Host.Snapshots;
 
-/// <summary>Reads the entries of a tree, in its order, from the blocks that <see cref="Encode"/> has made.</summary>
+/// <summary>Reads entries, in the order of their keys, from the blocks that <see cref="Encode"/> has made.</summary>
 /// <remarks>
 /// An entry is five varints and two strings of bytes: how much of its key equals the one before, the lengths of the
 /// key's rest and of the payload, the main and the sub revision, the rest, and the payload.
@@ -28,28 +28,21 @@ internal sealed class SortedRun(IEnumerator<ReadOnlyMemory<byte>> blocks)
 
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
-    /// <summary>A tree has the newest version of a key first, but a run needs the oldest first.</summary>
-    public static ChangeRevision Reverse(ChangeRevision revision) => new(-revision.Main, int.MaxValue - revision.Sub);
-
-    /// <summary>Each block is valid until the next one is taken.</summary>
-    /// <param name="root">A tree whose revisions have gone through <see cref="Reverse"/>.</param>
-    public static IEnumerable<ReadOnlyMemory<byte>> Encode(PageStore pages, TreeRoot root)
+    /// <summary>Sorts the entries. Each block is valid until the next one is taken.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> Encode(UnsortedRun entries)
     {
-        var cursor = new TreeCursor(pages);
+        entries.Sort();
         var block = new ArrayBufferWriter<byte>();
-        byte[] previous = [];
-        bool more = cursor.SeekFirst(root);
-        while (more)
+        for (int entry = 0; entry < entries.Count; entry++)
         {
-            byte[] key = cursor.CopyKey();
-            int shared = key.AsSpan().CommonPrefixLength(previous);
-            ChangeRevision revision = Reverse(cursor.Revision);
-            WriteNumbers(block, shared, key.Length - shared, cursor.Payload.Length, revision.Main, revision.Sub);
-            block.Write(key.AsSpan(shared));
-            block.Write(cursor.Payload);
-            previous = key;
-            more = cursor.Next();
-            if (!more || block.WrittenCount >= BlockBytes)
+            ReadOnlySpan<byte> key = entries.KeyOf(entry);
+            ReadOnlySpan<byte> payload = entries.PayloadOf(entry);
+            ChangeRevision revision = entries.RevisionOf(entry);
+            int shared = entry == 0 ? 0 : key.CommonPrefixLength(entries.KeyOf(entry - 1));
+            WriteNumbers(block, shared, key.Length - shared, payload.Length, revision.Main, revision.Sub);
+            block.Write(key[shared..]);
+            block.Write(payload);
+            if (entry == entries.Count - 1 || block.WrittenCount >= BlockBytes)
             {
                 yield return block.WrittenMemory;
                 block.ResetWrittenCount();
@@ -90,7 +83,7 @@ internal sealed class SortedRun(IEnumerator<ReadOnlyMemory<byte>> blocks)
     {
         foreach (long number in numbers)
         {
-            block.Advance(Varint.Write(block.GetSpan(Varint.BytesMax), (ulong)number));
+            Fields.WriteNumber(block, number);
         }
     }
 

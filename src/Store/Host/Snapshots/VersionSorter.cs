@@ -1,8 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
 using Keelson.Base;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Mvcc;
-using Keelson.Store.Tree;
 
 namespace Keelson.Store.Host.Snapshots;
 
@@ -12,7 +10,7 @@ namespace Keelson.Store.Host.Snapshots;
 /// leaves is written once.
 /// </summary>
 /// <remarks>
-/// This is an external merge sort (Knuth, The Art of Computer Programming, 5.4.1). Versions wait in a small tree in
+/// This is an external merge sort (Knuth, The Art of Computer Programming, 5.4.1). Versions wait in a block of
 /// memory, which goes to the disk as a <see cref="SortedRun"/> whenever it is full. No call takes long, since a member
 /// that sends its state does not wait for ever.
 /// </remarks>
@@ -23,9 +21,7 @@ internal sealed class VersionSorter : IDisposable
     private readonly BulkLoad _load;
     private readonly ScratchFile _scratch;
     private readonly PriorityQueue<SortedRun, SortedRun> _runs = new(SortedRun.Order);
-    private readonly long _bytesMax;
-    private PageStore _pages;
-    private EditableTree _waiting;
+    private readonly UnsortedRun _waiting;
     private bool _isMerging;
 
     public VersionSorter(StoreParts parts, WorkingState state, BulkLoad load)
@@ -34,14 +30,13 @@ internal sealed class VersionSorter : IDisposable
         _state = state;
         _load = load;
         _scratch = new ScratchFile(parts.Disk);
-        _bytesMax = Math.Min(parts.Tuning.SortedBytesMax, parts.Pages.Options.ResidentBytesMax);
-        BeginRun();
+        _waiting = new UnsortedRun((int)Math.Min(parts.Tuning.SortedBytesMax, parts.Pages.Options.ResidentBytesMax));
     }
 
     /// <summary>Where keys are attached to their leases; null if the attachments come separately.</summary>
     public LeaseTable? Leases { get; init; }
 
-    public bool IsEmpty => _runs.Count == 0 && _waiting.Root.IsEmpty;
+    public bool IsEmpty => _runs.Count == 0 && _waiting.Count == 0;
 
     /// <summary>Records a version that is later than all before it. Called inside an epoch pin.</summary>
     public void Add(ReadOnlySpan<byte> key, VersionEntry entry, ReadOnlySpan<byte> value)
@@ -49,24 +44,24 @@ internal sealed class VersionSorter : IDisposable
         Invariant.Require(!_isMerging);
         _state.AppendHistory(key, entry, value);
         Span<byte> payload = stackalloc byte[VersionEntry.PayloadBytesMax];
-        _waiting.Insert(key, SortedRun.Reverse(entry.Modified), payload[..entry.WritePayload(payload)], live: false);
-        if (_pages.ResidentBytes > _bytesMax)
+        int payloadBytes = entry.WritePayload(payload);
+        while (!_waiting.TryAdd(key, entry.Modified, payload[..payloadBytes]))
         {
-            Advance(new SortedRun(_scratch.Keep(SortedRun.Encode(_pages, _waiting.Root)).GetEnumerator()));
-            BeginRun();
+            Advance(new SortedRun(_scratch.Keep(SortedRun.Encode(_waiting)).GetEnumerator()));
+            _waiting.Clear();
         }
     }
 
     /// <summary>Moves a portion of the waiting versions. The store is complete only when none is left.</summary>
     public void MovePortion()
     {
-        using (_pages.Epochs.Enter())
+        using (_parts.Epochs.Enter())
         {
             if (!_isMerging)
             {
                 // The last run stays in memory, so a small store needs no scratch file.
                 _isMerging = true;
-                Advance(new SortedRun(SortedRun.Encode(_pages, _waiting.Root).GetEnumerator()));
+                Advance(new SortedRun(SortedRun.Encode(_waiting).GetEnumerator()));
             }
 
             while (!_load.IsFull && _runs.TryDequeue(out SortedRun? run, out _))
@@ -79,7 +74,7 @@ internal sealed class VersionSorter : IDisposable
 
         if (_runs.Count == 0)
         {
-            BeginRun();
+            _waiting.Clear();
             _scratch.Delete();
         }
 
@@ -88,17 +83,8 @@ internal sealed class VersionSorter : IDisposable
 
     public void Dispose()
     {
-        _pages.Dispose();
+        _waiting.Dispose();
         _scratch.Dispose();
-    }
-
-    [MemberNotNull(nameof(_pages), nameof(_waiting))]
-    private void BeginRun()
-    {
-        // These pages are never frozen, so they change in place, and no reader sees them.
-        _pages?.Dispose();
-        _pages = new PageStore(_parts.Pages.Options, _parts.Epochs, _parts.Disk);
-        _waiting = new EditableTree(_pages, TreeRoot.Empty);
     }
 
     /// <summary>Moves a run to its next version, with which it then waits for its turn.</summary>
