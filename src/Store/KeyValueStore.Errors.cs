@@ -22,6 +22,7 @@ public sealed partial class KeyValueStore : IStoreHealth
         Failed = exception => Fail(exception, options.Failed),
         Damaged = LogDamage,
         Rebuilt = damage => _logger?.Rebuilt(Location, damage.Message),
+        RebuildLacksRoom = () => _logger?.RebuildLacksRoom(Location),
     };
 
     private void LogDamage(StoreDamageException damage)

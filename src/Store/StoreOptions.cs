@@ -103,6 +103,9 @@ public sealed record StoreOptions
     /// <summary>Called with the damage for which the index was rebuilt.</summary>
     internal Action<StoreDamageException> Rebuilt { get; init; } = static _ => { };
 
+    /// <summary>Called if the index could not be rebuilt because the disk is too full.</summary>
+    internal Action RebuildLacksRoom { get; init; } = static () => { };
+
     /// <summary>Called on the maintenance thread when a scrub has found everything whole.</summary>
     internal Action<DateTimeOffset> Scrubbed { get; init; } = static _ => { };
 

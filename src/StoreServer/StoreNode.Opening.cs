@@ -225,6 +225,7 @@ public sealed partial class StoreNode
         ScrubInterval = _options.IsInMemory || _options.ScrubInterval <= TimeSpan.Zero ? null : _options.ScrubInterval,
         Scrubbed = EndScrub,
         Rebuilt = _disk.NoteRepair,
+        RebuildLacksRoom = _disk.NoteLackOfRoom,
         // The process around an unattended store limits its own writes.
         AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
             || (ReachedQuotaBytes is null && _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits)),

@@ -19,6 +19,9 @@ internal static partial class DiskLogMessages
         "found damaged data that a single member cannot repair; keep its backups, and restore one")]
     public static partial void DamageRemains(this ILogger logger, string damage);
 
+    [LoggerMessage(193, LogLevel.Error, Store.Host.Repair.IndexRebuild.RoomAdvice)]
+    public static partial void RebuildLacksRoom(this ILogger logger);
+
     [LoggerMessage(190, LogLevel.Error, "the cluster may have lost writes that this member has kept")]
     public static partial void KeepsLostWrites(this ILogger logger, string folder, string cause, string advice);
 
@@ -48,7 +51,7 @@ internal static partial class DiskLogMessages
     [LoggerMessage(132, LogLevel.Warning, "the disk responds again")]
     public static partial void DiskResponds(this ILogger logger);
 
-    [LoggerMessage(190, LogLevel.Error, "the disk is full, so the others go on without this member: free space on it")]
+    [LoggerMessage(192, LogLevel.Error, "the disk is full, so the others go on without this member: free space on it")]
     public static partial void DiskIsFull(this ILogger logger, string directory);
 
     [LoggerMessage(191, LogLevel.Warning, "the disk has room again, and this member has caught up")]

@@ -108,6 +108,8 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
         logger.Repaired(damage.File);
     }
 
+    public void NoteLackOfRoom() => logger.RebuildLacksRoom();
+
     /// <inheritdoc cref="RepairJournal.RequireWorthRepair"/>
     public void RequireWorthRepair(string cause) => _journal?.RequireWorthRepair(cause);
 

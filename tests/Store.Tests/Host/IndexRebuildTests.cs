@@ -43,6 +43,21 @@ public sealed class IndexRebuildTests
         Assert.That(StoreVerification.Run(disk, static _ => { }), Is.Empty);
     }
 
+    [Test]
+    public async Task Open_WithoutRoomForTheRebuild_SaysSo_AndSucceedsWithRoom()
+    {
+        string before = await FillAsync(isCompacted: false);
+        Array.ForEach(Directory.GetFiles(_folder, "tree-*"), File.Delete);
+        StoreOptions full = Options with { Tuning = Options.Tuning with { DiskReserveBytesMin = 1L << 60 } };
+
+        Assert.That(
+            () => KeyValueStore.Open(_folder, full),
+            Throws.TypeOf<StoreDamageException>().With.Message.Contains("free space and start again"));
+
+        await using var store = KeyValueStore.Open(_folder, Options);
+        Assert.That(Describe(store), Is.EqualTo(before));
+    }
+
     [TestCase("tree-*", true)]
     [TestCase("history-*", false)]
     public async Task Scrub_OfAStoreThatNobodyUses_NamesTheDamage_AndTheNextOpenKnowsIt(string files, bool isCured)

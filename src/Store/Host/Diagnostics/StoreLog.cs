@@ -41,4 +41,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(10, LogLevel.Warning, "The store and its host differ in HistoryRetention: the shorter applies")]
     public static partial void TwoRetentions(this ILogger logger);
+
+    [LoggerMessage(11, LogLevel.Error, "In the store in {Directory}, " + Repair.IndexRebuild.RoomAdvice)]
+    public static partial void RebuildLacksRoom(this ILogger logger, string directory);
 }

@@ -33,6 +33,8 @@ internal sealed class StoreLogger(ILogger logger)
     [MethodImpl(MethodImplOptions.NoInlining)]
     public void Rebuilt(string directory, string damage) => logger.Rebuilt(directory, damage);
 
+    public void RebuildLacksRoom(string directory) => logger.RebuildLacksRoom(directory);
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     public void BackupWarns(string directory, string trouble) => logger.BackupWarns(directory, trouble);
 

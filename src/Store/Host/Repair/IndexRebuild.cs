@@ -21,6 +21,10 @@ namespace Keelson.Store.Host.Repair;
 /// </remarks>
 internal sealed class IndexRebuild
 {
+    /// <summary>Without this advice, an operator would restore a backup and lose the writes since.</summary>
+    public const string RoomAdvice =
+        "the index may be rebuilt, but the disk has no room for a second copy of the data: free space and start again";
+
     private readonly Revision _compact;
 
     /// <summary>The hashes of the keys that may exist at the compact revision, and have not changed since.</summary>
@@ -28,6 +32,7 @@ internal sealed class IndexRebuild
 
     private bool _hasTree = true;
     private bool _hasRevivedKey;
+    private bool _lacksRoom;
 
     private IndexRebuild(RootRecord root) => _compact = new Revision(root.State.CompactRevision);
 
@@ -36,6 +41,22 @@ internal sealed class IndexRebuild
     /// <summary>Opens a store, and rebuilds its index if that is known or found to be damaged.</summary>
     /// <param name="open">Closes the disk if it fails.</param>
     public static T Open<T>(
+        Func<IDisk> openDisk, StoreOptions options, StoreDamageException? known, Func<IDisk, T> open)
+    {
+        bool lacksRoom = false;
+        StoreOptions noting = options with { RebuildLacksRoom = options.RebuildLacksRoom + (() => lacksRoom = true) };
+        try
+        {
+            return RebuildAndOpen(openDisk, noting, known, open);
+        }
+        catch (StoreDamageException damage) when (lacksRoom)
+        {
+            string found = $"{damage.Found}; {RoomAdvice}";
+            throw new StoreDamageException(damage.File, damage.Offset, damage.Expected, found);
+        }
+    }
+
+    private static T RebuildAndOpen<T>(
         Func<IDisk> openDisk, StoreOptions options, StoreDamageException? known, Func<IDisk, T> open)
     {
         IDisk disk = openDisk();
@@ -83,14 +104,18 @@ internal sealed class IndexRebuild
         }
 
         using var target = new DamagedStore(disk, options, damage);
-        if (new IndexRebuild(root).TryBuild(new SharedDisk(disk), options, root, target) is { } state)
+        var rebuild = new IndexRebuild(root);
+        if (rebuild.TryBuild(new SharedDisk(disk), options, root, target) is { } state)
         {
             target.Install(state);
             options.Rebuilt(damage);
+            return;
         }
-        else
+
+        target.Discard();
+        if (rebuild._lacksRoom)
         {
-            target.Discard();
+            options.RebuildLacksRoom();
         }
     }
 
@@ -109,10 +134,15 @@ internal sealed class IndexRebuild
                 parts.Pages.Evict();
             }
 
+            _lacksRoom = build.LacksRoom;
             return build.Result?.Trees[0].LiveCount == root.Trees[0].LiveCount && !_hasRevivedKey ? build.Result : null;
         }
-        catch (Exception exception) when (exception is StoreDamageException or DiskException { Error: DiskError.Full }
-            or UnreadableFileException)
+        catch (DiskException exception) when (exception.Error == DiskError.Full)
+        {
+            _lacksRoom = true;
+            return null;
+        }
+        catch (Exception exception) when (exception is StoreDamageException or UnreadableFileException)
         {
             return null;
         }

@@ -73,6 +73,9 @@ internal sealed class StateBuild : IDisposable
     /// <summary>The complete state, durable except for its root; null until the last piece was added.</summary>
     public RootRecord? Result { get; private set; }
 
+    /// <summary>Whether a piece was refused because the disk is too full.</summary>
+    public bool LacksRoom { get; private set; }
+
     /// <summary>
     /// Adds the next piece. Returns what is wrong with it, or null. After an error the build must be discarded.
     /// </summary>
@@ -215,10 +218,17 @@ internal sealed class StateBuild : IDisposable
         return CheckSpace();
     }
 
-    private string? CheckSpace() => _hasSpace()
-        ? null
-        : "the disk has no room for a second state, beside which at least "
+    private string? CheckSpace()
+    {
+        if (_hasSpace())
+        {
+            return null;
+        }
+
+        LacksRoom = true;
+        return "the disk has no room for a second state, beside which at least "
             + $"{_options.Tuning.DiskReserveBytesMin >> 20} MiB must stay free";
+    }
 
     /// <summary>Adds at most one portion of frames.</summary>
     private string? AddPortion(ref ReadOnlySpan<byte> frames)
