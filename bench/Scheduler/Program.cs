@@ -56,7 +56,7 @@ async Task CompareAsync(SchedulingCase test, bool isControl)
         }
         catch (Exception failure) when (failure is IOException or HttpRequestException or Win32Exception)
         {
-            Console.Error.WriteLine($"{name} failed with {scheduler.Name}: {failure.Message}");
+            await Console.Error.WriteLineAsync($"{name} failed with {scheduler.Name}: {failure.Message}");
             exitCode = 1;
         }
     }

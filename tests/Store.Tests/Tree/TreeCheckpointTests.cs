@@ -1,7 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
 using Keelson.Base.Seams;
-using Keelson.Simulation.Disk;
 using Keelson.Store.Tree;
 
 namespace Keelson.Store.Tests.Tree;
