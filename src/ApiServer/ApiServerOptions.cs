@@ -82,6 +82,9 @@ public sealed record ApiServerOptions
     /// <summary>Asks the store's members for their state; null if the server cannot.</summary>
     public Func<Task<StoreReport>>? DescribeStore { get; init; }
 
+    /// <summary>Responds to the other paths below /keelson, with null for an unknown one.</summary>
+    internal Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
+
     /// <summary>The space of a store in this process; null if the store enforces its quota itself.</summary>
     public Etcd.IStoreSpace? StoreSpace { get; init; }
 

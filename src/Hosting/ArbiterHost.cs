@@ -61,8 +61,18 @@ internal sealed class ArbiterHost : IAsyncDisposable
         HintFile.Flags.Write(directory, [$"{FlagNames.PeerPort}={options.Listen.Port}"]);
         (MachineFile.Find(directory)! with { Name = options.Store.Name }).Write(directory);
 
+        var service = new MachineService(directory, options.Store.Name, MachineRole.Arbiter, context)
+        {
+            HasMember = true,
+        };
+
         // The masters keep the quota. With a smaller one, this member would compact the history that they still want.
-        StoreServerOptions member = options.Store with { IsArbiter = true, QuotaBackendBytes = -1 };
+        StoreServerOptions member = options.Store with
+        {
+            IsArbiter = true,
+            QuotaBackendBytes = -1,
+            RespondAsMachine = service.RespondToMemberAsync,
+        };
         member = MasterStore.WithPeers(
             MasterStore.OnSocket(member, directory), directory, options.Listen, options.Address);
         StoreNode? store =
@@ -71,6 +81,8 @@ internal sealed class ArbiterHost : IAsyncDisposable
         Store = store ?? throw new StoreStartException("the store's log above has the reason");
         if (store.KeyValues is { } values)
         {
+            service.Store = store;
+
             // The member reads its certificates at each handshake, so nothing has to be reloaded.
             var follower = new RotationFollower(
                 new RotationStore(values), directory, member.Name, static () => Task.CompletedTask, context.Time)

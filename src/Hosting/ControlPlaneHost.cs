@@ -32,6 +32,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private readonly MachineFile? _machine;
     private readonly RuntimeCheck? _runtime;
     private readonly MasterMetrics? _metrics;
+    private readonly MachineService? _service;
 
     // Both end in the reverse order of their start: the services before the store, the resources after it.
     private readonly DisposalStack _services = new();
@@ -48,6 +49,9 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _machine = MachineFile.Find(Directory);
         _runtime = options.Node is null ? null : new RuntimeCheck(options.Node, context.Time);
         _metrics = _resources.Push(options.ComponentPorts is { } ports ? new MasterMetrics(ports) : null);
+        _service = options.Store.IsInMemory || options.IsReadOnly
+            ? null
+            : new(Directory, options.Name, MachineRole.Master, _context) { HasMember = options.ExternalStore is null };
     }
 
     public ApiServerNode Server { get; private set; } = null!;
@@ -200,8 +204,13 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
         await using ITimer hint =
             _context.Time.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
-        _store = _resources.Push(await StoreNode.StartAsync(
-            WithBump(MasterStore.Configure(_options, certificates)), _context.LoggerOf("StoreServer"), cancellation));
+        StoreServerOptions member = WithBump(MasterStore.Configure(_options, certificates));
+        if (_service is not null && _options.Address is not null)
+        {
+            member = member with { RespondAsMachine = _service.RespondToMemberAsync };
+        }
+
+        _store = _resources.Push(await StoreNode.StartAsync(member, _context.LoggerOf("StoreServer"), cancellation));
         if (_store is null)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -214,6 +223,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             throw new StoreStartException(StoreNode.RemovedReason) { HasLeftCluster = true };
         }
 
+        _service?.Store = _store;
         return _store;
     }
 
@@ -269,6 +279,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         DataDirectory = Directory,
         Time = _context.Time.Steady(),
         IsReadOnly = _options.IsReadOnly,
+        RespondAsMachine = _service is null ? null : _service.RespondToClientAsync,
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },

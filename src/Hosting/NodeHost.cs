@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Net;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -16,6 +17,9 @@ namespace Keelson.Hosting;
 internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 {
     private readonly MachineNodeOptions _node = options.Node;
+    private readonly MachineService _service =
+        new(Path.GetFullPath(options.Node.DataDirectory), options.Node.Name, MachineRole.Node, context);
+
     private readonly ClientOptions _access = options.Access with
     {
         Time = context.Time,
@@ -68,7 +72,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
             _node.Network, session, () => Connect(_access with { ActsAs = MachineNetwork.User }));
         await using SharedInformers network = Components.CreateInformers(reader, context.Time, session.Logger);
         await using MachineNode node = await MachineNode.StartAsync(
-            _node with { Network = features },
+            _node with { Network = features, Server = _node.Server is null ? null : ServerAt },
             new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
             context,
             stop);
@@ -91,6 +95,9 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         await Task.WhenAll(loops).IgnoreFailure();
         await first;
     }
+
+    private NodeServerOptions ServerAt(IPAddress own) =>
+        _node.Server!(own) with { RespondAsMachine = _service.RespondToMasterAsync };
 
     /// <summary>Follows the masters and renews the certificate, until it is cancelled.</summary>
     private async Task StayConnectedAsync(ApiClient client, ApiClient watcher, Meter meter, CancellationToken stop)

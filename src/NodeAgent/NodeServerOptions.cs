@@ -24,4 +24,7 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
 
     /// <summary>The fingerprint of a certificate that may be renewed; called at each heartbeat.</summary>
     public Func<string>? CurrentFingerprint { get; init; }
+
+    /// <summary>Responds to a master's request for a path below /keelson, with null for an unknown one.</summary>
+    internal Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
 }

@@ -167,6 +167,10 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     ValueTask<StoreError> IStoreMember.SynchronizeAsync() => SynchronizeAsync();
 
+    /// <inheritdoc cref="VoteCheck.FindObstacleAsync"/>
+    internal Task<string?> FindVoteObstacleAsync() =>
+        new VoteCheck(_member!, _disk, TimeProvider.System).FindObstacleAsync();
+
     /// <summary>Stops serving, lets running requests finish, closes the directory.</summary>
     public async Task StopAsync(string reason)
     {

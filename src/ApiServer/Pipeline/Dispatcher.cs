@@ -60,6 +60,8 @@ internal sealed class Dispatcher
 
     public required StoreReports Store { get; init; }
 
+    public required MachinePages Machine { get; init; }
+
     public required DefinitionCatalog Definitions { get; init; }
 
     private FeatureSet Features => _services.Writer.Features.Current;
@@ -199,6 +201,8 @@ internal sealed class Dispatcher
             "" => discovery.DescribePaths(),
             "version" => ServedApi.Describe(call.Features.Version),
             StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
+            var path when path.StartsWith(MachinePages.Prefix, StringComparison.Ordinal) =>
+                await Machine.ReadAsync(path, call.Cancellation),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),

@@ -3,7 +3,7 @@ using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson status</c>: the cluster's health, as this machine sees it.</summary>
+/// <summary><c>keelson status</c>: the cluster's health. A master asks every machine.</summary>
 internal static class StatusCommand
 {
     /// <summary>The timeout when slow servers are queried again.</summary>
@@ -20,30 +20,32 @@ internal static class StatusCommand
             .AcceptingDuration(
                 static time => time is { Ticks: > 0, TotalHours: <= 1 },
                 "a duration of up to an hour, such as 500ms or 10s");
+        Option<string> output = new Option<string>("--output", "-o") { Description = "Format: text or json." }
+            .WithDefault("text").Accepting(static format => format is "text" or "json", "text or json");
         var command = new Command("status", "Show cluster health and suggest fixes; exit with 0 if healthy")
         {
-            directory, timeout,
+            directory, timeout, output,
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
-            IReadOnlyList<Finding> findings = await DiagnoseAsync(
+            StatusPage page = await DiagnoseAsync(
                 new MachineFlags(flags.RootCommandResult.Command).All,
                 flags.FindDataDirectory(directory),
                 flags.ReadDuration(timeout),
                 mayRepeat: flags.GetResult(timeout) is { Implicit: true });
-            await Console.Out.WriteLineAsync(
-                $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}");
-            return findings.All(static finding => finding.Severity == FindingSeverity.Ok)
-                ? ExitCode.Success
-                : ExitCode.Failure;
+            await Console.Out.WriteLineAsync(flags.GetValue(output) == "json" ? page.ToJson() : page.ToText());
+            return page.IsHealthy ? ExitCode.Success : ExitCode.Failure;
         }));
         return command.WithExamples("""
             # Check the cluster from this machine
             keelson status --data-dir /var/lib/keelson
+
+            # Ask in a script whether a machine may stop now
+            keelson status -o json | jq '.machines[] | select(.name == "m2").mayStop'
             """);
     }
 
-    private static async Task<IReadOnlyList<Finding>> DiagnoseAsync(
+    private static async Task<StatusPage> DiagnoseAsync(
         Option[] options, string directory, TimeSpan timeout, bool mayRepeat)
     {
         MachineFacts facts = await new MachineSurvey(directory, timeout, TimeProvider.System).RunAsync();
@@ -57,6 +59,6 @@ internal static class StatusCommand
         Finding[] settings = FormerMachine.In(directory).Unit is { } unit
             ? OverriddenKeys.Find(unit, flag => options.FindNamed(flag)?.FindPathKind())
             : [];
-        return [.. MachineDiagnosis.Of(facts), .. settings];
+        return new StatusPage(facts, [.. MachineDiagnosis.Of(facts), .. settings]);
     }
 }

@@ -108,6 +108,27 @@ export function storeProblems(store) {
   }));
 }
 
+/**
+ * What `keelson status` reports. Nodes that are not ready are left to their own cards, which are live.
+ * @param {ClusterStatus} status
+ * @returns {Problem[]}
+ */
+export const statusProblems = (status) =>
+  status.findings
+    .filter(({ severity, text }) => severity !== 'ok' && !text.startsWith('not ready: '))
+    .map(({ severity, topic, text, advice }, index) => ({
+      key: `status ${index}`,
+      title: `${topic.charAt(0).toUpperCase()}${topic.slice(1)}`,
+      place: '',
+      link: linkTo(topic.startsWith('store') || topic === 'arbiter' ? 'store' : 'nodes'),
+      state: {
+        health: severity === 'fault' ? 'Bad' : 'Busy',
+        status: severity === 'fault' ? 'Fault' : 'Warning',
+        why: `${text}. Next: ${advice}`,
+      },
+      extent: '',
+    }));
+
 /** Causes come before their effects: nodes, claims, pods, workloads whose pods say nothing, and Services. */
 export function objectProblems() {
   const nodes = rowsOf('Node').filter((row) => row.state.health === 'Bad');

@@ -74,6 +74,11 @@ async function takeLines(response, read) {
 export const readStore = () =>
   /** @type {Result<StoreReport>} */ (want('/api/store', { everyMs: 5000, version: cluster.state.error }, takeJson));
 
+export const readStatus = () =>
+  /** @type {Result<ClusterStatus>} */ (
+    want('/api/status', { everyMs: 15000, version: cluster.state.error }, takeJson)
+  );
+
 export const readUsage = () =>
   /** @type {Result<NodeMetricsList>} */ (want('/api/usage', { everyMs: 15000 }, takeJson));
 

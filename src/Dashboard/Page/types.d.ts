@@ -90,6 +90,10 @@ interface StoreReport {
   quotaBytes: number;
 }
 
+interface ClusterStatus {
+  findings: { severity: 'ok' | 'warning' | 'fault'; topic: string; text: string; advice: string }[];
+}
+
 interface NodeMetricsList {
   items: { metadata: { name: string }; usage: { cpu: string; memory: string } }[] | null;
 }

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 namespace Keelson.Dashboard.Serving;
 
 /// <summary>
-/// The five things that the page reads from the API server on demand. It is no proxy: the paths are made here, so the
+/// The six things that the page reads from the API server on demand. It is no proxy: the paths are made here, so the
 /// page cannot reach a Secret or an exec with the user's credentials.
 /// </summary>
 internal sealed class ApiReads(HttpConnection server)
@@ -27,6 +27,7 @@ internal sealed class ApiReads(HttpConnection server)
         return request.Path.Value switch
         {
             "/api/store" => "/keelson/store",
+            "/api/status" => "/keelson/status",
             "/api/usage" => "/apis/metrics.k8s.io/v1beta1/nodes",
             "/api/changes" when space.Length == 0 || IsName(space) =>
                 $"{ChangeList.PathOf(space)}?{Pass("resource", "name", "until", "controllers", "limit", "continue")}",

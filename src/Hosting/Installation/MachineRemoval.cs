@@ -51,9 +51,9 @@ internal sealed class MachineRemoval(HostContext context)
             member = null;
         }
 
+        await RequireMajorityWithoutAsync(master, member);
         if (node is not null)
         {
-            await RequireMajorityWithoutAsync(master, member);
             await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
         }
 
@@ -104,7 +104,7 @@ internal sealed class MachineRemoval(HostContext context)
         }
     }
 
-    /// <summary>The store would refuse too, but only when the master's pods and node are gone.</summary>
+    /// <summary>The store would refuse only after the drain, and it takes a stalled member for a vote.</summary>
     private async Task RequireMajorityWithoutAsync(LocalMaster master, Member? member)
     {
         if (member is not { IsLearner: false })
@@ -115,13 +115,13 @@ internal sealed class MachineRemoval(HostContext context)
         MachineFile machine = master.Machine;
         StoreFacts store =
             await new StoreSurvey(master.Directory, machine, machine.Cluster, SurveyTimeout, context.Time).RunAsync();
-        StoreMemberFacts[] others = [.. store.Members.Where(each => each.Id != member.ID && !each.IsLearner)];
-        string[] down = [.. from each in others where each.Error is not null select each.Name];
-        if (down.Length > 0 && others.Length - down.Length <= others.Length / 2)
+        StopVerdict verdict =
+            StopRule.Judge(store, store.Members.FirstOrDefault(each => each.Id == member.ID), leaves: true);
+        if (verdict.Awaited.Count > 0)
         {
             throw new IOException(
-                $"without {member.Name}, the store would lack a majority: start {Finding.List(down)}, or let that "
-                + "leave first. Nothing was changed");
+                $"without {member.Name}, the store would lack a majority: start {verdict.DescribeAwaited()}, or let "
+                + "that leave first. Nothing was changed");
         }
     }
 

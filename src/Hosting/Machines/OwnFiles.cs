@@ -4,6 +4,7 @@ using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Log;
+using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Machines;
 
@@ -16,14 +17,24 @@ internal static partial class OwnFiles
     /// <summary>The other masters' members, for a master that loses the folder "store".</summary>
     public const string StorePeers = "store-peers";
 
+    /// <summary>The certificate of a node that has joined, with its key.</summary>
+    public const string NodeCertificate = "node.kubeconfig.pem";
+
     private static readonly string[] Kubeconfigs =
-        ["admin.kubeconfig", "bootstrap.kubeconfig", "node.kubeconfig", "node.kubeconfig.pem"];
+        ["admin.kubeconfig", "bootstrap.kubeconfig", "node.kubeconfig", NodeCertificate];
 
     /// <summary>
     /// Whether a master has kept its objects here. The folder "member" is etcd's, and can be taken over.
     /// </summary>
     public static bool HasStore(string directory) =>
         StoreFilesIn(directory).Length > 0 || Directory.Exists(Path.Combine(directory, "store", "member"));
+
+    /// <summary>The peer URLs of the other masters and arbiters, as this machine's member knew them last.</summary>
+    public static string[] ListPeerUrls(string directory) =>
+    [
+        .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, StorePeers))
+            .SelectMany(static member => member.PeerURLs.Take(1)),
+    ];
 
     /// <summary>Whether a master or node has run in a directory, or was about to.</summary>
     public static bool IsDataDirectory(string directory)

@@ -12,9 +12,6 @@ namespace Keelson.Hosting.Status;
 /// </summary>
 internal static class CertificateSurvey
 {
-    /// <summary>The certificate of a node that has joined, with its key.</summary>
-    public const string OfNode = "node.kubeconfig.pem";
-
     private const string Restart = "a master renews it while it runs, and at each start: restart this one (delete a "
         + "damaged certificate and its key first)";
 
@@ -42,7 +39,7 @@ internal static class CertificateSurvey
             return
             [
                 Of(ClusterInfo.ServingCAFile, RestoreCA),
-                Of(OfNode, Rejoin) with { RenewsItself = true },
+                Of(OwnFiles.NodeCertificate, Rejoin) with { RenewsItself = true },
             ];
         }
 

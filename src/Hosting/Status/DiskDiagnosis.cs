@@ -52,7 +52,8 @@ internal static class DiskDiagnosis
         }
     }
 
-    private static Finding? OfData(DiskNotes disk, DateTimeOffset now, bool isAlone)
+    /// <summary>Null if nothing is known yet.</summary>
+    public static Finding? OfData(DiskNotes disk, DateTimeOffset now, bool isAlone)
     {
         if (disk.Retirement is { } cause)
         {

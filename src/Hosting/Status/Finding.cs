@@ -29,9 +29,13 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
     public override string ToString()
     {
         string mark = Severity == FindingSeverity.Ok ? "ok" : Severity == FindingSeverity.Warning ? "WARN" : "FAULT";
-        return $"{mark,-7}{Topic,-14}{Text.ReplaceLineEndings(" ")}"
-            + (Advice.Length > 0 ? $"\n{"",-21}-> {Advice}" : "");
+        return $"{mark,-7}{Printable(Topic),-14}{Printable(Text)}"
+            + (Advice.Length > 0 ? $"\n{"",-21}-> {Printable(Advice)}" : "");
     }
+
+    /// <summary>Text from another machine must not steer the terminal.</summary>
+    public static string Printable(string text) =>
+        string.Concat(text.ReplaceLineEndings(" ").Select(static each => char.IsControl(each) ? ' ' : each));
 }
 
 internal enum FindingSeverity

@@ -7,6 +7,8 @@ namespace Keelson.Hosting.Status;
 /// <summary>Derives findings from the facts about a machine. Causes come before their effects.</summary>
 internal static class MachineDiagnosis
 {
+    public const string OwnTopic = "this machine";
+
     /// <summary>The store keeps a reserve of 256 MiB, and stores no new objects in it.</summary>
     private const long DiskFreeMin = 512 << 20;
 
@@ -28,6 +30,7 @@ internal static class MachineDiagnosis
         // What a master knows of a store that it is locked out of would only mislead.
         .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
         .. DiskDiagnosis.OfLosses(facts),
+        .. ClusterDiagnosis.OfRivals(facts),
         .. OfServers(facts),
         .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
@@ -37,11 +40,26 @@ internal static class MachineDiagnosis
         .. TaskDiagnosis.Of(facts),
         .. OfVersions(facts),
         .. OfCertificates(facts),
+        .. ClusterDiagnosis.OfOthers(facts),
     ];
+
+    /// <summary>The problems that a machine sees in its own files, for its <see cref="MachineReport"/>.</summary>
+    public static Finding[] OfOwn(MachineFacts facts)
+    {
+        Finding?[] all =
+        [
+            .. OfMachine(facts),
+            DiskDiagnosis.OfData(facts.Disk, facts.Now, isAlone: facts.Machine is null),
+            .. TaskDiagnosis.Of(facts),
+            .. OfCertificates(facts),
+        ];
+        return [.. all.OfType<Finding>().Where(static finding => finding.Severity != FindingSeverity.Ok)];
+    }
 
     /// <summary>Whether load alone could explain an error: a timeout, or an election.</summary>
     public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
         && (facts.Store is { Leader: null or "" }
+            || facts.Machines.Any(static machine => machine.Report?.VoteObstacle is not null)
             || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
             || Of(facts).Any(static finding => finding.Text.Contains("timed out after", StringComparison.Ordinal)));
@@ -57,7 +75,7 @@ internal static class MachineDiagnosis
 
     private static IEnumerable<Finding> OfMachine(MachineFacts facts)
     {
-        const string Topic = "this machine";
+        const string Topic = OwnTopic;
         string who = facts.Machine is { } machine
             ? $"the {machine.Role.Noun()} {machine.Name} at {machine.Address}"
             : "a cluster of one machine";

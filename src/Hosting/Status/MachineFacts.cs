@@ -50,6 +50,12 @@ internal sealed record MachineFacts
     /// <summary>A node sees only itself.</summary>
     public IReadOnlyList<NodeFacts> Nodes { get; init; } = [];
 
+    /// <summary>All machines of the cluster but simulated ones; empty unless this one is a master.</summary>
+    public IReadOnlyList<ClusterMachine> Machines { get; init; } = [];
+
+    /// <summary>Machines of other clusters that have this one's keys, by the address at which they respond.</summary>
+    public IReadOnlyList<(string Address, MachineReport Report)> Rivals { get; init; } = [];
+
     /// <summary>Why leases and nodes are not known; null if they are.</summary>
     public string? Unknown { get; init; }
 
@@ -94,6 +100,10 @@ internal sealed record MachineFacts
     /// <summary>From inside a container the process may not be visible.</summary>
     public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null })
         || (IsArbiter && Store is { Leader: not null });
+
+    /// <summary>A cluster of one machine has one master, and so needs no name for it.</summary>
+    public bool IsOwn(ClusterMachine other) => other.Role == (Machine?.Role ?? MachineRole.Master)
+        && (Machine is null || other.Name == Machine.Name);
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>
@@ -156,6 +166,17 @@ internal sealed record StoreMemberFacts(string Name, string? Error = null, bool 
     public ulong? Id { get; init; }
 
     public bool IsArbiter { get; init; }
+
+    /// <summary>Its peer URL; empty for an endpoint of an external store.</summary>
+    public string Url { get; init; } = "";
+
+    /// <summary>That of its machine; null if that was not asked.</summary>
+    public MachineResponse? Response { get; init; }
+
+    /// <summary>Why the vote of a member that responds does not count, or is not known to.</summary>
+    public string? Doubt => Response?.Error ?? Response?.Report?.VoteObstacle;
+
+    public bool Counts => Error is null && !IsLearner && Doubt is null;
 }
 
 /// <param name="Last">Null if there is none.</param>
@@ -176,6 +197,14 @@ internal sealed record NodeFacts(string Name, string Version)
     public IReadOnlyList<string> Pressures { get; init; } = [];
 
     public bool IsCordoned { get; init; }
+
+    public bool IsSimulated { get; init; }
+
+    /// <summary>Whether it is labelled as a master.</summary>
+    public bool IsMaster { get; init; }
+
+    /// <summary>Empty if it has reported none.</summary>
+    public string Address { get; init; } = "";
 
     public IReadOnlyList<MissingVolume> MissingVolumes { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Failover;
@@ -7,6 +8,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent.Simulated;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -21,17 +23,21 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     private readonly ServerSurvey _servers = new(directory, timeout, time);
 
+    /// <summary>Whether this process runs the machine, so that it need not be searched for.</summary>
+    public bool IsInside { get; init; }
+
+    /// <summary>The facts that the machine's own files and sockets give.</summary>
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
-    public async Task<MachineFacts> RunAsync()
+    public async Task<MachineFacts> ReadOwnAsync()
     {
         MachineFile? machine = MachineDirectory.Read(directory);
         ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
-        var facts = new MachineFacts
+        return new MachineFacts
         {
             Directory = directory,
             Machine = machine,
             Now = time.GetUtcNow(),
-            Process = ProcessSurvey.Find(directory),
+            Process = IsInside ? ProcessSurvey.Read(Environment.ProcessId) : ProcessSurvey.Find(directory),
             DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
             IsInstalled = DataDirectories.FindInstalled() == directory,
             StartArguments = HintFile.Command.Read(directory),
@@ -51,15 +57,33 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Backups = ReadBackups(),
             ContinuousBackup = await BackupLag.ReadAsync(directory, timeout),
         };
+    }
+
+    /// <exception cref="IOException">The directory does not belong to a machine.</exception>
+    public async Task<MachineFacts> RunAsync()
+    {
+        MachineFacts facts = await ReadOwnAsync();
+        ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
         if (facts.IsArbiter)
         {
             // An arbiter has no credentials for the API.
-            return facts with { Store = await new StoreSurvey(directory, machine, cluster, timeout, time).RunAsync() };
+            var survey = new StoreSurvey(directory, facts.Machine, cluster, timeout, time);
+            return facts with { Store = await survey.RunAsync() };
         }
 
-        facts = facts.IsNode
-            ? facts with { Servers = await QueryAllAsync(MastersOf(machine!), facts) }
-            : await QueryAsMasterAsync(facts, cluster);
+        if (facts.IsNode)
+        {
+            facts = facts with { Servers = await QueryAllAsync(MastersOf(facts.Machine!), facts) };
+            return await ReadObjectsAsync(facts, cluster);
+        }
+
+        facts = await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster);
+        return await new ClusterSurvey(facts, cluster, timeout, time).RunAsync();
+    }
+
+    private async Task<MachineFacts> ReadObjectsAsync(MachineFacts facts, ClusterSettings cluster)
+    {
+        MachineFile? machine = facts.Machine;
         if (facts.Servers.OrderBy(static server => !server.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
@@ -83,7 +107,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     private static bool MayServe(ServerFacts server) => server.IsReady || server.Reason is not null;
 
     private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
-        facts.IsNode ? (CertificateSurvey.OfNode, CertificateSurvey.OfNode) : ("pki/admin.crt", "pki/admin.key");
+        facts.IsNode ? (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate) : ("pki/admin.crt", "pki/admin.key");
 
     private Task<ServerFacts[]> QueryAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
         Task.WhenAll(servers.Select(server => _servers.QueryAsync(server, UserOf(facts))));
@@ -158,6 +182,10 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                    select item.Type,
             ],
             IsCordoned = node.Spec.Unschedulable,
+            IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
+            IsMaster = node.Metadata.Labels?.ContainsKey("node-role.kubernetes.io/control-plane") == true,
+            Address = node.Status.Addresses?.Find(
+                static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",
             MissingVolumes = MissingVolume.ReportedBy(node),
         };
     }

@@ -39,7 +39,7 @@ internal static class ProcessSurvey
     private static string[] FilesOf(int id) => TryRead(
         () => Directory.GetFileSystemEntries($"/proc/{id}/fd").Select(TargetOf).OfType<string>().ToArray()) ?? [];
 
-    private static ProcessFacts? Read(int id) => TryRead(() => new ProcessFacts(
+    public static ProcessFacts? Read(int id) => TryRead(() => new ProcessFacts(
         id,
         IsPaused: File.ReadLines($"/proc/{id}/status").Any(
             static line => line.StartsWith("State:\tT", StringComparison.OrdinalIgnoreCase)),

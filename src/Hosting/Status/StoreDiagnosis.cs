@@ -80,6 +80,13 @@ internal static class StoreDiagnosis
                 yield return Finding.Warn(
                     Topic, $"{member.Name} is catching up, and does not vote yet", "wait; it is promoted by itself");
             }
+            else if (hasMajority && store.Leader is not "" && member.Response?.Report?.VoteObstacle is { } obstacle)
+            {
+                yield return Finding.Error(
+                    Topic,
+                    $"the vote of {member.Name} does not count: {obstacle}",
+                    $"check again; if it lasts, `keelson status` and the log of {member.Name} say more");
+            }
         }
     }
 
@@ -98,7 +105,6 @@ internal static class StoreDiagnosis
 
     private static Finding OfMajority(StoreFacts store, MachineFacts facts, int voters, int up)
     {
-        int spare = up - ((voters / 2) + 1);
         string text = $"{up} of {Finding.Count(voters, "member")} running";
         if (store.Leader is "")
         {
@@ -109,15 +115,44 @@ internal static class StoreDiagnosis
         }
 
         text += store.Leader is null ? "" : $", {store.Leader} leads";
-        return voters == 1 ? Finding.Ok(Topic, "1 member; only a backup outlives the loss of this machine")
-            : voters == 2 && !store.Members.Any(static member => member.IsArbiter) ? Finding.Warn(
+        if (voters == 1)
+        {
+            return Finding.Ok(Topic, "1 member; only a backup outlives the loss of this machine");
+        }
+
+        if (voters == 2 && !store.Members.Any(static member => member.IsArbiter))
+        {
+            return Finding.Warn(
                 Topic,
                 $"{text}; two masters are worse than one, as the loss of either stops the cluster",
                 $"join a third, or an arbiter on any small machine: {facts.Command("token", "create", "--arbiter")} "
-                + "prints the join command, and with --master one for a master")
-            : voters == 2 && up == 2 ? Finding.Ok(Topic, text)
-            : spare > 0 ? Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more")
-            : Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
+                + "prints the join command, and with --master one for a master");
+        }
+
+        return voters == 2 && up == 2 ? Finding.Ok(Topic, text) : OfSpareVotes(store, text, voters);
+    }
+
+    private static Finding OfSpareVotes(StoreFacts store, string text, int voters)
+    {
+        if (store.Members.All(member => StopRule.Judge(store, member).KeepsMajority))
+        {
+            int spare = store.Members.Count(static member => member.Counts) - ((voters / 2) + 1);
+            return Finding.Ok(Topic, $"{text}; the majority survives the loss of {spare} more");
+        }
+
+        string unknown = Finding.List(
+            from member in store.Members
+            where member is { Error: null, IsLearner: false, Response.Error: not null }
+            select member.Name);
+        if (unknown.Length > 0)
+        {
+            return Finding.Warn(
+                Topic,
+                $"{text}; whether the vote of {unknown} counts is unknown",
+                "`keelson status` there shows whether its disk and its store work");
+        }
+
+        return Finding.Warn(Topic, $"{text}; the next loss stops the cluster", "restart no master until all are back");
     }
 
     private static IEnumerable<Finding> OfArbiters(StoreFacts store, MachineFacts facts)
@@ -149,7 +184,7 @@ internal static class StoreDiagnosis
                     $"{each.Name} makes the votes even, so the cluster survives no more losses than without it",
                     $"remove it with {facts.OnMaster("leave", each.Name)}");
             }
-            else
+            else if (each.Counts)
             {
                 yield return Finding.Ok(Arbiter, store.Leader == each.Name
                     ? $"{each.Name} leads until a master has caught up"

@@ -11,7 +11,8 @@ internal static class StoreReporting
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     public static Func<Task<StoreReport>> OfMaster(string directory, ClusterSettings cluster, TimeProvider time) =>
-        () => ReportAsync(new StoreSurvey(directory, MachineFile.Find(directory), cluster, Timeout, time));
+        () => ReportAsync(
+            new StoreSurvey(directory, MachineFile.Find(directory), cluster, Timeout, time) { AsksMachines = false });
 
     public static Func<Task<StoreReport>> Of(ExternalStoreOptions store, TimeProvider time) =>
         () => ReportAsync(new StoreSurvey("", null, ClusterSettings.Default, Timeout, time) { External = store });

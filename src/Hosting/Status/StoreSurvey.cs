@@ -20,6 +20,9 @@ internal sealed class StoreSurvey(
     /// <summary>Null for the store that the directory and the flags name.</summary>
     public ExternalStoreOptions? External { get; init; }
 
+    /// <summary>Whether the members' machines are asked for their reports, which say whose vote counts.</summary>
+    public bool AsksMachines { get; init; } = true;
+
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
 
@@ -108,15 +111,29 @@ internal sealed class StoreSurvey(
         Hosts = machine is null
             ? []
             : [.. list.Members.Where(each => each.ID != status?.Header.MemberId && !each.IsArbiter()).Select(HostOf)];
-        StoreMemberFacts[] members = await Task.WhenAll(list.Members.Select(async member => new StoreMemberFacts(
-            NameOf(member),
-            member.ID == status?.Header.MemberId ? null : await FindErrorAsync(member, list.Header.ClusterId),
-            member.IsLearner)
-        { Id = member.ID, IsArbiter = member.IsArbiter() }));
+        StoreMemberFacts[] members = await Task.WhenAll(list.Members.Select(
+            member => QueryMemberAsync(member, isOwn: member.ID == status?.Header.MemberId, list.Header.ClusterId)));
         return FactsOf(
             [.. members.OrderBy(static member => member.Name, StringComparer.Ordinal)],
             status,
             list.Members.Where(member => member.ID == status?.Leader).Select(NameOf).FirstOrDefault());
+    }
+
+    private async Task<StoreMemberFacts> QueryMemberAsync(Member member, bool isOwn, ulong clusterId)
+    {
+        string url = member.PeerURLs.FirstOrDefault("");
+        using var links = new MachineLinks(directory, machine?.Role ?? MachineRole.Master);
+        Task<MachineResponse>? asking = AsksMachines && machine is not null
+            ? MachineResponse.AskAsync(timeout, time, end => links.AskMemberAsync(url, MachineReport.Path, end))
+            : null;
+        string? error = isOwn ? null : await FindErrorAsync(member, clusterId);
+        return new StoreMemberFacts(NameOf(member), error, member.IsLearner)
+        {
+            Id = member.ID,
+            IsArbiter = member.IsArbiter(),
+            Url = url,
+            Response = asking is null ? null : await asking,
+        };
     }
 
     private async Task ReadServersAsync(StoreConnection contact)

@@ -51,6 +51,13 @@ internal sealed class CallerAuthorization(AgentContext agent, Func<X509Certifica
             $"Forbidden (user={caller.Name}, verb={verb}, resource=nodes, subresource(s)=[{asked}])");
     }
 
+    /// <summary>
+    /// Whether the caller's certificate is of the group that may do everything. No API server is asked, so a master
+    /// also reaches a node that has lost its cluster.
+    /// </summary>
+    public bool IsMaster(HttpContext context) => context.Connection.ClientCertificate is { } certificate
+        && identify(certificate)?.Groups.Contains("system:masters") == true;
+
     /// <summary>Permission for any one of these is enough. A metrics collector thus needs no right to exec.</summary>
     private static string[] SubresourcesOf(string[] path) => path switch
     {

@@ -30,6 +30,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private readonly PodMetrics _pods;
     private readonly AgentContext _agent;
     private readonly CallerAuthorization? _access;
+    private readonly Func<string, CancellationToken, Task<byte[]?>>? _machine;
     private readonly HttpServer _server;
 
     public NodeServer(AgentContext agent, PodWorkers workers, NodeServerOptions options)
@@ -41,6 +42,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         _pods = new PodMetrics(agent, workers);
         _agent = agent;
         _access = options.Identify is { } identify ? new CallerAuthorization(agent, identify) : null;
+        _machine = options.RespondAsMachine;
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
     }
 
@@ -65,6 +67,12 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         string[] path = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         try
         {
+            if (path is ["keelson", .. var rest] && _machine is not null && _access?.IsMaster(context) == true)
+            {
+                await RespondAsMachineAsync(context, string.Join('/', rest), linked.Token);
+                return;
+            }
+
             if (_access is not null && await _access.AuthorizeAsync(context, path, linked.Token) is var (refusal, text))
             {
                 await FailAsync(context, refusal, text);
@@ -111,6 +119,28 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     {
         context.Response.StatusCode = code;
         return context.Response.WriteAsync(message);
+    }
+
+    private async Task RespondAsMachineAsync(HttpContext context, string path, CancellationToken cancellation)
+    {
+        byte[]? page;
+        try
+        {
+            page = await _machine!(path, cancellation);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            await FailAsync(context, StatusCodes.Status503ServiceUnavailable, exception.Message);
+            return;
+        }
+
+        if (page is null)
+        {
+            await FailAsync(context, StatusCodes.Status404NotFound, "404 page not found\n");
+            return;
+        }
+
+        await context.Response.Body.WriteAsync(page, cancellation);
     }
 
     private async Task ListPodsAsync(HttpContext context, CancellationToken cancellation)

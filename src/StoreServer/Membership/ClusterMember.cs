@@ -138,6 +138,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             Identity = Identity,
             History = History,
             Report = Report,
+            RespondAsMachine = _options.RespondAsMachine,
             MayShareUrls = _options.IsUnattended,
             ReplacesMembers = _options.ReplacesMembers,
             RequestTimeout = TimeSpan.FromMilliseconds(_options.RequestTimeoutMilliseconds),

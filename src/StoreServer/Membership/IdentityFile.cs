@@ -57,10 +57,13 @@ internal static class IdentityFile
     }
 
     /// <summary>The cluster of a member that may be running; null if its directory does not say.</summary>
-    public static ulong? FindCluster(string directory)
+    public static ulong? FindCluster(string directory) => FindOrigin(directory)?.Identity.Cluster.Value;
+
+    /// <summary>Who a member is that may be running; null if its directory does not say.</summary>
+    public static MemberOrigin? FindOrigin(string directory)
     {
         string path = Path.Combine(directory, FileName);
-        return File.Exists(path) ? Parse(File.ReadAllBytes(path))?.Identity.Cluster.Value : null;
+        return File.Exists(path) ? Parse(File.ReadAllBytes(path)) : null;
     }
 
     /// <summary>False if the file is missing or damaged on the device.</summary>

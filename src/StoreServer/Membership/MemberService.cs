@@ -26,6 +26,9 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
     /// <inheritdoc cref="Options.StoreServerOptions.ReplacesMembers"/>
     public bool ReplacesMembers { get; init; }
 
+    /// <inheritdoc cref="Options.StoreServerOptions.RespondAsMachine"/>
+    public Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
+
     /// <summary>Returns what this member tells about itself.</summary>
     public required Func<MemberReport> Report { get; init; }
 
@@ -89,6 +92,7 @@ internal sealed class MemberService(MemberEngine member, MemberChanges changes, 
             {
                 _ when MemberReportCodec.IsRequest(request) => await ReportAsync(),
                 PeerRequestKind.MemberList => ListMembers(),
+                PeerRequestKind.Machine => await MachineRequests.RespondAsync(RespondAsMachine, request, timeout.Token),
                 _ when hello.Cluster != Identity.Cluster => PeerResponse.Of(EtcdErrors.ClusterIdMismatch),
                 PeerRequestKind.HistoryHash => await History.RespondAsync(request, timeout.Token),
                 PeerRequestKind.RecentHash => History.RespondWithRecent(request),

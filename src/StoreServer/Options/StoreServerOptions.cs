@@ -296,6 +296,12 @@ public sealed record StoreServerOptions
     /// <summary>Whether clients can only read, as when a backup is served.</summary>
     internal bool IsReadOnly { get; init; }
 
+    /// <summary>
+    /// Responds to a path that a peer asks of the machine around this member, with null for an unknown one. It is null
+    /// for a store alone, whose peers may not be authenticated.
+    /// </summary>
+    internal Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
+
     /// <summary>The names of settings in error messages.</summary>
     internal SettingNames Names { get; init; } = SettingNames.Flags;
 

@@ -5,7 +5,7 @@ namespace Keelson.StoreServer.Peers;
 /// </summary>
 internal enum PeerRequestKind
 {
-    /// <summary>Returns the member list. The only request accepted from non-members, which need it to join.</summary>
+    /// <summary>Returns the member list. It is also accepted from non-members, which need it to join.</summary>
     MemberList = 1,
 
     /// <summary>Sent to the leader, like the next three.</summary>
@@ -31,4 +31,7 @@ internal enum PeerRequestKind
 
     /// <summary>For the leader, from a member whose disk is late: etcd's LeaseKeepAlive.</summary>
     LeaseKeepAlive = 10,
+
+    /// <summary>For the master or arbiter around a member, from any peer: a path, as text.</summary>
+    Machine = 11,
 }

@@ -47,6 +47,11 @@ internal sealed class UndecidedPeer(MemberFacts facts, MemberPlatform platform) 
     public override Task<PeerResponse> RespondAsync(
         PeerHello hello, PeerRequest request, CancellationToken cancellationToken)
     {
+        if (request.Kind == PeerRequestKind.Machine)
+        {
+            return MachineRequests.RespondAsync(facts.Options.RespondAsMachine, request, cancellationToken);
+        }
+
         // A replica of an earlier release takes any list without a cluster for that of an empty replica.
         bool responds = MemberReportCodec.IsRequest(request) || (request.Kind == PeerRequestKind.MemberList
             && facts.Options.Replicas is not null && !HasPast);

@@ -50,6 +50,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Debug = new ZPages(options.Flags, time),
             Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),
+            Machine = new MachinePages(options.RespondAsMachine),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };
     }

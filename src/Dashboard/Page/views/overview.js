@@ -1,8 +1,8 @@
 /** The first view: what is wrong and why, what is in motion, and what changed last. */
 
 import { cluster, rowsOf, unreadable } from '../cluster.js';
-import { byUrgency, objectProblems, shownRows, stateOf, storeProblems, WORKLOADS } from '../problems.js';
-import { readChanges, readStore } from '../reads.js';
+import { byUrgency, objectProblems, shownRows, stateOf, statusProblems, storeProblems, WORKLOADS } from '../problems.js';
+import { readChanges, readStatus, readStore } from '../reads.js';
 import { chosenNamespace, linkTo } from '../route.js';
 import { age, bytes, count, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
@@ -55,7 +55,9 @@ function allClear() {
 
 export function overview() {
   const store = readStore().value;
-  const problems = [...storeProblems(store), ...objectProblems()];
+  // A server that is no master's has no status, and one without a majority may not give it.
+  const { value: status, error } = readStatus();
+  const problems = [...(status && !error ? statusProblems(status) : storeProblems(store)), ...objectProblems()];
   const workloads = shownRows(...WORKLOADS);
   const moving = byUrgency(workloads.filter((row) => row.state.health === 'Busy'));
   const cards = (/** @type {Problem[]} */ page) => h('div', { class: 'stack' }, page.map(problemCard));

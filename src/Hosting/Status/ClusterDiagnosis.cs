@@ -1,0 +1,68 @@
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Diagnoses, on a master, what the other machines say of themselves.</summary>
+internal static class ClusterDiagnosis
+{
+    private const string Topic = "machines";
+
+    /// <summary>Many machines have one problem, and then share a line.</summary>
+    public static IEnumerable<Finding> OfOthers(MachineFacts facts)
+    {
+        ClusterMachine[] others = [.. facts.Machines.Where(machine => !facts.IsOwn(machine))];
+        IEnumerable<IGrouping<Finding, string>> problems =
+            from machine in others
+            from finding in machine.Report?.Findings ?? []
+            group machine.Name by finding;
+        foreach (IGrouping<Finding, string> same in problems)
+        {
+            yield return same.Key with
+            {
+                Topic = same.Key.Topic == MachineDiagnosis.OwnTopic ? Topic : same.Key.Topic,
+                Text = $"on {Finding.List(same)}: {same.Key.Text}",
+                Advice = $"there: {same.Key.Advice}",
+            };
+        }
+
+        IEnumerable<IGrouping<MachineResponse, string>> silent =
+            from machine in others
+            where machine is { Report: null, IsDown: false, IsKubelet: false }
+            group machine.Name by machine.Response;
+        foreach (IGrouping<MachineResponse, string> same in silent)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"the state of {Finding.List(same)} is unknown: {same.Key.Error}",
+                same.Key == MachineResponse.OfEarlierRelease
+                    ? "`keelson status` there shows it. Upgrade it by hand, as \"Upgrading\" in the manual says"
+                    : "`keelson status` there shows it; if that is well, open the cluster's ports between the two");
+        }
+    }
+
+    /// <summary>Clients cannot tell two clusters with the same keys apart, and one's writes will be lost.</summary>
+    public static IEnumerable<Finding> OfRivals(MachineFacts facts)
+    {
+        const string Second = "two clusters";
+        long began = facts.Machines.FirstOrDefault(facts.IsOwn)?.Report?.ClusterBegan ?? 0;
+        foreach ((string address, MachineReport rival) in facts.Rivals)
+        {
+            string token = $"--{rival.Role.Noun()}";
+            if (rival.ClusterBegan > began)
+            {
+                yield return Finding.Error(
+                    Second,
+                    $"{rival.Name} at {address} runs a cluster that was restored after this one began",
+                    $"to join it, run `keelson token create --master` on {rival.Name}, and its line here with "
+                        + "--rejoin; that loses the writes made here since. Otherwise stop that cluster");
+            }
+            else
+            {
+                yield return Finding.Error(
+                    Second,
+                    $"{rival.Name} at {address} still runs the former cluster, whose writes will be lost",
+                    $"run {facts.Command("token", "create", token)}, and its line on {rival.Name} with --rejoin");
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>Asks every machine of a master's cluster for its report, and looks for a second cluster.</summary>
+/// <param name="facts">With the store, the API servers and the nodes.</param>
+/// <param name="timeout">The time limit for each machine.</param>
+internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster, TimeSpan timeout, TimeProvider time)
+{
+    /// <summary>All nodes together get this many timeouts, so that thousands of silent ones take no hour.</summary>
+    private const int TimeoutsForNodes = 10;
+
+    /// <summary>Unlike the store's survey, this also finds masters without a member.</summary>
+    public async Task<MachineFacts> RunAsync()
+    {
+        using var links = new MachineLinks(facts.Directory, MachineRole.Master);
+        ClusterMachine[] members = facts is { Machine: not null, Store: { IsExternal: false } store }
+            ? [.. store.Members.Select(MachineOf)]
+            : await Task.WhenAll(facts.Servers.Select(server => AskServerAsync(links, server)));
+        Task<(string, MachineReport)[]> rivals = FindRivalsAsync(links, members);
+        NodeFacts[] nodes =
+        [
+            .. facts.Nodes.Where(node => !node.IsSimulated
+                && !members.Any(member => member.Role == MachineRole.Master && member.Name == node.Name)),
+        ];
+        return facts with { Machines = [.. members, .. await AskNodesAsync(links, nodes)], Rivals = await rivals };
+    }
+
+    private static ClusterMachine MachineOf(StoreMemberFacts member) => new(
+        member.Name,
+        member.IsArbiter ? MachineRole.Arbiter : MachineRole.Master,
+        member.Error is null ? member.Response! : new MachineResponse(null, member.Error))
+    {
+        IsDown = member.Error is not null,
+    };
+
+    private async Task<ClusterMachine> AskServerAsync(MachineLinks links, ServerFacts server)
+    {
+        MachineResponse response = server.Error is not null
+            ? new MachineResponse(null, server.Error)
+            : await AskAsync(end => links.AskMasterAsync(server.Address, MachineReport.Path, end));
+        string name = response.Report?.Name ?? (server.IsOwn ? facts.Machine?.Name : null) ?? server.Address;
+        return new ClusterMachine(name, MachineRole.Master, response) { IsDown = server.Error is not null };
+    }
+
+    private async Task<ClusterMachine[]> AskNodesAsync(MachineLinks links, NodeFacts[] nodes)
+    {
+        string? server = facts.Servers.FirstOrDefault(static each => each.IsReady)?.Address;
+        long started = time.GetTimestamp();
+        return await ManyMachines.AskAsync(nodes, async node =>
+        {
+            var machine = new ClusterMachine(node.Name, MachineRole.Node, new(null, node.Error))
+            {
+                IsDown = node.Error is not null,
+                IsKubelet = !node.Version.Contains("+keelson", StringComparison.Ordinal),
+            };
+            if (machine.IsDown || machine.IsKubelet)
+            {
+                return machine;
+            }
+
+            if (server is null || time.GetElapsedTime(started) > timeout * TimeoutsForNodes)
+            {
+                return machine with { Response = new(null, server is null ? "no API server is ready" : "not asked") };
+            }
+
+            return machine with
+            {
+                Response = await AskAsync(end => links.AskNodeAsync(server, node.Name, MachineReport.Path, end)),
+            };
+        });
+    }
+
+    /// <summary>
+    /// Looks where this cluster's members are, where masters were that are no members now, and at the virtual IP.
+    /// </summary>
+    private async Task<(string, MachineReport)[]> FindRivalsAsync(MachineLinks links, ClusterMachine[] members)
+    {
+        if (facts.Store is not { IsExternal: false } store
+            || Array.Find(members, facts.IsOwn)?.Report?.Cluster is not { } own)
+        {
+            return [];
+        }
+
+        List<(string Address, Task<MachineResponse> Asking)> places =
+        [
+            .. from member in store.Members
+               where member.Response is not null
+               select (new Uri(member.Url).IdnHost, Task.FromResult(member.Response!)),
+        ];
+        IEnumerable<string> formerUrls =
+            from node in facts.Nodes
+            where node is { IsMaster: true, Address.Length: > 0 }
+            select $"https://{new UriBuilder { Host = node.Address }.Host}:{cluster.PeerPort}";
+        foreach (string url in formerUrls.Except(store.Members.Select(static member => member.Url)))
+        {
+            places.Add((new Uri(url).IdnHost, AskAsync(end => links.AskMemberAsync(url, MachineReport.Path, end))));
+        }
+
+        if (cluster.VirtualAddress is { } address)
+        {
+            string server = cluster.ServerFor(facts.Machine!.Servers[0]);
+            places.Add(($"{address}", AskAsync(end => links.AskMasterAsync(server, MachineReport.Path, end))));
+        }
+
+        MachineResponse[] responses = await Task.WhenAll(places.Select(static place => place.Asking));
+        return
+        [
+            .. places.Zip(responses)
+                .Where(entry => entry.Second.Report?.Cluster is { } other && other != own)
+                .Select(static entry => (entry.First.Address, Report: entry.Second.Report!))
+                .DistinctBy(static rival => rival.Report.Name),
+        ];
+    }
+
+    private Task<MachineResponse> AskAsync(Func<CancellationToken, Task<byte[]?>> ask) =>
+        MachineResponse.AskAsync(timeout, time, ask);
+}

@@ -1,0 +1,49 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Keelson.Hosting.Machines;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>What a running machine says of itself when a master asks. Later releases may only add fields.</summary>
+internal sealed record MachineReport(string Name, MachineRole Role, string Version)
+{
+    public const string Path = "machine";
+
+    /// <summary>The cluster and generation of its store member; null without one.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>When that generation began, in milliseconds since 1970.</summary>
+    public long ClusterBegan { get; init; }
+
+    /// <summary>Why its member would not help to commit a write now; null if it would, or if it has none.</summary>
+    public string? VoteObstacle { get; init; }
+
+    /// <summary>The peer URLs of the other members, as it knows them.</summary>
+    public required IReadOnlyList<string> Peers { get; init; }
+
+    public long DiskFreeBytes { get; init; }
+
+    /// <summary>Those of its store in the last day.</summary>
+    public int Repairs { get; init; }
+
+    /// <summary>Null without a continuous backup.</summary>
+    public double? BackupLagSeconds { get; init; }
+
+    /// <summary>The problems that only this machine can see.</summary>
+    public required IReadOnlyList<Finding> Findings { get; init; }
+
+    /// <exception cref="JsonException">The bytes are no report.</exception>
+    public static MachineReport Parse(byte[] page) =>
+        JsonSerializer.Deserialize(page, StatusJson.Default.MachineReport) ?? throw new JsonException("it is null");
+
+    public byte[] ToPage() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.Default.MachineReport);
+}
+
+/// <summary>Generated, as the native program has no reflection.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(MachineReport))]
+internal sealed partial class StatusJson : JsonSerializerContext;

@@ -1,0 +1,141 @@
+using System.Globalization;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Text;
+
+namespace Keelson.Hosting.Status;
+
+/// <summary>The status of a cluster: as text for people, and as JSON for scripts and the dashboard.</summary>
+internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> findings)
+{
+    public const string Path = "status";
+
+    private const string Unknown = "unknown";
+    private const string None = "-";
+
+    private readonly ILookup<string, NodeFacts> _nodes = facts.Nodes.ToLookup(static node => node.Name);
+
+    public bool IsHealthy => findings.All(static finding => finding.Severity == FindingSeverity.Ok);
+
+    public string ToText() =>
+        (facts.Machines.Count > 1 ? $"{DescribeMachines()}\n\n" : "")
+        + $"{string.Join('\n', findings)}\n\n{MachineDiagnosis.Summarize(findings)}";
+
+    /// <summary>What is not known, or does not apply, is null.</summary>
+    public string ToJson() => new JsonObject
+    {
+        ["healthy"] = IsHealthy,
+        ["machines"] = new JsonArray([.. facts.Machines.Select(ToJson)]),
+        ["findings"] = new JsonArray([.. findings.Select(ToJson)]),
+    }.ToJsonString(new JsonSerializerOptions
+    {
+        WriteIndented = true,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    });
+
+    private static JsonObject ToJson(Finding finding) => new()
+    {
+        ["severity"] = WordOf(finding.Severity),
+        ["topic"] = finding.Topic,
+        ["text"] = finding.Text,
+        ["advice"] = finding.Advice,
+    };
+
+    private static string WordOf(FindingSeverity severity) => severity.ToString().ToLowerInvariant();
+
+    private JsonObject ToJson(ClusterMachine machine) => new()
+    {
+        ["name"] = machine.Name,
+        ["role"] = machine.Role.Noun(),
+        ["state"] = StateOf(machine),
+        ["error"] = machine.Response.Error,
+        ["version"] = VersionOf(machine),
+        ["diskFreeBytes"] = machine.Report?.DiskFreeBytes,
+        ["repairs"] = machine.Report?.Repairs,
+        ["backupLagSeconds"] = machine.Report?.BackupLagSeconds,
+        ["vote"] = VoteOf(machine),
+        ["mayStop"] = MayStop(machine),
+    };
+
+    private string DescribeMachines()
+    {
+        string[][] rows =
+        [
+            ["MACHINE", "ROLE", "STATE", "VERSION", "DISK FREE", "REPAIRS", "BACKUP LAG", "VOTE", "MAY STOP"],
+            .. facts.Machines.Select(machine => Array.ConvertAll(CellsOf(machine), Finding.Printable)),
+        ];
+        int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
+        return string.Join('\n', rows.Select(
+            row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));
+    }
+
+    private string[] CellsOf(ClusterMachine machine)
+    {
+        string Reported(bool applies, Func<MachineReport, string> describe)
+        {
+            if (!applies)
+            {
+                return None;
+            }
+
+            return machine.Report is { } report ? describe(report) : Unknown;
+        }
+
+        return
+        [
+            machine.Name,
+            machine.Role.Noun(),
+            StateOf(machine),
+            VersionOf(machine) ?? Unknown,
+            Reported(applies: true, static report => HumanBytes.Format(report.DiskFreeBytes)),
+            Reported(
+                machine.Role != MachineRole.Node,
+                static report => report.Repairs.ToString(CultureInfo.InvariantCulture)),
+            Reported(
+                machine.Role == MachineRole.Master,
+                static report => report.BackupLagSeconds is { } lag ? $"{Math.Ceiling(lag)} s" : None),
+            VoteOf(machine) ?? None,
+            MayStop(machine) ? "yes" : "no",
+        ];
+    }
+
+    private string StateOf(ClusterMachine machine)
+    {
+        if (machine.Report is not { } report)
+        {
+            return Unknown;
+        }
+
+        bool isNodeDown = machine.Role != MachineRole.Arbiter
+            && _nodes[machine.Name].Any(static node => node.Error is not null);
+        return report.VoteObstacle is not null || isNodeDown
+            ? WordOf(FindingSeverity.Fault)
+            : WordOf(report.Findings.Select(static finding => finding.Severity).DefaultIfEmpty().Max());
+    }
+
+    private string? VersionOf(ClusterMachine machine) =>
+        machine.IsKubelet ? _nodes[machine.Name].First().Version : machine.Report?.Version;
+
+    private string? VoteOf(ClusterMachine machine) => FindMember(machine) switch
+    {
+        null => null,
+        { IsLearner: true } => "learner",
+        { Counts: true } => "counts",
+        _ => machine.Report is null ? Unknown : "missing",
+    };
+
+    private bool MayStop(ClusterMachine machine) => machine.Role == MachineRole.Node
+        || (facts.Store is { } store && StopRule.Judge(store, FindMember(machine)).KeepsMajority);
+
+    private StoreMemberFacts? FindMember(ClusterMachine machine)
+    {
+        if (machine.Role == MachineRole.Node || facts.Store is not { IsExternal: false } store)
+        {
+            return null;
+        }
+
+        return store.Members.FirstOrDefault(member => facts.Machine is null || member.Name == machine.Name);
+    }
+}
