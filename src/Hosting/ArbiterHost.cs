@@ -82,6 +82,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
         if (store.KeyValues is { } values)
         {
             service.Store = store;
+            HintFile.LastName.TryWrite(directory, [member.Name], context.Warnings.WriteLine);
 
             // The member reads its certificates at each handshake, so nothing has to be reloaded.
             var follower = new RotationFollower(

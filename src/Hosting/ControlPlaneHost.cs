@@ -301,6 +301,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.Cluster.Flags, _context.Time))
             : null;
         (Admin, Components, KeyValues) = (components.Admin, components, store);
+        _service?.Admin = Admin;
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
         _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
@@ -330,6 +331,11 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     {
         HintFile.Flags.Write(Directory, _options.Cluster.Flags.ToWords());
         ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
+        if (_options.IsRealMachine)
+        {
+            HintFile.LastName.TryWrite(Directory, [_options.Name], _context.Warnings.WriteLine);
+        }
+
         if (_options.StartArguments is { } arguments)
         {
             HintFile.Command.TryWrite(Directory, arguments, _context.Warnings.WriteLine);

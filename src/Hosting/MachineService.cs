@@ -1,5 +1,8 @@
 using System.Text;
+using Keelson.Base.Codec;
+using Keelson.Client;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
 using Keelson.Hosting.Status;
 using Keelson.StoreServer;
 
@@ -41,9 +44,29 @@ internal sealed class MachineService
         set => _store = value;
     }
 
+    /// <summary>Null on a machine without an API server, and until that has started.</summary>
+    public ApiClient? Admin
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>For masters and arbiters, at the peer port.</summary>
-    public Task<byte[]?> RespondToMemberAsync(string path, CancellationToken cancellation) =>
-        RespondToAnyAsync(path, cancellation);
+    public async Task<byte[]?> RespondToMemberAsync(string path, CancellationToken cancellation)
+    {
+        switch (path.Split('/'))
+        {
+            case [RestoreHold.Path, RestoreHold.Begin, var restorer]:
+                RestoreHold.Write(_directory, Finding.Printable(restorer));
+                _context.RequestRestart($"{Finding.Printable(restorer)} restores the cluster from a backup");
+                return [];
+            case [RestoreHold.Path, RestoreHold.End] when RestoreHold.Find(_directory) is null:
+                // The request to stop has not arrived. One that is stopping is released once it is held.
+                return [];
+            default:
+                return await RespondToAnyAsync(path, cancellation);
+        }
+    }
 
     /// <summary>For the API's clients that may read the path. Nothing here changes anything.</summary>
     public async Task<byte[]?> RespondToClientAsync(string path, CancellationToken cancellation) =>
@@ -54,14 +77,49 @@ internal sealed class MachineService
         };
 
     /// <summary>For masters, at a node's port.</summary>
-    public Task<byte[]?> RespondToMasterAsync(string path, CancellationToken cancellation) =>
-        RespondToAnyAsync(path, cancellation);
+    public async Task<byte[]?> RespondToMasterAsync(string path, CancellationToken cancellation) =>
+        path.Split('/') switch
+        {
+            [RestoreHold.Path, RestoreHold.Follow, var server] => FollowMaster(Uri.UnescapeDataString(server)),
+            _ => await RespondToAnyAsync(path, cancellation),
+        };
 
     private async Task<byte[]?> RespondToAnyAsync(string path, CancellationToken cancellation) => path.Split('/') switch
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
+        [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
         _ => null,
     };
+
+    private async Task<byte[]?> DescribeNameAsync(string name)
+    {
+        try
+        {
+            return Admin is { } admin
+                ? await MachineNames.DescribeAsync(name, _store?.Roster.Members ?? [], admin)
+                : null;
+        }
+        catch (ApiException exception)
+        {
+            throw new IOException(exception.Message, exception);
+        }
+    }
+
+    /// <summary>Does what <c>keelson reconnect</c> does. The node still checks that master's certificate.</summary>
+    private byte[]? FollowMaster(string server)
+    {
+        if (!IPText.TryParseEndPoint(server, out _) || MachineFile.Find(_directory) is null)
+        {
+            return null;
+        }
+
+        if (!HintFile.Masters.Read(_directory).Contains(server))
+        {
+            HintFile.Contacts.Write(_directory, [server]);
+        }
+
+        return [];
+    }
 
     private async Task<MachineReport> ReadReportAsync()
     {

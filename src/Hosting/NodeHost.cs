@@ -18,7 +18,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 {
     private readonly MachineNodeOptions _node = options.Node;
     private readonly MachineService _service =
-        new(Path.GetFullPath(options.Node.DataDirectory), options.Node.Name, MachineRole.Node, context);
+        new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, context);
 
     private readonly ClientOptions _access = options.Access with
     {
@@ -77,6 +77,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
             context,
             stop);
         ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
+        HintFile.LastName.TryWrite(_node.DataDirectory, [_node.Name], context.Warnings.WriteLine);
         session.Informers.Start();
         network.Start();
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");

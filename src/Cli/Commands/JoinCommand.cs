@@ -1,6 +1,8 @@
+using Keelson.Hosting;
 using Keelson.Hosting.Machines;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Serving;
+using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;
 
@@ -48,7 +50,9 @@ internal static class JoinCommand
 
         if (settings.IsArbiter)
         {
-            return await ArbiterRunner.RunAsync(ArbiterFlags.Read(flags, settings));
+            ArbiterOptions arbiter = ArbiterFlags.Read(flags, settings);
+            return await HeldMachine.TryRunAsync(arbiter.DataDirectory, arbiter.Listen)
+                ?? await ArbiterRunner.RunAsync(arbiter);
         }
 
         // A node does not lock its directory itself.

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Machines;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;
 
@@ -24,13 +25,19 @@ internal static class SetupCommand
     private static readonly Option<bool> Rejoins = Define.Switch(
         SetupRecovery.RejoinFlag, "Set this master's former state aside first, to join a restored cluster.");
 
+    private static readonly Option<bool> Forces = Define.Switch(
+        ForcedStart.Flag, "Go on as the only master, after the majority is lost for good.");
+
+    private static readonly Option<bool> Agrees = Define.Switch(
+        Confirmation.Flag, "Agree to a restore, a forced start or a new name without being asked.");
+
     private static readonly MomentFlags Moment = new();
 
     public static Command Create()
     {
         var command = new Command("setup", "Check this machine, install the service, and start a cluster or join one")
         {
-            Args, IgnoresFaults, Timeout, Backup, Moment.At, Rejoins,
+            Args, IgnoresFaults, Timeout, Backup, Moment.At, Rejoins, Forces, Agrees,
         };
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() => RunAsync(flags)));
         return command.WithExamples("""
@@ -55,20 +62,37 @@ internal static class SetupCommand
             return ExitCode.Success;
         }
 
-        await RecoverAsync(flags, role, given);
+        RequireOneRecovery(flags, role);
+        using var interruption = new Interruption { State = "Nothing was changed." };
+        FormerMachine former = SetupLine.FindMachine(given).Former;
+        var confirmation = new Confirmation(flags.GetValue(Agrees));
+        var naming = new MachineNaming(former, confirmation);
+        await using FileStream? forcing =
+            flags.GetValue(Forces) ? await ForcedStart.RequestAsync(former.Directory, confirmation) : null;
+        if (flags.GetValue(Forces) && MachineFile.Find(former.Directory) is { HasJoined: true })
+        {
+            role = "join";
+        }
+
+        await RecoverAsync(flags, (role, given), naming, interruption);
         SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
-        var setup = new MachineSetup(new UnitPlanner(root).Read(role, line.Flags), line.Former, UpFlags.Shared);
+        UnitPlan plan = new UnitPlanner(root).Read(role, line.Flags);
+        var recovery = new SetupRecovery(line.Former, UpFlags.Shared);
+        await recovery.RequireNoRejoinAsync(plan.Machine!);
+        await naming.CheckAsync(MachineNaming.Of(plan.Machine!));
+        var setup = new MachineSetup(plan, line.Former, UpFlags.Shared) { Interruption = interruption };
         int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
         if (code != ExitCode.Success || role != "up")
         {
             return code;
         }
 
-        return await ToolRunner.RunOnClusterAsync(new SetupRecovery(line.Former, UpFlags.Shared).FinishAsync);
+        interruption.State = SetupRestore.Continuation;
+        return await ToolRunner.RunOnClusterAsync(() => recovery.FinishAsync(flags.ReadDuration(Timeout)));
     }
 
-    private static async Task RecoverAsync(ParseResult flags, string role, FlagSet typed)
+    private static void RequireOneRecovery(ParseResult flags, string role)
     {
         (string? backup, bool rejoins) = (flags.GetValue(Backup), flags.GetValue(Rejoins));
         if ((backup is null && flags.GetValue(Moment.At) is not null) || (role == "up" ? rejoins : backup is not null))
@@ -77,26 +101,48 @@ internal static class SetupCommand
                 $"{Backup.Name} and its {Moment.At.Name} are for the first master, {Rejoins.Name} for those that join");
         }
 
-        if (backup is null && !rejoins)
+        if (flags.GetValue(Forces) && (backup is not null || rejoins))
+        {
+            throw new FormatException(
+                $"{Forces.Name} keeps this master's state, and {Backup.Name} and {Rejoins.Name} replace it: give one");
+        }
+    }
+
+    private static async Task RecoverAsync(
+        ParseResult flags, (string Role, FlagSet Typed) line, MachineNaming naming, Interruption interruption)
+    {
+        string? backup = flags.GetValue(Backup);
+        if (backup is null && !flags.GetValue(Rejoins))
         {
             return;
         }
 
-        (FormerMachine former, typed) = SetupLine.FindMachine(typed);
+        (FormerMachine former, FlagSet typed) = SetupLine.FindMachine(line.Typed);
         FlagSet kept = MachineRestore.FindOwnFlags(former).Flags;
         typed = [.. typed, .. kept.Named(ConfigFile.Flag).Without(typed)];
         // A mistyped line is refused before anything is set aside.
-        UnitPlan plan = new UnitPlanner(flags.RootCommandResult.Command).Read(role, typed);
-        var recovery = new SetupRecovery(former, UpFlags.Shared);
+        UnitPlan plan = new UnitPlanner(flags.RootCommandResult.Command).Read(line.Role, typed);
+        await naming.CheckAsync(plan.Machine!.Name);
         if (backup is null)
         {
-            await recovery.SetAsideAsync(plan.Machine!);
+            interruption.State = "This machine may be stopped, with its former state set aside. Its pods keep running. "
+                + "Repeat this command to go on.";
+            await new SetupRecovery(former, UpFlags.Shared).SetAsideAsync(plan.Machine);
             return;
         }
 
         string? Find(Option option) =>
             ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
-        await StopSignals.CatchDuringAsync(
-            stop => Moment.Read(flags, backup, Find).OpenAsync(source => recovery.RestoreAsync(source, stop), stop));
+        var restore = new SetupRestore(former, UpFlags.Shared, new Confirmation(flags.GetValue(Agrees)));
+        interruption.State = null;
+        await StopSignals.CatchDuringAsync(async stop =>
+        {
+            await Moment.Read(flags, backup, Find).OpenAsync(source => restore.RunAsync(source, stop), stop);
+            if (stop.IsCancellationRequested)
+            {
+                throw new IOException($"interrupted. {SetupRestore.Continuation}");
+            }
+        });
+        interruption.State = SetupRestore.Continuation;
     }
 }

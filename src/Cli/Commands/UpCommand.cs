@@ -1,8 +1,10 @@
+using System.Net;
 using System.Security.Cryptography;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Tools.Serving;
+using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;
 
@@ -30,7 +32,7 @@ internal static class UpCommand
         {
             if (joined is null)
             {
-                flags = UpFlags.WithRangesOfFamily(flags);
+                flags = UpFlags.WithOwnDefaults(flags);
             }
 
             ControlPlaneOptions options = UpFlags.Read(flags, joined ?? ReadSettings(flags));
@@ -40,7 +42,9 @@ internal static class UpCommand
                 return ExitCode.Usage;
             }
 
-            return await MasterRunner.RunAsync(options);
+            var peer = new IPEndPoint(options.Listen.Address, options.PeerPort);
+            return await HeldMachine.TryRunAsync(options.DataDirectory, peer)
+                ?? await MasterRunner.RunAsync(ForcedStart.ApplyTo(options));
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
             or RuntimeException or CryptographicException or ApiException)

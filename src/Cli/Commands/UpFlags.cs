@@ -90,15 +90,23 @@ internal static class UpFlags
     public static MachineSettings ReadSettings(ParseResult flags) =>
         new(ReadDirectory(flags), IsMaster: true, flags.ReadGiven());
 
-    /// <summary>The flags of a first master, with the default ranges for IPv6 if its cluster has those.</summary>
-    public static ParseResult WithRangesOfFamily(ParseResult flags)
+    /// <summary>
+    /// The flags of a first master, with the default ranges for IPv6 if its cluster has those, and with its name so far
+    /// if its host has another now. Under a new name its node would end its pods.
+    /// </summary>
+    public static ParseResult WithOwnDefaults(ParseResult flags)
     {
         FlagSet given = flags.ReadGiven();
         IPAddress address = ApiAddressFlags.ReadAdvertised(flags) ?? ApiAddressFlags.ReadBound(flags);
-        FlagSet ranges = ClusterFamily.FindRanges(ReadDirectory(flags), given, address);
-        return ranges.Count == 0
+        FlagSet defaults = ClusterFamily.FindRanges(ReadDirectory(flags), given, address);
+        if (MachineDirectory.FindName(ReadDirectory(flags)) is { } name && name != MachineSettings.HostName)
+        {
+            defaults = [.. defaults, new(FlagNames.NodeName, name)];
+        }
+
+        return defaults.Count == 0
             ? flags
-            : flags.RootCommandResult.Command.Parse(["up", .. given.WithDefaults(ranges).ToWords()]);
+            : flags.RootCommandResult.Command.Parse(["up", .. given.WithDefaults(defaults).ToWords()]);
     }
 
     /// <param name="flags">The parser's values for the settings.</param>

@@ -35,6 +35,21 @@ internal sealed record BackupManifest
     /// <summary>See <see cref="SharedFlags"/>.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
 
+    /// <summary>The peer URLs of the masters and arbiters; null in backups of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Peers { get; init; }
+
+    /// <summary>Null unless the directory's master has a member that others can reach.</summary>
+    public static string[]? FindPeers(string directory)
+    {
+        if (MachineFile.Find(directory) is not { IsMaster: true, Cluster.StoreUrls: null } machine)
+        {
+            return null;
+        }
+
+        return [machine.PeerUrl, .. OwnFiles.ListPeerUrls(directory)];
+    }
+
     public static BackupManifest Of(BackupOrigin source, string directory, DateTimeOffset now) => new()
     {
         Format = FirstFormat,
@@ -45,6 +60,7 @@ internal sealed record BackupManifest
         AcceptsMachines = MachineDirectory.Read(directory) is not null,
         SimulatedNodes = (int)source.SimulatedNodes,
         Flags = MachineDirectory.ReadSettings(directory).Flags.ToWords(),
+        Peers = FindPeers(directory),
     };
 }
 

@@ -21,8 +21,19 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     private static readonly string[] Harmless =
     [
         "lost+found", "node", "backups", "images", "manifests", HintFile.Flags.Name, HintFile.LaterBackups.Name,
-        SnapshotRestore.PartialSuffix,
+        SnapshotRestore.PartialSuffix, UnpackedBackup.FolderName,
     ];
+
+    /// <exception cref="IOException">The directory is foreign, or has parts on other disks.</exception>
+    public static void RequireUsable(string directory)
+    {
+        RequireEmptyOrOfMachine(directory);
+        RequireOneDisk(directory);
+    }
+
+    /// <summary>The directory and those above it that do not exist yet, the innermost first.</summary>
+    public static string[] ListMissing(string directory) =>
+        [.. SelfAndParentsOf(directory).TakeWhile(static path => !Directory.Exists(path))];
 
     /// <exception cref="IOException">The file is corrupt, or the directory is in use or foreign.</exception>
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
@@ -33,9 +44,8 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     public async Task<(BackupManifest Manifest, RestoreResult Store, string? Replaced)> RunAsync(
         ClusterSource source, string directory, CancellationToken stop)
     {
-        RequireEmptyOrOfMachine(directory);
-        RequireOneDisk(directory);
-        string[] made = [.. SelfAndParentsOf(directory).TakeWhile(static path => !Directory.Exists(path))];
+        RequireUsable(directory);
+        string[] made = ListMissing(directory);
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
         string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
         await using FileStream held = MachineDirectory.Hold(directory);

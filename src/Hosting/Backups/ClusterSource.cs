@@ -10,6 +10,9 @@ namespace Keelson.Hosting.Backups;
 /// </param>
 internal sealed record ClusterSource(Func<string, Task<(BackupManifest Manifest, long LaterRevisions)>> UnpackAsync)
 {
+    /// <summary>Whether this is the last moment of a continuous backup, to which running masters still add.</summary>
+    public bool MayGrow { get; init; }
+
     /// <inheritdoc cref="BackupArchive.RequireArchive"/>
     public static ClusterSource OfArchive(string file, CancellationToken stop)
     {

@@ -8,7 +8,8 @@ namespace Keelson.Hosting.Backups;
 internal sealed record MasterAttachment(BackupManifest Manifest, Dictionary<string, string> Files)
 {
     public static byte[] Read(string directory, BackupManifest manifest) => JsonSerializer.SerializeToUtf8Bytes(
-        new(manifest, SharedKeys.Read(directory)), BackupJson.Default.MasterAttachment);
+        new(manifest with { Peers = BackupManifest.FindPeers(directory) }, SharedKeys.Read(directory)),
+        BackupJson.Default.MasterAttachment);
 
     public static BackupManifest Unpack(byte[] attachment, string directory)
     {

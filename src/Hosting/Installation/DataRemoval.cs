@@ -41,6 +41,8 @@ internal sealed class DataRemoval(string directory)
             OwnFiles.DeleteIfEmpty(replaced);
         }
 
+        new FormerCluster(directory).Delete();
+        UnpackedBackup.RemoveLeftover(directory);
         DeleteIn(Troubles.FolderName, static folder => Directory.GetFiles(folder, $"*{Troubles.Suffix}*"));
         OwnFiles.DeleteMembership(directory);
         List<string> hints = [.. HintFile.Names];

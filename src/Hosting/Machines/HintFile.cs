@@ -13,6 +13,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The arguments that start this machine as it was started last.</summary>
     public static HintFile Command { get; } = new("command");
 
+    /// <summary>The name under which this machine has last run, which outlasts a new host name.</summary>
+    public static HintFile LastName { get; } = new("name");
+
     /// <summary>The masters given to <c>keelson reconnect</c>, as ADDRESS:PORT.</summary>
     public static HintFile Contacts { get; } = new("contacts");
 
@@ -33,6 +36,9 @@ internal sealed record HintFile(string Name)
 
     /// <summary>The IDs of the tokens for which this machine has set its state aside, or must not do so.</summary>
     public static HintFile Rejoined { get; } = new("rejoined");
+
+    /// <summary>The machine for whose restore this master or arbiter has stopped serving.</summary>
+    public static HintFile Held { get; } = new("held");
 
     /// <summary>Empty. A setup has restored a backup, and has yet to print the line for the other masters.</summary>
     public static HintFile Restored { get; } = new("restore-pending");
@@ -62,7 +68,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
-            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored,
+            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held,
         ],
         static file => file.Name);
 

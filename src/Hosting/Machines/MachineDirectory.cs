@@ -18,6 +18,11 @@ internal static class MachineDirectory
                 $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
                 + "--data-dir (`systemctl cat keelson` shows that of an installed one), or mount its volume"));
 
+    /// <summary>The name under which the machine has last run; null if that is not recorded.</summary>
+    /// <exception cref="IOException">The machine's file is damaged.</exception>
+    public static string? FindName(string directory) =>
+        HintFile.LastName.Read(directory) is [[_, ..] last] ? last : MachineFile.Find(directory)?.Name;
+
     /// <summary>The shared flags of the last start. An unreadable file is an error: a backup would lack them.</summary>
     public static ClusterSettings ReadSettings(string directory) => HintFile.Flags.IsIn(directory)
         ? ClusterSettings.Parse(File.ReadAllLines(HintFile.Flags.PathIn(directory)))
@@ -60,13 +65,15 @@ internal static class MachineDirectory
     public static void Forget(string directory, bool isDrained = false)
     {
         OwnFiles.DeleteMembership(directory);
+        new FormerCluster(directory).Delete();
         SetKeysAside(directory);
         string[] files =
         [
             HintFile.Masters.PathIn(directory), HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
             HintFile.KeptFlags.PathIn(directory), HintFile.UnitFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
-            HintFile.ContinuousBackup.PathIn(directory),
+            HintFile.ContinuousBackup.PathIn(directory), HintFile.LastName.PathIn(directory),
+            HintFile.Held.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         if (isDrained || !PodFolder.All(Path.Combine(directory, "node")).Any())

@@ -56,6 +56,9 @@ internal sealed record MachineFile
 
     internal ClusterSettings Cluster => ClusterSettings.Parse(Flags);
 
+    /// <summary>Where the member of a master or arbiter listens.</summary>
+    internal string PeerUrl => $"https://{new UriBuilder { Host = Address }.Host}:{Cluster.PeerPort}";
+
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
 
     /// <summary>Null for a standalone machine, and for an empty directory.</summary>

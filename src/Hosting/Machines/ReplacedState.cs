@@ -53,7 +53,7 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
             HintFile.Masters.PathIn(directory), Path.Combine(directory, "admin.kubeconfig"),
             Path.Combine(directory, "node.kubeconfig"), Path.Combine(directory, "node.kubeconfig.pem"),
             HintFile.Command.PathIn(directory), HintFile.Contacts.PathIn(directory),
-            Path.Combine(directory, OwnFiles.StorePeers),
+            Path.Combine(directory, OwnFiles.StorePeers), HintFile.Held.PathIn(directory),
         ];
         foreach (string path in paths.Where(Path.Exists))
         {

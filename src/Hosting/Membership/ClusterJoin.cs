@@ -47,7 +47,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
             Introducers = [],
             Flags = shared.ForNodes(master.Info.NodeFlags),
         };
-        RequireFreeName(await RetryAsync(time, () => master.Client.FindAsync<Node>("", name)), machine);
+        await RequireFreeNameAsync(master, machine, time);
         MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key);
         PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
         if (secrets is null)
@@ -133,19 +133,22 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
             : known.Status.Addresses?.Exists(address => address.Address == node.Address) == true;
     }
 
-    /// <summary>
-    /// Two machines with the same name would run each other's pods. One at the same address is its successor.
-    /// </summary>
-    private static void RequireFreeName(Node? node, MachineFile machine)
+    /// <summary>A node that is down may come back, so its name is free only for itself and its successor.</summary>
+    private static async Task RequireFreeNameAsync(JoinConnection master, MachineFile machine, TimeProvider time)
     {
-        string[] addresses =
-            [.. (node?.Status.Addresses ?? []).Where(address => address.Type == "InternalIP")
-                .Select(address => address.Address)];
-        if (node is not null && NodeDrain.IsReady(node) && !addresses.Contains(machine.Address))
+        if (await RetryAsync(time, () => master.Client.FindAsync<Node>("", machine.Name)) is not { } node)
         {
-            throw new IOException(
-                $"a node named {machine.Name} runs at {string.Join(", ", addresses)}: choose another name with "
-                + $"--hostname-override, or run `keelson leave {machine.Name}` on a master");
+            byte[]? holder = await master.AskAsync(MachineNames.PathOf(machine.Name));
+            MachineNames.RequireFree(machine.Name, machine.Address, holder);
+            return;
+        }
+
+        // Copies of a disk image may share a machine ID, so that proves nothing against a node that runs.
+        string[] addresses = MachineNames.AddressesOf(node);
+        bool hasMoved = !NodeDrain.IsReady(node) && IsThisMachine(node, machine);
+        if (addresses.Length > 0 && !addresses.Contains(machine.Address) && !hasMoved)
+        {
+            throw MachineNames.RefuseTaken(machine.Name, addresses);
         }
     }
 

@@ -25,6 +25,23 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     /// <summary>Enough for two handshakes and two responses of a master that may be busy.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
+    private Func<HttpMessageHandler> Connect { get; init; } = null!;
+
+    /// <summary>Asks for a path below /keelson. Null if the master's release or its roles do not offer it.</summary>
+    /// <exception cref="HttpRequestException">The master does not respond.</exception>
+    public async Task<byte[]?> AskAsync(string path)
+    {
+        using var http = new HttpClient(Connect());
+        try
+        {
+            return await MachineLinks.GetAsync(http, new($"https://{Server}/keelson/{path}"), CancellationToken.None);
+        }
+        catch (HttpRequestException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Asks the servers in turn.</summary>
     /// <exception cref="IOException">None responds, or none is a master of the cluster with this hash.</exception>
     public static async Task<JoinConnection> OpenAsync(
@@ -80,7 +97,10 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 
         // Anyone can replay the CA certificate. Trust the rest only from a server whose certificate it signed.
         ClusterInfo info = await ReadAsync((await ReadAsync(ca: null)).ServingCA);
-        return new JoinConnection(server, own, info, ClientOf(server, HandlerOf(info.ServingCA, null), token, time));
+        return new JoinConnection(server, own, info, ClientOf(server, HandlerOf(info.ServingCA, null), token, time))
+        {
+            Connect = () => new Bearer(token, HandlerOf(info.ServingCA, null)),
+        };
     }
 
     private static ApiClient ClientOf(string server, HttpMessageHandler handler, string? token, TimeProvider time) =>

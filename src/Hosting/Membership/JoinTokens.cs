@@ -47,6 +47,7 @@ internal sealed class JoinTokens(ApiClient client)
         const string Reader = "kubeadm:bootstrap-signer-clusterinfo";
         const string NodeReader = "kubeadm:get-nodes";
         await ApplyAsync(info);
+        await AllowPathsAsync("keelson:names", [$"{MachineNames.Path}/*"], Group, "system:nodes");
         await AllowAsync(
             new ObjectMeta { Namespace = ClusterInfo.PublicNamespace, Name = Reader },
             ReadRule("configmaps", ClusterInfo.Name),
@@ -56,6 +57,14 @@ internal sealed class JoinTokens(ApiClient client)
         await BindAsync("kubeadm:kubelet-bootstrap", "system:node-bootstrapper", Group);
         await BindAsync("kubeadm:node-autoapprove-bootstrap", $"{Approval}:nodeclient", Group);
         await BindAsync("kubeadm:node-autoapprove-certificate-rotation", $"{Approval}:selfnodeclient", "system:nodes");
+    }
+
+    /// <summary>Lets groups read paths below /keelson.</summary>
+    public async Task AllowPathsAsync(string role, string[] paths, params string[] groups)
+    {
+        var rule = new PolicyRule { Verbs = ["get"], NonResourceURLs = [.. paths.Select(path => $"/keelson/{path}")] };
+        await ApplyAsync(new ClusterRole { Metadata = new() { Name = role }, Rules = [rule] });
+        await BindAsync(role, role, groups);
     }
 
     /// <param name="end">Null for never.</param>
@@ -128,11 +137,11 @@ internal sealed class JoinTokens(ApiClient client)
         });
     }
 
-    private Task BindAsync(string name, string role, string group) => ApplyAsync(new ClusterRoleBinding
+    private Task BindAsync(string name, string role, params string[] groups) => ApplyAsync(new ClusterRoleBinding
     {
         Metadata = new() { Name = name },
         RoleRef = new() { ApiGroup = Role.Definition.Group, Kind = "ClusterRole", Name = role },
-        Subjects = [new() { Kind = "Group", Name = group }],
+        Subjects = [.. groups.Select(static group => new Subject { Kind = "Group", Name = group })],
     });
 
     private async Task ApplyAsync(KubernetesObject value) => await client.ApplyAsync(value, "keelson", force: true);

@@ -48,7 +48,14 @@ internal static class ClusterDiagnosis
         foreach ((string address, MachineReport rival) in facts.Rivals)
         {
             string token = $"--{rival.Role.Noun()}";
-            if (rival.ClusterBegan > began)
+            if (rival.HeldBy is not null)
+            {
+                yield return Finding.Warn(
+                    Topic,
+                    $"{rival.Name} at {address} has stopped for the restore, and has not rejoined yet",
+                    $"run {facts.Command("token", "create", token)}, and its line on {rival.Name} with --rejoin");
+            }
+            else if (rival.ClusterBegan > began)
             {
                 yield return Finding.Error(
                     Second,

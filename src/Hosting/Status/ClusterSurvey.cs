@@ -98,6 +98,12 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
             places.Add((new Uri(url).IdnHost, AskAsync(end => links.AskMemberAsync(url, MachineReport.Path, end))));
         }
 
+        var former = new FormerCluster(facts.Directory);
+        foreach (string url in former.ListMembers(facts.Now).Except(store.Members.Select(static member => member.Url)))
+        {
+            places.Add((new Uri(url).IdnHost, AskAsync(end => former.AskAsync(url, MachineReport.Path, end))));
+        }
+
         if (cluster.VirtualAddress is { } address)
         {
             string server = cluster.ServerFor(facts.Machine!.Servers[0]);

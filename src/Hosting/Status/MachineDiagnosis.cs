@@ -19,9 +19,19 @@ internal static class MachineDiagnosis
     private static readonly TimeSpan SkewMax = TimeSpan.FromSeconds(10);
 
     /// <summary>What a machine that stays out knows of its former cluster would only mislead.</summary>
-    public static IReadOnlyList<Finding> Of(MachineFacts facts) => facts.Verdict is { StaysOut: true }
-        ? [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)]
-        : OfAll(facts);
+    public static IReadOnlyList<Finding> Of(MachineFacts facts) => facts switch
+    {
+        { HeldBy: { } restorer } => [OfHold(restorer, facts)],
+        { Verdict.StaysOut: true } => [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)],
+        _ => OfAll(facts),
+    };
+
+    private static Finding OfHold(string restorer, MachineFacts facts) => Finding.Error(
+        OwnTopic,
+        $"it has stopped serving, because {restorer} restores the cluster from a backup; its pods keep running",
+        $"it rejoins before `keelson setup` ends on {restorer}. If it has not, add --rejoin to the line of "
+            + $"`keelson token create --{(facts.IsArbiter ? "arbiter" : "master")}` there, and run that here. If the "
+            + $"restore was given up, delete {HintFile.Held.PathIn(facts.Directory)} and restart the service");
 
     private static Finding[] OfAll(MachineFacts facts) =>
     [

@@ -44,6 +44,9 @@ internal sealed record MachineFacts
     /// <summary>Why this machine's store member does not run as who it was; null if it may.</summary>
     internal (string Reason, bool StaysOut)? Verdict { get; init; }
 
+    /// <inheritdoc cref="RestoreHold.Find"/>
+    public string? HeldBy { get; init; }
+
     /// <summary>The election leases that should have a holder.</summary>
     public IReadOnlyList<LeaseFacts> Leases { get; init; } = [];
 
@@ -190,6 +193,8 @@ internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End
 
 internal sealed record NodeFacts(string Name, string Version)
 {
+    public const string MasterLabel = "node-role.kubernetes.io/control-plane";
+
     /// <summary>Why it is not ready; null if it is.</summary>
     public string? Error { get; init; }
 

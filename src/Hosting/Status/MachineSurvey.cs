@@ -51,6 +51,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             ImageErrors = HintFile.ImageErrors.Read(directory),
             Troubles = Troubles.ReadAll(directory),
             Verdict = StoreNotes.FindVerdict(directory),
+            HeldBy = RestoreHold.Find(directory),
             Disk = StoreNotes.ReadDisk(directory, time.GetUtcNow()),
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
@@ -64,6 +65,11 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     {
         MachineFacts facts = await ReadOwnAsync();
         ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
+        if (facts.HeldBy is not null)
+        {
+            return facts;
+        }
+
         if (facts.IsArbiter)
         {
             // An arbiter has no credentials for the API.
@@ -183,7 +189,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             ],
             IsCordoned = node.Spec.Unschedulable,
             IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
-            IsMaster = node.Metadata.Labels?.ContainsKey("node-role.kubernetes.io/control-plane") == true,
+            IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
             Address = node.Status.Addresses?.Find(
                 static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",
             MissingVolumes = MissingVolume.ReportedBy(node),

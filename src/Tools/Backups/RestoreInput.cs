@@ -106,7 +106,7 @@ internal sealed class RestoreInput(
         MomentRestore restore = RestoreOf(folder, stop);
         // The caller may stop a running master.
         restore.Check();
-        return use(ClusterSource.OfMoment(restore, RestoreReport.Write));
+        return use(ClusterSource.OfMoment(restore, RestoreReport.Write) with { MayGrow = !AsksForMoment });
     }
 
     private static (string Name, BackupHead Head)[] ListScheduled(BackupLocation folder)

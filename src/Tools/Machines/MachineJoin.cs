@@ -43,6 +43,11 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
         }
 
+        if (settings.Name is { } chosen && chosen != MachineDirectory.FindName(_directory) && chosen != machine.Name)
+        {
+            await MachineNames.RequireFreeAsync(_directory, machine, chosen, TimeProvider.System);
+        }
+
         machine = AddressChoice.Update(_directory, machine, settings.Address, Console.Out);
         HintFile.Command.TryWrite(_directory, settings.StartArguments, Console.Error.WriteLine);
         return machine.IsMaster ? PrepareMaster(machine) : Inherit(machine);

@@ -41,7 +41,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     }
 
     /// <summary>The name of the machine's node and store member; null if that is not recorded.</summary>
-    public string? FindName() => MachineFile.Find(Directory)?.Name ?? FindLastFlags().Find(FlagNames.NodeName);
+    public string? FindName() => MachineDirectory.FindName(Directory) ?? FindLastFlags().Find(FlagNames.NodeName);
 
     /// <summary>
     /// The flags with which the machine has run. Without them it could get another name, other
@@ -55,6 +55,18 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
             Unit is not null && !Unit.Flags.ToWords().SequenceEqual(HintFile.UnitFlags.Read(Directory));
         bool usesFile = HintFile.KeptFlags.IsIn(Directory) && !hasUnitChanged;
         return Keepable(usesFile ? FlagSet.Parse(HintFile.KeptFlags.Read(Directory)) : FindLastFlags());
+    }
+
+    /// <summary>Under another name, the machine's node would end its pods.</summary>
+    public static FlagSet WithName(FlagSet flags, string? name) => name is null || name == MachineSettings.HostName
+        ? flags
+        : flags.WithDefaults([new(FlagNames.NodeName, name)]);
+
+    /// <summary>A service over another directory keeps running.</summary>
+    public Task<int> WhileStoppedAsync(Func<Task<int>> work)
+    {
+        Systemd.RequireControl();
+        return Unit is null ? work() : ServicePause.RunAsync(work);
     }
 
     /// <summary>Saves what would be lost with the unit.</summary>

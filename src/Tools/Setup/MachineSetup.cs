@@ -24,8 +24,14 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
 
     private bool RunsContainerd => plan.Runtime == OwnContainerd.Socket;
 
-    private string NodeName => _settings.Name
-        ?? (_settings.Join is null ? null : MachineFile.Find(_directory)?.Name) ?? MachineSettings.HostName;
+    private string NodeName => MachineNaming.Of(_settings);
+
+    /// <summary>A second restore would be no continuation.</summary>
+    private string Continuation => HintFile.Restored.IsIn(_directory)
+        ? SetupRestore.Continuation
+        : "Repeat this command to go on.";
+
+    public required Interruption Interruption { get; init; }
 
     public async Task<int> RunAsync(bool ignoresFaults, TimeSpan timeout)
     {
@@ -36,6 +42,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         folder.RequireWritable(plan.Role);
         await RequireReplaceableAsync(folder);
         Uninstallation.Cancel();
+        Interruption.State = $"The service may be stopped, and pods keep running. {Continuation}";
         if (Directory.Exists(_directory))
         {
             former.Record();
@@ -55,6 +62,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             HintFile.SetUp.Write(_directory, []);
             DataDirectories.Forget(former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
+            Interruption.State = $"The service may still be starting, as `keelson status` shows. {Continuation}";
             await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
             await DropValidationAsync(folder, settled);
             await WaitForEncryptionAsync();

@@ -1,4 +1,3 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
@@ -11,8 +10,8 @@ using Keelson.Tools.Settings;
 namespace Keelson.Tools.Setup;
 
 /// <summary>
-/// What <c>keelson setup</c> does first to bring a cluster back: it restores on one master, and has the others set
-/// their state aside. The flags are kept in between, so a setup that is cut short goes on without its backup.
+/// Brings the other masters into a cluster that <see cref="SetupRestore"/> has restored: on the restored master it has
+/// them rejoin, and on each of them it sets the former state aside. A setup that is cut short can be repeated.
 /// </summary>
 internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 {
@@ -22,29 +21,18 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 
     private readonly string _directory = former.Directory;
 
-    public Task<int> RestoreAsync(ClusterSource source, CancellationToken stop) => WhileStoppedAsync(async () =>
-    {
-        (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
-        FlagSet simulated =
-            manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
-        FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
-            .Where(flag => RestorePlan.Keeps(shared, flag.Name));
-        former.Keep(WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
-        HintFile.Restored.Write(_directory, []);
-        return ExitCode.Success;
-    });
-
-    /// <summary>Says once how to go on after a restore, also in the setup after one that was cut short.</summary>
-    public async Task FinishAsync()
+    /// <summary>Ends a restore, also in the setup after one that was cut short.</summary>
+    /// <param name="timeout">How long each old master may take to rejoin.</param>
+    public async Task FinishAsync(TimeSpan timeout)
     {
         if (HintFile.Restored.IsIn(_directory))
         {
-            await DescribeOthersAsync();
+            await GatherOthersAsync(timeout);
             File.Delete(HintFile.Restored.PathIn(_directory));
         }
     }
 
-    private async Task DescribeOthersAsync()
+    private async Task GatherOthersAsync(TimeSpan timeout)
     {
         if (HintFile.ContinuousBackup.Read(_directory).Contains(Path.Combine(_directory, "backups")))
         {
@@ -58,17 +46,40 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
             return;
         }
 
-        string join = await LocalMaster.Open(_directory, TimeProvider.System)
-            .CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
+        LocalMaster master = LocalMaster.Open(_directory, TimeProvider.System) with { NamesOwnAddress = true };
+        string join = await master.CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
         // The line must not set the restored state aside if it is pasted here.
         Remember(FlagSet.Parse(join.Split(' ')).Find("--token")!);
-        await Console.Out.WriteLineAsync($"""
+        await new RestoreFollowers(master, shared, timeout).RunAsync(join);
+    }
 
-            Run this on each other master, old or new, one after the other and within two hours:
-              {join} {RejoinFlag}
-            On an old arbiter, add {RejoinFlag} to the line of `keelson token create --arbiter`. If no master has its
-            former address, run `keelson reconnect ADDRESS:PORT` on each node.
-            """);
+    /// <summary>Without the flag, an old master would start in its former cluster, and wait there.</summary>
+    /// <exception cref="IOException">The line is for another cluster than this master's or arbiter's.</exception>
+    public async Task RequireNoRejoinAsync(MachineSettings settings)
+    {
+        if (settings.Join is not { Masters: not null, CAHash: not null, Token: not null, Key: not null }
+            || IdentityFile.FindCluster(Path.Combine(_directory, "store")) is not { } own)
+        {
+            return;
+        }
+
+        MasterSecrets cluster;
+        try
+        {
+            cluster = await new MachineJoin(settings, shared).CreateJoin().OpenSecretsAsync(TimeProvider.System);
+        }
+        catch (IOException)
+        {
+            // A machine that has joined may always repeat its line, whose token has long expired.
+            return;
+        }
+
+        if (cluster.StoreCluster is { } id && id != own)
+        {
+            throw new IOException(
+                "this line is from another cluster than this machine's, as after a restore, so nothing was changed. "
+                + $"Add {RejoinFlag} to set the machine's former state aside, and join that cluster");
+        }
     }
 
     /// <summary>A restart for nothing would stop a cluster of one or two masters for a while.</summary>
@@ -95,7 +106,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         {
             // Nothing is given up for a cluster that does not respond, or would refuse this line.
             RequireOther(await new MachineJoin(settings, shared).CreateJoin().OpenSecretsAsync(TimeProvider.System));
-            await WhileStoppedAsync(SetStateAsideAsync);
+            await former.WhileStoppedAsync(SetStateAsideAsync);
         }
 
         PrivateFiles.CreateDirectory(_directory);
@@ -103,11 +114,6 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     }
 
     private static string IdOf(string token) => token.Split('.')[0];
-
-    /// <summary>Under another name, the machine's node would end its pods.</summary>
-    private static FlagSet WithName(FlagSet flags, string? name) => name is null || name == MachineSettings.HostName
-        ? flags
-        : flags.WithDefaults([new(FlagNames.NodeName, name)]);
 
     /// <summary>A second restore brings back the token of the first one's line, which must stay harmless.</summary>
     private void Remember(string token) =>
@@ -132,7 +138,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         var replaced = new ReplacedState(_directory, TimeProvider.System.GetUtcNow());
         replaced.ReplaceWith([]);
         FlagSet own = flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != FlagNames.SimulatedNodes);
-        former.Keep(WithName(own, name));
+        former.Keep(FormerMachine.WithName(own, name));
         if (Directory.Exists(replaced.Folder))
         {
             await Console.Out.WriteLineAsync(
@@ -140,12 +146,5 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         }
 
         return ExitCode.Success;
-    }
-
-    /// <summary>A service over another directory keeps running.</summary>
-    private Task<int> WhileStoppedAsync(Func<Task<int>> work)
-    {
-        Systemd.RequireControl();
-        return former.Unit is null ? work() : ServicePause.RunAsync(work);
     }
 }

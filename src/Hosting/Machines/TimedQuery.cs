@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Keelson.Client;
 
-namespace Keelson.Hosting.Status;
+namespace Keelson.Hosting.Machines;
 
 /// <summary>Queries a component that may be broken in any way, with a short timeout.</summary>
 internal static class TimedQuery

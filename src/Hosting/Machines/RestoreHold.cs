@@ -1,0 +1,40 @@
+using Keelson.Store.Host.Snapshots;
+
+namespace Keelson.Hosting.Machines;
+
+/// <summary>
+/// A master or arbiter that is held serves nothing, also after a reboot, until the restoring machine releases it or
+/// lets it rejoin. Time alone never ends that: the restored cluster may be running by then.
+/// </summary>
+internal static class RestoreHold
+{
+    /// <summary>The first part of the paths of a restore. The next is one of the words below.</summary>
+    public const string Path = "restore";
+
+    /// <summary>The restoring machine's name follows.</summary>
+    public const string Begin = "hold";
+
+    public const string End = "release";
+
+    /// <summary>The address, token, hash and key of the restored cluster follow.</summary>
+    public const string Rejoin = "rejoin";
+
+    /// <summary>For a node. The restored master's ADDRESS:PORT follows.</summary>
+    public const string Follow = "follow";
+
+    /// <summary>The restoring machine; null if this one is not held.</summary>
+    public static string? Find(string directory) =>
+        HintFile.Held.IsIn(directory) ? HintFile.Held.Read(directory).FirstOrDefault("another machine") : null;
+
+    public static void Write(string directory, string restorer)
+    {
+        HintFile.Held.Write(directory, [restorer]);
+        SnapshotRestore.Sync(directory);
+    }
+
+    public static void Release(string directory)
+    {
+        File.Delete(HintFile.Held.PathIn(directory));
+        SnapshotRestore.Sync(directory);
+    }
+}

@@ -1,0 +1,123 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Keelson.Base;
+using Keelson.Base.Codec;
+using Keelson.Hosting.Installation;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Status;
+using Keelson.NodeAgent.Files;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Options;
+using Keelson.Tools.Processes;
+using Keelson.Tools.Units;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>
+/// Runs in the place of a master or arbiter that is <see cref="RestoreHold">held</see>. It only listens at the peer
+/// port for the end of the restore.
+/// </summary>
+internal sealed partial class HeldMachine(string directory, MachineFile machine)
+{
+    /// <summary>The setup stops this service, and so has to run outside it.</summary>
+    private const string RejoinUnit = "keelson-rejoin.service";
+
+    private readonly Systemctl _systemd = new(TimeProvider.System);
+    private volatile bool _hasBegunRejoin;
+
+    /// <param name="listen">The member's address and port.</param>
+    /// <returns>The exit code; null if the machine is not held.</returns>
+    public static async Task<int?> TryRunAsync(string directory, IPEndPoint listen)
+    {
+        if (RestoreHold.Find(directory) is not { } restorer || MachineFile.Find(directory) is not { } machine)
+        {
+            return null;
+        }
+
+        using var process = new ProcessHost("StoreServer", "warn");
+        return await ToolRunner.RunAsync(async () =>
+        {
+            await using FileStream held = MachineDirectory.Hold(directory);
+            Task serving = new MachineRequests(ArbiterFiles.PeerSecurityOf(directory, machine.IsArbiter)).ServeAsync(
+                EndpointUrl.Https(listen), new HeldMachine(directory, machine).RespondAsync, process.Signals.Received);
+            await Console.Out.WriteLineAsync(
+                $"not serving: {restorer} restores the cluster from a backup. `keelson status` says what comes next");
+            process.NotifyReady();
+            await serving;
+            return ExitCode.Success;
+        });
+    }
+
+    [GeneratedRegex("^(sha256:)?[0-9a-f]{64}$")]
+    private static partial Regex Digest();
+
+    private async Task<byte[]?> RespondAsync(string path, CancellationToken cancellation)
+    {
+        switch (path.Split('/'))
+        {
+            case [MachineReport.Path]:
+                return (await ReportAsync()).ToPage();
+            case [RestoreHold.Path, RestoreHold.Begin, var restorer]:
+                RestoreHold.Write(directory, Finding.Printable(restorer));
+                return [];
+            case [RestoreHold.Path, RestoreHold.End]:
+                RestoreHold.Release(directory);
+                _ = RestartAfterResponseAsync();
+                return [];
+            case [RestoreHold.Path, RestoreHold.Rejoin, var server, var token, var hash, var key]
+                when IPText.TryParseEndPoint(server, out _) && JoinTokens.IsToken(token) && Digest().IsMatch(hash)
+                    && Digest().IsMatch(key):
+                await BeginRejoinAsync([server, "--token", token, "--ca-hash", hash, "--key", key], cancellation);
+                return [];
+            default:
+                return null;
+        }
+    }
+
+    private static async Task RestartAfterResponseAsync()
+    {
+        await Task.Delay(RetryDelays.UntilOthersAct);
+        StopSignals.Restart("the restore was given up");
+    }
+
+    private async Task<MachineReport> ReportAsync()
+    {
+        MachineReport report = await OwnReport.ReadAsync(directory, machine.Name, machine.Role, TimeProvider.System);
+        bool hasFailed = _hasBegunRejoin && !await IsRejoiningAsync();
+        return report with
+        {
+            HeldBy = RestoreHold.Find(directory),
+            VoteObstacle = "it has stopped for a restore",
+            RejoinError = hasFailed ? $"its setup has failed; `journalctl -u {RejoinUnit}` there says why" : null,
+        };
+    }
+
+    private async Task<bool> IsRejoiningAsync() =>
+        await _systemd.ShowAsync(RejoinUnit, "ActiveState") is "active" or "activating";
+
+    /// <summary>Types the line that a person would. The machine has passed its checks when it was set up.</summary>
+    private async Task BeginRejoinAsync(string[] line, CancellationToken cancellation)
+    {
+        if (!Systemd.IsService || MachineRestore.FindSetUp() != directory)
+        {
+            throw new IOException("`keelson setup` has not installed it, so it cannot change its own command");
+        }
+
+        if (await IsRejoiningAsync())
+        {
+            return;
+        }
+
+        var own = new UnitPlan("join", []);
+        await new Tool("systemd-run", TimeProvider.System).RunAsync(
+            [
+                $"--unit={RejoinUnit}", "--collect", "--quiet",
+                .. own.Variables.Select(static variable => $"--setenv={variable}"), "--",
+                .. own.Program, "setup", "join", .. line, $"--{machine.Role.Noun()}", SetupRecovery.RejoinFlag,
+                "--ignore-checks",
+            ],
+            cancellation);
+        _hasBegunRejoin = true;
+    }
+}

@@ -1,0 +1,162 @@
+using Keelson.Base;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Stores;
+using Keelson.Tools.Settings;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>Finds, stops and brings back the masters and arbiters of the cluster that a restore replaces.</summary>
+internal sealed class OldMasters(FormerCluster cluster)
+{
+    private const int MastersMax = 64;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Servers drain within seconds.</summary>
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(15);
+
+    private static TimeProvider Time => TimeProvider.System;
+
+    /// <summary>Also asks the members that these name, which may have joined after the backup.</summary>
+    public async Task<OldMaster[]> FindAsync(IEnumerable<string> urls)
+    {
+        List<OldMaster> found = [];
+        HashSet<string> asked = [];
+        bool IsNew(string url) => asked.Count < MastersMax && Uri.TryCreate(url, UriKind.Absolute, out Uri? parsed)
+            && !AddressChoice.IsOwn(parsed.IdnHost) && asked.Add(url);
+
+        for (string[] next = [.. urls.Where(IsNew)]; next.Length > 0;)
+        {
+            OldMaster[] round = await Task.WhenAll(next.Select(AskAsync));
+            found.AddRange(round);
+            next = [.. round.SelectMany(static master => master.Report?.Peers ?? []).Where(IsNew)];
+        }
+
+        return [.. found];
+    }
+
+    /// <summary>Returns once none of them serves.</summary>
+    /// <exception cref="IOException">One does not stop.</exception>
+    public Task HoldAsync(IEnumerable<OldMaster> masters, CancellationToken stop) =>
+        Task.WhenAll(masters.Select(master => HoldAsync(master, stop)));
+
+    /// <summary>Lets masters serve again. It names those that it could not tell.</summary>
+    public async Task ReleaseAsync(OldMaster[] masters)
+    {
+        string?[] errors = await Task.WhenAll(masters.Select(ReleaseAsync));
+        foreach ((OldMaster master, string? error) in masters.Zip(errors))
+        {
+            await Console.Error.WriteLineAsync(error is null
+                ? $"{master} serves the former cluster again"
+                : $"{master} may stay stopped ({error}): `keelson status` there says what to do");
+        }
+    }
+
+    /// <param name="line">Joins the restored cluster in its role.</param>
+    /// <param name="directory">That of the restored master.</param>
+    /// <returns>Why it has not rejoined; null if it has.</returns>
+    public async Task<string?> RejoinAsync(OldMaster master, JoinRequest line, string directory, TimeSpan timeout)
+    {
+        string path = $"{RestoreHold.Path}/{RestoreHold.Rejoin}/{line.Masters}/{line.Token}/{line.CAHash}/{line.Key}";
+        if (await TellAsync(master, path) is { } refusal)
+        {
+            return refusal;
+        }
+
+        long started = Time.GetTimestamp();
+        for (TimeSpan next = ProgressPeriod; !await HasJoinedAsync(master, directory);)
+        {
+            TimeSpan elapsed = Time.GetElapsedTime(started);
+            if ((await AskAsync(master.Url)).Report?.RejoinError is { } error)
+            {
+                return Finding.Printable(error);
+            }
+
+            if (elapsed > timeout)
+            {
+                return "it takes too long; `journalctl -u keelson-rejoin` there says why";
+            }
+
+            if (elapsed >= next)
+            {
+                await Console.Out.WriteLineAsync($"{elapsed.TotalSeconds,4:0} s  waiting for {master}");
+                next += ProgressPeriod;
+            }
+
+            await Task.Delay(RetryDelays.UntilOthersAct);
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether the machine at that URL votes in the cluster of the directory's master.</summary>
+    public static async Task<bool> HasJoinedAsync(OldMaster master, string directory)
+    {
+        try
+        {
+            using var store = new StoreMembers(directory, Time);
+            return (await store.ListAsync()).Any(
+                member => member is { IsLearner: false, Name.Length: > 0 } && member.PeerURLs.Contains(master.Url));
+        }
+        catch (IOException)
+        {
+            // The member may be in an election, and the caller asks again.
+            return false;
+        }
+    }
+
+    private async Task<OldMaster> AskAsync(string url) => new(
+        url,
+        await MachineResponse.AskAsync(RequestTimeout, Time, end => cluster.AskAsync(url, MachineReport.Path, end)));
+
+    /// <summary>The response to the request may be lost as the master stops, so only its report counts.</summary>
+    private async Task HoldAsync(OldMaster master, CancellationToken stop)
+    {
+        string path = $"{RestoreHold.Path}/{RestoreHold.Begin}/{MachineSettings.HostName}";
+        long started = Time.GetTimestamp();
+        string? error = await TellAsync(master, path);
+        while (await AskAsync(master.Url).WaitAsync(stop) is { IsHeld: false } now)
+        {
+            if (Time.GetElapsedTime(started) > StopTimeout)
+            {
+                throw new IOException(
+                    $"{master} does not stop serving ({error ?? now.Response.Error ?? "it is slow"}), so nothing was "
+                    + "restored: run `systemctl stop keelson` there, and repeat this command");
+            }
+
+            if (error is not null && now.Report is not null)
+            {
+                error = await TellAsync(master, path);
+            }
+
+            await Task.Delay(RetryDelays.UntilReady, stop);
+        }
+    }
+
+    /// <summary>A master that is still stopping cannot be told yet.</summary>
+    private async Task<string?> ReleaseAsync(OldMaster master)
+    {
+        long started = Time.GetTimestamp();
+        while (true)
+        {
+            string? error = await TellAsync(master, $"{RestoreHold.Path}/{RestoreHold.End}");
+            if (error is null || Time.GetElapsedTime(started) > RequestTimeout * 2)
+            {
+                return error;
+            }
+
+            await Task.Delay(RetryDelays.UntilReady);
+        }
+    }
+
+    /// <returns>Why the master has not taken the request; null if it has.</returns>
+    private async Task<string?> TellAsync(OldMaster master, string path)
+    {
+        (byte[]? response, string? error) =
+            await TimedQuery.RunAsync(RequestTimeout, Time, end => cluster.AskAsync(master.Url, path, end));
+        return response is null ? Finding.Printable(error ?? "it is not waiting for a restore") : null;
+    }
+}

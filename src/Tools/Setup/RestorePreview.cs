@@ -1,0 +1,89 @@
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>What a restore is about to do, for the person who has to agree.</summary>
+/// <param name="Backup">The keys in the backup.</param>
+/// <param name="Present">This machine's keys; null if it is no master of that cluster.</param>
+internal sealed record RestorePreview(
+    BackupManifest Manifest, KeySummary Backup, KeySummary? Present, IReadOnlyList<OldMaster> Masters)
+{
+    /// <summary>Whether running masters still add to the backup, which is read again once they have stopped.</summary>
+    public bool Grows { get; init; }
+
+    public string Describe(DateTimeOffset now)
+    {
+        string revision = Manifest.Revision > 0 ? $", revision {Manifest.Revision}" : "";
+        string age = TaskDiagnosis.AgeOf((now - Manifest.Created).Duration());
+        string[] lines =
+        [
+            $"moment   {Manifest.Created:u}, {age} ago{revision}",
+            Grows
+                ? "lost     the changes that do not reach this backup before the masters stop; volumes stay as they are"
+                : "lost     every change of an object since then; volumes stay as they are",
+            $"CAs      {DescribeAuthorities()}",
+            $"Secrets  {DescribeSecretsKey()}",
+            .. Masters.Select(static master => $"{master.Role.Noun(),-9}{DescribeFate(master)}"),
+        ];
+        return $"The restore:\n{string.Join('\n', lines.Select(static line => $"  {line}"))}\n";
+    }
+
+    private static string DescribeFate(OldMaster master) => master.Report is null
+        ? $"{master} cannot be stopped from here ({master.Response.Error}): if it runs, stop it first"
+        : $"{master} stops serving, and then rejoins; its pods keep running";
+
+    private string DescribeAuthorities()
+    {
+        string made = $"those of {Backup.Made:u}";
+        if (Present is null)
+        {
+            return $"{made}. If they were rotated since, the retired kubeconfigs and tokens work again";
+        }
+
+        return Present.Authority == Backup.Authority
+            ? "the same as now"
+            : $"{made} come back, which a rotation has retired. Their kubeconfigs and tokens work again, and "
+                + "today's do not: nodes must join again, and `keelson rotate cas` must be repeated";
+    }
+
+    private string DescribeSecretsKey()
+    {
+        if (Backup.SecretsKey is null)
+        {
+            return Present?.SecretsKey is null
+                ? "no key of the masters encrypts them"
+                : "they are no longer encrypted: `keelson rotate secrets-key` turns that on again";
+        }
+
+        if (Present is null)
+        {
+            return "the key in the backup encrypts them";
+        }
+
+        return Present.SecretsKey == Backup.SecretsKey
+            ? "the same key as now encrypts them"
+            : "an earlier key comes back: `keelson rotate secrets-key` replaces it again";
+    }
+}
+
+/// <summary>The keys of a master or a backup.</summary>
+/// <param name="Authority">The thumbprint of the CA that signs the API servers' certificates.</param>
+/// <param name="Made">From when that CA is valid.</param>
+/// <param name="SecretsKey">The provider that encrypts Secrets; null for none.</param>
+internal sealed record KeySummary(string Authority, DateTimeOffset Made, string? SecretsKey)
+{
+    /// <exception cref="IOException">The CA is missing.</exception>
+    /// <exception cref="System.Security.Cryptography.CryptographicException">The CA is damaged.</exception>
+    public static KeySummary Read(string directory)
+    {
+        using var authority =
+            X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(directory, ClusterInfo.ServingCAFile)));
+        return new KeySummary(
+            authority.Thumbprint,
+            authority.NotBefore.ToUniversalTime(),
+            SecretsKeyFile.Encrypts(directory) ? SecretsKeyFile.Read(directory).FirstOrDefault() : null);
+    }
+}

@@ -1,0 +1,145 @@
+using System.Security.Cryptography;
+using Keelson.Hosting.Backups;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Machines;
+using Keelson.Store.Host.Continuous;
+using Keelson.Tools.Processes;
+
+namespace Keelson.Tools.Setup;
+
+/// <summary>
+/// What <c>keelson setup --restore</c> does before the service starts. The backup is checked first, then the old
+/// masters stop, and only then is anything replaced. Until that is done, each failure lets them serve again.
+/// </summary>
+internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Confirmation confirmation)
+{
+    public const string Continuation =
+        "The backup is restored, and the old masters wait for it: `keelson setup`, without --restore, goes on.";
+
+    private readonly string _directory = former.Directory;
+
+    private static TimeProvider Time => TimeProvider.System;
+
+    public async Task<int> RunAsync(ClusterSource source, CancellationToken stop)
+    {
+        Systemd.RequireControl();
+        using UnpackedBackup backup = await UnpackedBackup.OpenAsync(source, _directory);
+        KeySummary keys = KeySummary.Read(backup.Folder);
+        KeySummary? present = await FindPresentKeysAsync(backup.Manifest, keys);
+        var cluster = new FormerCluster(backup.Folder);
+        cluster.Create(HasOwnAuthority(present) ? _directory : backup.Folder, Time.GetUtcNow());
+        var masters = new OldMasters(cluster);
+        string[] own = present is null ? [] : OwnFiles.ListPeerUrls(_directory);
+        OldMaster[] all = await masters.FindAsync([.. own, .. backup.Manifest.Peers ?? []]).WaitAsync(stop);
+        OldMaster[] serving = Array.FindAll(all, static master => master is { Report: not null, IsHeld: false });
+        bool grows = source.MayGrow && (serving.Length > 0 || await ServicePause.IsRunningAsync());
+        var preview = new RestorePreview(backup.Manifest, keys, present, all) { Grows = grows };
+        await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
+        await ConfirmAsync(serving, isOfCluster: present is not null, stop);
+        try
+        {
+            if (serving.Length > 0)
+            {
+                await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
+                await masters.HoldAsync(serving, stop);
+            }
+
+            if (grows)
+            {
+                backup.DropStore();
+            }
+
+            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, stop));
+        }
+        catch
+        {
+            await masters.ReleaseAsync(serving);
+            throw;
+        }
+
+        Keep(cluster, all);
+        return ExitCode.Success;
+    }
+
+    /// <summary>
+    /// A machine outside the cluster may only be trying the backup, as in a nightly drill, and must not end the cluster
+    /// by accident.
+    /// </summary>
+    private Task ConfirmAsync(OldMaster[] serving, bool isOfCluster, CancellationToken stop) =>
+        !isOfCluster && Array.Exists(serving, static master => master.Works)
+            ? confirmation.RequireAsync(
+                "the cluster of this backup still works on other machines, and this restore replaces it "
+                    + "(`keelson restore` tries a backup, and leaves them alone)",
+                stop)
+            : confirmation.AskAsync("Restore it?", stop);
+
+    private async Task<int> ReplaceAsync(ClusterSource source, CancellationToken stop)
+    {
+        (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
+        FlagSet simulated =
+            manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
+        FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
+            .Where(flag => RestorePlan.Keeps(shared, flag.Name));
+        former.Keep(FormerMachine.WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
+        HintFile.Restored.Write(_directory, []);
+        return ExitCode.Success;
+    }
+
+    /// <summary>The record lets the next setup go on with the old masters, if this one is cut short.</summary>
+    private void Keep(FormerCluster cluster, OldMaster[] masters)
+    {
+        var kept = new FormerCluster(_directory);
+        kept.Delete();
+        if (masters.Length > 0)
+        {
+            cluster.KeepMembers(masters.Select(static master => master.Url));
+            Directory.Move(cluster.Folder, kept.Folder);
+        }
+    }
+
+    /// <summary>After a rotation, the old masters accept only the CA that this machine has now.</summary>
+    private bool HasOwnAuthority(KeySummary? present) =>
+        present is not null && File.Exists(Path.Combine(_directory, "pki", "store-ca.key"));
+
+    /// <summary>
+    /// Null unless this machine is provably a master or arbiter of the backup's cluster. The masters of another cluster
+    /// must not be taken over.
+    /// </summary>
+    private async Task<KeySummary?> FindPresentKeysAsync(BackupManifest manifest, KeySummary backup)
+    {
+        try
+        {
+            if (MachineFile.Find(_directory) is { Role: MachineRole.Node })
+            {
+                return null;
+            }
+
+            var present = KeySummary.Read(_directory);
+            bool isSame = present.Authority == backup.Authority
+                || (manifest.Cluster is not null && manifest.Cluster == await FindClusterAsync());
+            return isSame ? present : null;
+        }
+        catch (Exception exception) when (exception is IOException or CryptographicException or ArgumentException)
+        {
+            // A new machine has no keys, and damaged ones must not prevent their replacement.
+            return null;
+        }
+    }
+
+    private async Task<Guid?> FindClusterAsync()
+    {
+        if (BackupLineage.Find(_directory)?.Cluster is { } recorded)
+        {
+            return recorded;
+        }
+
+        if (new TimelineNote(Path.Combine(_directory, "store")).FindTimeline() is { } timeline
+            && Guid.TryParse(timeline.Source, out Guid source))
+        {
+            return source;
+        }
+
+        using BackupOrigin running = await BackupOrigin.OpenAsync(_directory);
+        return running.Cluster.Id;
+    }
+}
