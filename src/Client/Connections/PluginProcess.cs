@@ -23,7 +23,8 @@ internal static class PluginProcess
             process.StandardInput.Close();
         }
 
-        string output = await process.StandardOutput.ReadToEndAsync();
+        using StreamReader pipe = process.StandardOutput;
+        string output = await pipe.ReadToEndAsync();
         await process.WaitForExitAsync();
         return process.ExitCode == 0 ? output : throw Failure(plugin, $"failed with exit code {process.ExitCode}");
     }

@@ -36,14 +36,23 @@ internal sealed class Tool(string name, TimeProvider time)
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         await using CancellationTokenRegistration killing = linked.Token.Register(() => process.Kill(true));
         await WriteInputAsync(process);
-        Task<string> output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        Task<string> errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
+        Task<string> output = ReadAndCloseAsync(process.StandardOutput);
+        Task<string> errors = ReadAndCloseAsync(process.StandardError);
         await process.WaitForExitAsync(CancellationToken.None);
         string reason = (await errors).Trim();
         cancellation.ThrowIfCancellationRequested();
         return process.ExitCode == 0 ? await output : throw new IOException(
             $"{name} exited with code {process.ExitCode}: {reason[..Math.Min(reason.Length, ReasonLengthMax)]}",
             process.ExitCode);
+    }
+
+    /// <summary>Process leaves pipes that were read to the collector, which a quiet program seldom runs.</summary>
+    private static async Task<string> ReadAndCloseAsync(StreamReader pipe)
+    {
+        using (pipe)
+        {
+            return await pipe.ReadToEndAsync(CancellationToken.None);
+        }
     }
 
     private async Task WriteInputAsync(Process process)
