@@ -108,7 +108,8 @@ public sealed class ControllerHost : IAsyncDisposable
             "device-taint-eviction-controller", static (watches, _) => new DeviceEvictionController(watches)),
         ["directory-provision-controller"] = new(Provisioner, static (watches, _) => new ProvisionController(watches)),
         ["directory-creation-controller"] = new(Provisioner, static (watches, _) => new CreationController(watches)),
-        ["directory-removal-controller"] = new(Provisioner, static (watches, _) => new RemovalController(watches)),
+        ["directory-removal-controller"] = new(
+            Provisioner, static (watches, options) => new RemovalController(watches, options.ReleasedVolumeRetention)),
         ["standard-class-controller"] = new(Provisioner, static (watches, _) => new StandardClassController(watches)),
         ["disruption-controller"] = new(
             "disruption-controller", static (watches, _) => new DisruptionController(watches)),

@@ -35,6 +35,9 @@ public sealed record ControllerHostOptions
     /// </summary>
     public bool HasProvisioner { get; init; } = true;
 
+    /// <summary>How long a node keeps the directory of a deleted claim, while its disk has room.</summary>
+    public TimeSpan ReleasedVolumeRetention { get; init; }
+
     /// <summary>Who signs the certificates that users and nodes ask for; nobody by default.</summary>
     public SigningAuthorities Signers { get; init; } = new();
 

@@ -40,6 +40,17 @@ public static class NodeDirectories
     /// </summary>
     internal const string FormerPathPrefix = "path.volumes.keelson/";
 
+    /// <summary>
+    /// A volume's name follows. Set with a removal request whose data shall wait: "SECONDS NAMESPACE/CLAIM".
+    /// </summary>
+    internal const string KeepPrefix = "keep.volumes.keelson/";
+
+    /// <summary>Set by a node with such data: for each volume, a line "NAME NAMESPACE/CLAIM".</summary>
+    internal const string ReleasedAnnotation = "volumes.keelson/released";
+
+    /// <summary>A volume's name follows. Set by the provisioner: it exists again, and needs its data.</summary>
+    internal const string ReturnPrefix = "return.volumes.keelson/";
+
     /// <summary>Set by a node whose pods miss directories: for each, a line "NAMESPACE/CLAIM PATH".</summary>
     internal const string MissingAnnotation = "volumes.keelson/missing";
 }

@@ -7,7 +7,8 @@ namespace Keelson.Controllers.Directories;
 
 /// <summary>
 /// Moves a node's reports of created directories to their volumes, which nodes may not write. There the fact outlives
-/// the node's disk and its object, and is in every backup.
+/// the node's disk and its object, and is in every backup. It also tells the node which of its released directories
+/// have a volume again.
 /// </summary>
 internal static class CreationPlan
 {
@@ -32,7 +33,32 @@ internal static class CreationPlan
             }
         }
 
+        RequestReturns(node, volumeOf, handled);
         writes.AddRange(RemovalPlan.Annotate(node, handled));
         return new Plan { Writes = [.. writes.Select(static write => write.Apart())] };
+    }
+
+    private static void RequestReturns(Node node, Func<string, PersistentVolume?> volumeOf, JsonObject changes)
+    {
+        const string Prefix = NodeDirectories.ReturnPrefix;
+        HashSet<string> wanted =
+        [
+            .. from released in ReleasedList.Of(node)
+               let volume = volumeOf(released.Volume)
+               where volume is { Metadata.DeletionTimestamp: null } && RemovalPlan.NodeOf(volume) == node.Metadata.Name
+                   && (volume.Status.Phase != "Released" || volume.Spec.PersistentVolumeReclaimPolicy != "Delete")
+               select Prefix + released.Volume,
+        ];
+        string[] asked =
+            [.. (node.Metadata.Annotations ?? []).Keys.Where(key => key.StartsWith(Prefix, StringComparison.Ordinal))];
+        foreach (string over in asked.Except(wanted))
+        {
+            changes[over] = null;
+        }
+
+        foreach (string next in wanted.Except(asked))
+        {
+            changes[next] = NodeDirectories.Requested;
+        }
     }
 }

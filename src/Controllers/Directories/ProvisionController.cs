@@ -19,7 +19,9 @@ internal sealed class ProvisionController : IController
     public ProvisionController(Watches watches)
     {
         _claims = watches.Follow<PersistentVolumeClaim>(static claim =>
-            ProvisionPlan.AppliesTo(claim) || StorageWrites.NeedsExpansion(claim) ? [ObjectKey.Of(claim)] : []);
+            ProvisionPlan.AppliesTo(claim) || ProvisionPlan.MissesVolume(claim) || StorageWrites.NeedsExpansion(claim)
+                ? [ObjectKey.Of(claim)]
+                : []);
         _volumes = watches.Follow<PersistentVolume>(static volume =>
             RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
                 ? [new ObjectKey(claim.Namespace, claim.Name)]
@@ -27,7 +29,10 @@ internal sealed class ProvisionController : IController
         _classes = watches
             .Follow<StorageClass>(storageClass => !ProvisionPlan.Serves(storageClass.Provisioner) ? [] : _claims
             .List().Where(static claim => claim.Spec.VolumeName.Length == 0).Select(ObjectKey.Of));
-        _nodes = watches.Read<Node>().Lister;
+        _nodes = watches.Follow<Node>(node =>
+            from released in ReleasedList.Of(node)
+            where _claims.Find(released.Claim.Namespace, released.Claim.Name)?.Spec.VolumeName == released.Volume
+            select released.Claim);
     }
 
     public string EventSource => NodeDirectories.Provisioner;
@@ -40,8 +45,14 @@ internal sealed class ProvisionController : IController
             _classes.Find("", VolumeMatching.ClassOf(claim) ?? ""),
             NodesFor(claim));
 
-    private IReadOnlyList<Node> NodesFor(PersistentVolumeClaim claim) =>
-        claim.Annotation(VolumeMatching.SelectedNodeAnnotation) is not { } name ? _nodes.List()
-        : _nodes.Find("", name) is { } node ? [node]
-        : [];
+    private IReadOnlyList<Node> NodesFor(PersistentVolumeClaim claim)
+    {
+        string? name = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
+        if (name is null || ProvisionPlan.MissesVolume(claim))
+        {
+            return _nodes.List();
+        }
+
+        return _nodes.Find("", name) is { } node ? [node] : [];
+    }
 }

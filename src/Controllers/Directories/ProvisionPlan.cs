@@ -22,16 +22,25 @@ internal static class ProvisionPlan
     public static string VolumeNameOf(PersistentVolumeClaim claim) =>
         claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
 
+    /// <summary>Whether the claim names a volume that it does not have, as one from a backup does.</summary>
+    public static bool MissesVolume(PersistentVolumeClaim claim) =>
+        claim is { Spec.VolumeName.Length: > 0, Status.Phase: not "Bound", Metadata.DeletionTimestamp: null };
+
     /// <param name="claim">The one to plan for.</param>
     /// <param name="volume">The volume that <see cref="VolumeNameOf"/> names; null if there is none.</param>
     /// <param name="storageClass">The claim's; null if there is none.</param>
-    /// <param name="nodes">At least the selected one; all if none is.</param>
+    /// <param name="nodes">At least the selected one; all if none is, or if the claim misses its volume.</param>
     public static Plan Of(
         PersistentVolumeClaim claim, PersistentVolume? volume, StorageClass? storageClass, IEnumerable<Node> nodes)
     {
         if (volume is not null)
         {
             return Grow(claim, volume);
+        }
+
+        if (MissesVolume(claim) && nodes.FirstOrDefault(each => ReleasedList.HasDataOf(each, claim)) is { } keeper)
+        {
+            return Recreate(claim, storageClass, keeper);
         }
 
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
@@ -86,13 +95,39 @@ internal static class ProvisionPlan
         return new Plan { Writes = [change with { Done = Failure(claim, why) }] };
     }
 
-    private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node)
+    private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node) =>
+        Create(claim, VolumeOf(claim, storageClass, node), "Successfully provisioned volume");
+
+    /// <summary>The volume counts as created, so that no pod starts on an empty one if its data expires now.</summary>
+    private static Plan Recreate(PersistentVolumeClaim claim, StorageClass? storageClass, Node node)
+    {
+        if (DirectoryRoot.Of(node) is null)
+        {
+            return Plan.Nothing;
+        }
+
+        PersistentVolume volume = VolumeOf(claim, storageClass, node);
+        volume.Metadata.Annotations![NodeDirectories.CreatedAnnotation] = "true";
+        return Create(claim, volume, $"Node {node.Metadata.Name} still had the data of volume");
+    }
+
+    private static Plan Create(PersistentVolumeClaim claim, PersistentVolume volume, string outcome)
+    {
+        var create = new Write.Create(VolumeMatching.Reserve(volume, claim))
+        {
+            Done = PlannedEvent.Normal(claim, "ProvisioningSucceeded", $"{outcome} {volume.Metadata.Name}"),
+            Refused = Failure(claim, PlannedEvent.Detail),
+        };
+        return new Plan { Writes = [create] };
+    }
+
+    private static PersistentVolume VolumeOf(PersistentVolumeClaim claim, StorageClass? storageClass, Node node)
     {
         string name = VolumeNameOf(claim);
         string path = DirectoryRoot.Of(node)!.PathOf(name);
         // Backup tools skip hostPath volumes (velero, pkg/podvolume/backupper.go: isHostPathVolume).
         bool isLocal = node.Annotation(NodeDirectories.LocalAnnotation) == "true";
-        var volume = new PersistentVolume
+        return new PersistentVolume
         {
             Metadata =
             {
@@ -111,16 +146,10 @@ internal static class ProvisionPlan
                 Local = isLocal ? new() { Path = path } : null,
                 HostPath = isLocal ? null : new() { Path = path, Type = "DirectoryOrCreate" },
                 NodeAffinity = new() { Required = new() { NodeSelectorTerms = [TermOf(node)] } },
-                PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
-                StorageClassName = storageClass.Metadata.Name,
+                PersistentVolumeReclaimPolicy = storageClass?.ReclaimPolicy ?? "Delete",
+                StorageClassName = VolumeMatching.ClassOf(claim) ?? "",
             },
         };
-        var create = new Write.Create(VolumeMatching.Reserve(volume, claim))
-        {
-            Done = PlannedEvent.Normal(claim, "ProvisioningSucceeded", $"Successfully provisioned volume {name}"),
-            Refused = Failure(claim, PlannedEvent.Detail),
-        };
-        return new Plan { Writes = [create] };
     }
 
     /// <summary>

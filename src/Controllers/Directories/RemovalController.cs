@@ -13,9 +13,11 @@ internal sealed class RemovalController : IController
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly ILister<PersistentVolume> _volumes;
     private readonly ILister<Node> _nodes;
+    private readonly TimeSpan _retention;
 
-    public RemovalController(Watches watches)
+    public RemovalController(Watches watches, TimeSpan retention)
     {
+        _retention = retention;
         _volumes = watches.ReadBy<PersistentVolume>(Index, NodesOf);
         _nodes = watches.Follow<Node>();
         _claims = watches.Read<PersistentVolumeClaim>().Lister;
@@ -29,7 +31,8 @@ internal sealed class RemovalController : IController
         key.Name,
         _nodes.Find("", key.Name),
         _volumes.ByIndex(Index, key.Name),
-        named => _claims.Find(named.Namespace, named.Name));
+        named => _claims.Find(named.Namespace, named.Name),
+        _retention);
 
     /// <summary>Volumes that go on being used do not concern the plan.</summary>
     private static IEnumerable<string> NodesOf(PersistentVolume volume) =>

@@ -32,11 +32,13 @@ internal static class RemovalPlan
     /// <param name="node">Null if the node does not exist.</param>
     /// <param name="volumes">The volumes with a directory on the node.</param>
     /// <param name="claimOf">What has the name that a volume refers to; null if nothing has.</param>
+    /// <param name="retention">How long the node shall keep the data of a volume that is deleted.</param>
     public static Plan Of(
         string name,
         Node? node,
         IReadOnlyList<PersistentVolume> volumes,
-        Func<ObjectReference, PersistentVolumeClaim?> claimOf)
+        Func<ObjectReference, PersistentVolumeClaim?> claimOf,
+        TimeSpan retention = default)
     {
         PersistentVolume[] due = [.. volumes.Where(volume => IsDue(volume, claimOf))];
         Write[] kept = [.. volumes.Where(KeepsData).SelectMany(Release)];
@@ -51,7 +53,7 @@ internal static class RemovalPlan
             .SelectMany(static volume => volume.Metadata.DeletionTimestamp is null
                 ? [new Write.Delete(volume) { IsOfThisVersion = true }]
                 : Release(volume));
-        return new Plan { Writes = [.. Apart([.. RequestRemoval(node, requests, due), .. kept, .. ended])] };
+        return new Plan { Writes = [.. Apart([.. RequestRemoval(node, requests, due, retention), .. kept, .. ended])] };
     }
 
     /// <summary>Nothing if there are no changes. A null value removes its annotation.</summary>
@@ -98,7 +100,8 @@ internal static class RemovalPlan
         };
     }
 
-    private static Write[] RequestRemoval(Node node, Dictionary<string, string> requests, PersistentVolume[] due)
+    private static Write[] RequestRemoval(
+        Node node, Dictionary<string, string> requests, PersistentVolume[] due, TimeSpan retention)
     {
         HashSet<string> wanted = [.. due.Select(static volume => volume.Metadata.Name)];
         JsonObject changes = [];
@@ -113,17 +116,32 @@ internal static class RemovalPlan
             changes[NodeDirectories.RemovalPrefix + next] = NodeDirectories.Requested;
         }
 
-        foreach ((string key, JsonNode? request) in changes.ToArray())
+        void Set(string key, string? value)
         {
-            string name = key[NodeDirectories.RemovalPrefix.Length..];
-            string? path = request is null ? null : FormerPathOf(node, due.First(item => item.Metadata.Name == name));
-            if (path != node.Annotation(NodeDirectories.FormerPathPrefix + name))
+            if (value != node.Annotation(key))
             {
-                changes[NodeDirectories.FormerPathPrefix + name] = path;
+                changes[key] = value;
             }
         }
 
+        foreach ((string key, JsonNode? request) in changes.ToArray())
+        {
+            string name = key[NodeDirectories.RemovalPrefix.Length..];
+            PersistentVolume? volume = request is null ? null : due.First(item => item.Metadata.Name == name);
+            Set(NodeDirectories.FormerPathPrefix + name, volume is null ? null : FormerPathOf(node, volume));
+            Set(NodeDirectories.KeepPrefix + name, volume is null ? null : DescribeKeeping(volume, retention));
+        }
+
         return Annotate(node, changes);
+    }
+
+    /// <summary>Null if the data is to go at once.</summary>
+    private static string? DescribeKeeping(PersistentVolume volume, TimeSpan retention)
+    {
+        ObjectReference claim = volume.Spec.ClaimRef!;
+        return retention > TimeSpan.Zero
+            ? $"{(long)Math.Ceiling(retention.TotalSeconds)} {claim.Namespace}/{claim.Name}"
+            : null;
     }
 
     /// <summary>Null unless the node has got another data directory since, as by a restore.</summary>

@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
+using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Workers;
 using Keelson.Rpc.Server;
 
@@ -75,6 +76,13 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
     private async Task CheckAsync(CancellationToken cancellation)
     {
         (EvictionThreshold Threshold, ResourceSignal Signal)[] met = await FindMetAsync(cancellation);
+        while (Array.Exists(met, static entry => entry.Signal.Name is EvictionThreshold.NodeDisk
+                or EvictionThreshold.NodeInodes)
+            && await Task.Run(TryDeleteReleased, cancellation))
+        {
+            met = await FindMetAsync(cancellation);
+        }
+
         agent.Pressure.Observe(
             met.Select(static entry => PressureRules.ConditionOf(entry.Signal.Name)), agent.Clock.Now);
         _history.Observe(met.Select(static entry => entry.Threshold), agent.Clock.Now);
@@ -103,6 +111,29 @@ internal sealed class PressureEviction(AgentContext agent, PodWorkers workers, I
                 return;
             }
         }
+    }
+
+    /// <summary>The data of deleted claims goes before any pod suffers. False if none would help.</summary>
+    private bool TryDeleteReleased()
+    {
+        var released = new ReleasedDirectories(DirectoryVolume.FolderOf(agent.Settings));
+        if (released.List() is not [var oldest, ..] || !released.IsOnDiskOf(agent.Settings.DataDirectory))
+        {
+            return false;
+        }
+
+        try
+        {
+            ReleasedDirectories.Delete(oldest);
+        }
+        catch (IOException exception)
+        {
+            agent.Logger.ReleasedNotTended(agent.NodeName, exception.Message);
+            return false;
+        }
+
+        agent.Logger.ReleasedDeleted(oldest.Volume, "the disk is under pressure");
+        return true;
     }
 
     /// <summary>Evicting a pod that is ending, or that the node may still reject, would free nothing.</summary>

@@ -59,6 +59,15 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4031, LogLevel.Warning, "the node could not report its directory volumes; retrying")]
     public static partial void DirectoriesNotReported(this ILogger logger, string reason);
 
+    [LoggerMessage(4076, LogLevel.Warning, "the directory of a deleted volume cannot be kept, and is removed now")]
+    public static partial void DirectoryNotKept(this ILogger logger, string volume, string reason);
+
+    [LoggerMessage(4077, LogLevel.Information, "removed the directory that was kept of a deleted volume")]
+    public static partial void ReleasedDeleted(this ILogger logger, string volume, string reason);
+
+    [LoggerMessage(4078, LogLevel.Warning, "a deleted volume's directory could not be returned or removed; retrying")]
+    public static partial void ReleasedNotTended(this ILogger logger, string node, string reason);
+
     [LoggerMessage(4020, LogLevel.Warning, "failed to register or unregister a plugin; retrying")]
     public static partial void PluginFailed(this ILogger logger, string socket, string reason);
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Keelson.Client;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -10,16 +11,27 @@ namespace Keelson.NodeAgent.Volumes;
 
 /// <summary>
 /// Removes the directories of volumes that the node's annotations name, and answers there. A node reads its object with
-/// each heartbeat anyway, and needs no right to see volumes that no pod of its own has.
+/// each heartbeat anyway, and needs no right to see volumes that no pod of its own has. Data that shall wait goes to
+/// <see cref="ReleasedDirectories"/> first.
 /// </summary>
 internal sealed class DirectoryRemovals(AgentContext agent)
 {
+    /// <summary>All annotations of an object share 256 KiB, and every watcher of nodes receives them.</summary>
+    private const int ListLengthMax = 32 << 10;
+
+    /// <summary>How often the time and the room of released directories are checked, while there are any.</summary>
+    private static readonly TimeSpan ExpiryPeriod = TimeSpan.FromSeconds(10);
+
     private readonly WakeSignal _wake = new(agent.Time, agent.Clock);
+    private readonly ReleasedDirectories _released = new(DirectoryVolume.FolderOf(agent.Settings));
+
+    /// <summary>What the node's object should say of the released directories. A restore sets that back.</summary>
+    private string? _list;
 
     /// <summary>The node's object was read.</summary>
     public void Observe(Node node)
     {
-        if (RequestsOf(node).Any())
+        if (RequestsOf(node).Any() || ReturnsOf(node).Any() || ListIn(node) != Volatile.Read(ref _list))
         {
             _wake.Set();
         }
@@ -33,19 +45,32 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     {
         while (true)
         {
-            await _wake.WaitAsync(null, cancellation);
             foreach (string name in RequestsOf(agent.Node.Latest))
             {
                 await RemoveAsync(name, cancellation);
             }
+
+            bool hasReleased = agent.Settings.KeepsFiles && await TendReleasedAsync(cancellation);
+            await _wake.WaitAsync(hasReleased ? agent.Clock.Now + ExpiryPeriod : null, cancellation);
         }
     }
 
-    private static IEnumerable<string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])
-        .Where(static pair => pair.Value == NodeDirectories.Requested
-            && pair.Key.StartsWith(NodeDirectories.RemovalPrefix, StringComparison.Ordinal))
-        .Select(static pair => pair.Key[NodeDirectories.RemovalPrefix.Length..])
+    private static IEnumerable<string> RequestsOf(Node node) => NamesIn(node, NodeDirectories.RemovalPrefix);
+
+    /// <summary>A volume that is being deleted again is not wanted, whatever an earlier annotation says.</summary>
+    private static IEnumerable<string> ReturnsOf(Node node) => NamesIn(node, NodeDirectories.ReturnPrefix)
+        .Where(name => !node.Metadata.Annotations!.ContainsKey(NodeDirectories.RemovalPrefix + name));
+
+    private static IEnumerable<string> NamesIn(Node node, string prefix) => (node.Metadata.Annotations ?? [])
+        .Where(pair => pair.Value == NodeDirectories.Requested && pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(pair => pair.Key[prefix.Length..])
         .Where(PathSegment.IsValid);
+
+    private static string? ListIn(Node node) =>
+        node.Metadata.Annotations?.GetValueOrDefault(NodeDirectories.ReleasedAnnotation);
+
+    private static bool IsExpected(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException or ApiException or HttpRequestException;
 
     /// <summary>Empty unless the provisioner could have made it: an annotation must not erase anything else.</summary>
     private static string FormerPathOf(Node node, string name) => DirectoryVolume.IsProvisionedName(name)
@@ -62,13 +87,16 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             if (RequestsOf(node).Contains(name)
                 && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(node, name), cancellation)))
             {
-                string key = NodeDirectories.RemovalPrefix + name;
-                await agent.Node.AnnotateAsync(key, NodeDirectories.Done, cancellation);
+                var response = new JsonObject
+                {
+                    [NodeDirectories.RemovalPrefix + name] = NodeDirectories.Done,
+                    [NodeDirectories.ReleasedAnnotation] = UpdateList(),
+                };
+                await agent.Node.AnnotateAsync(response, cancellation);
                 agent.Logger.Recovered(nameof(NodeLogMessages.DirectoryNotRemoved), name);
             }
         }
-        catch (Exception exception) when (
-            exception is IOException or UnauthorizedAccessException or ApiException or HttpRequestException)
+        catch (Exception exception) when (IsExpected(exception))
         {
             agent.Logger.DirectoryNotRemoved(name, exception.Message);
         }
@@ -82,7 +110,97 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             return false;
         }
 
-        MountPoints.RemoveTree(DirectoryVolume.PathOf(agent.Settings, name, FormerPathOf(node, name)));
+        string path = DirectoryVolume.PathOf(agent.Settings, name, FormerPathOf(node, name));
+        if (node.Metadata.Annotations!.GetValueOrDefault(NodeDirectories.KeepPrefix + name)?.Split(' ')
+            is [var time, var claim] && long.TryParse(time, CultureInfo.InvariantCulture, out long seconds)
+            && TryKeep(path, name, claim, TimeSpan.FromSeconds(Math.Clamp(seconds, 0, int.MaxValue))))
+        {
+            return true;
+        }
+
+        MountPoints.RemoveTree(path);
         return true;
+    }
+
+    /// <summary>On a full disk, or on another than the node's, the data goes as its claim's owner has asked.</summary>
+    private bool TryKeep(string path, string name, string claim, TimeSpan retention)
+    {
+        try
+        {
+            _released.Keep(path, name, claim, agent.Time.GetUtcNow() + retention);
+            return true;
+        }
+        catch (IOException exception)
+        {
+            agent.Logger.DirectoryNotKept(name, exception.Message);
+            return false;
+        }
+    }
+
+    /// <returns>Whether there may be released directories left.</returns>
+    private async Task<bool> TendReleasedAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            bool hasAny = await Task.Run(ReturnAndExpire, cancellation);
+            agent.Logger.Recovered(nameof(NodeLogMessages.ReleasedNotTended));
+            string? list = UpdateList();
+            if (list != ListIn(agent.Node.Latest))
+            {
+                await agent.Node.AnnotateAsync(NodeDirectories.ReleasedAnnotation, list, cancellation);
+                await agent.Node.ReadAsync(cancellation);
+            }
+
+            return hasAny;
+        }
+        catch (Exception exception) when (exception is ApiException or HttpRequestException)
+        {
+            // The heartbeat logs why the node's object cannot be written.
+            return true;
+        }
+        catch (Exception exception) when (IsExpected(exception))
+        {
+            agent.Logger.ReleasedNotTended(agent.NodeName, exception.Message);
+            return true;
+        }
+    }
+
+    private bool ReturnAndExpire()
+    {
+        foreach (string name in ReturnsOf(agent.Node.Latest))
+        {
+            _released.Return(name);
+        }
+
+        foreach (ReleasedDirectory released in _released.List())
+        {
+            bool hasExpired = released.Until <= agent.Time.GetUtcNow();
+            if (!hasExpired && !_released.LacksRoom)
+            {
+                _released.RemoveLeftovers();
+                return true;
+            }
+
+            ReleasedDirectories.Delete(released);
+            agent.Logger.ReleasedDeleted(released.Volume, hasExpired ? "its time is over" : "the disk lacks room");
+        }
+
+        _released.RemoveLeftovers();
+        return false;
+    }
+
+    /// <summary>The newest come first, as only they may fit.</summary>
+    private string? UpdateList()
+    {
+        int length = 0;
+        string[] lines =
+        [
+            .. Enumerable.Reverse(agent.Settings.KeepsFiles ? _released.List() : [])
+                .Select(static released => $"{released.Volume} {released.Claim}")
+                .TakeWhile(line => (length += line.Length + 1) <= ListLengthMax),
+        ];
+        string? list = lines.Length == 0 ? null : string.Join('\n', lines);
+        Volatile.Write(ref _list, list);
+        return list;
     }
 }

@@ -39,6 +39,7 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
 
     public async Task PrepareAsync(PodVolume volume, CancellationToken cancellation)
     {
+        new ReleasedDirectories(FolderOf(agent.Settings)).Return(volume.Name);
         VolumeRoot root = RootOf(volume);
         bool isRecorded = volume.Persistent!.Metadata.Annotations!.ContainsKey(NodeDirectories.CreatedAnnotation);
         if (!isRecorded && !Directory.Exists(root.Path) && !await HasExistedAsync(volume, cancellation))

@@ -152,6 +152,39 @@ public sealed class DirectoryPlanTests
     }
 
     [Test]
+    public void Request_WithARetention_NamesItAndTheClaim()
+    {
+        Plan plan = RemovalPlan.Of("able", Able(), [VolumeSamples.Volume(Released)], _ => null, TimeSpan.FromHours(1));
+        Assert.That(VolumeSamples.Describe(plan), Does.Contain("\"keep.volumes.keelson/a\":\"3600 default/data\""));
+    }
+
+    [TestCase("a default/data", true)]
+    [TestCase("a other/data", false)]
+    [TestCase("a default/other", false)]
+    [TestCase("b default/data\na", false)]
+    public void Claim_FromABackup_GetsItsVolumeAgain_OnlyWithItsOwnData(string released, bool getsIt)
+    {
+        Node node = Able();
+        node.Metadata.Annotations![NodeDirectories.ReleasedAnnotation] = released;
+        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim("data Lost volume=a"), null, null, [Able("other"), node]);
+        Assert.That(
+            plan.Writes.Select(static write => write.Target.Annotation(NodeDirectories.CreatedAnnotation)),
+            Is.EqualTo(getsIt ? ["true"] : (string[])[]));
+    }
+
+    [TestCase($"a Bound claim=data {Made}", true)]
+    [TestCase($"a Released claim=data policy=Retain {Made}", true)]
+    [TestCase(Released, false)]
+    [TestCase("a Bound claim=data", false)]
+    public void ReleasedData_IsCalledBack_WhenItsVolumeIsWanted(string volume, bool isWanted)
+    {
+        Node node = Able();
+        node.Metadata.Annotations![NodeDirectories.ReleasedAnnotation] = "a default/data";
+        string plan = VolumeSamples.Describe(CreationPlan.Of(node, _ => VolumeSamples.Volume(volume)));
+        Assert.That(plan, isWanted ? Does.Contain("\"return.volumes.keelson/a\":\"requested\"") : Is.Empty);
+    }
+
+    [Test]
     public void Requests_AreBounded()
     {
         Node node = Able();

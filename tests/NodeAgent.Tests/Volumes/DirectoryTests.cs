@@ -65,6 +65,39 @@ public sealed class DirectoryTests
         Assert.That(Directory.Exists(path), Is.EqualTo(stays));
     }
 
+    [Test]
+    public async Task Directory_ThatShallWait_ComesBackWhenAsked_OrGoesAtItsTime()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        var own = new Node { Metadata = { Name = VolumeNode.Name } };
+        string volumes = $"{node.Data}/volumes";
+        Directory.CreateDirectory($"{volumes}/.released/crashed/deleting/rest");
+        await node.StopAgentAsync();
+        foreach ((string name, int seconds) in new[] { ("db", 3600), ("old", 0) })
+        {
+            Directory.CreateDirectory($"{volumes}/{name}/table");
+            await AnnotateAsync(
+                node.Cluster.Client,
+                own,
+                $"'removal.volumes.keelson/{name}':'requested','keep.volumes.keelson/{name}':'{seconds} shop/{name}'");
+        }
+
+        await node.StartAgentAsync();
+        await UntilAnnotatedAsync(node, "removal.volumes.keelson/old", "done");
+        await UntilAnnotatedAsync(node, "volumes.keelson/released", "db shop/db");
+        Assert.That(
+            Directory.GetDirectories(volumes, "*", SearchOption.AllDirectories).Select(Path.GetFileName),
+            Is.EqualTo([".released", "db", "data", "table"]));
+
+        await node.StopAgentAsync();
+        await AnnotateAsync(
+            node.Cluster.Client, own, "'removal.volumes.keelson/db':null,'return.volumes.keelson/db':'requested'");
+        await node.StartAgentAsync();
+        await UntilAnnotatedAsync(node, "volumes.keelson/released", null);
+        Assert.That(Directory.GetDirectories(volumes), Is.EqualTo([$"{volumes}/db"]));
+        Assert.That($"{volumes}/db/table", Does.Exist);
+    }
+
     [TestCase("local")]
     [TestCase("hostPath")]
     public async Task Directory_ThatHasVanished_IsNotMadeAgain_AndItsPodWaits(string type)
