@@ -127,6 +127,9 @@ public sealed record ApiServerOptions
     /// <summary>Whether clients can only read objects, as when a backup is served.</summary>
     internal bool IsReadOnly { get; init; }
 
+    /// <summary>Whether clients' writes are refused for now, because a restore is about to begin.</summary>
+    internal Func<bool>? AreWritesPaused { get; init; }
+
     public AdmissionOptions Admission { get; init; } = new();
 
     /// <summary>/healthz and /readyz fail until this completes, so that clients wait for other components.</summary>

@@ -72,6 +72,7 @@ internal static class Program
             HistoryCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
             CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
+            UpgradeCommand.Create().InGroup(HelpGroup.Cluster),
             RotateCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
             RestoreCommand.Create().InGroup(HelpGroup.Cluster),

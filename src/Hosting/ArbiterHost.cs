@@ -61,7 +61,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
         HintFile.Flags.Write(directory, [$"{FlagNames.PeerPort}={options.Listen.Port}"]);
         (MachineFile.Find(directory)! with { Name = options.Store.Name }).Write(directory);
 
-        var service = new MachineService(directory, options.Store.Name, MachineRole.Arbiter, context)
+        var service = new MachineService(directory, options.Store.Name, MachineRole.Arbiter, options.Upgrades, context)
         {
             HasMember = true,
         };
@@ -91,7 +91,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
                 IsArbiter = true,
             };
             var loops = new ServerLoops(context.Time, context.LoggerOf("Arbiter"), _stop.Token);
-            _following = loops.RunAsync(follower.RunAsync);
+            _following = Task.WhenAll(loops.RunAsync(follower.RunAsync), service.RunAsync(values, _stop.Token));
         }
     }
 }

@@ -13,4 +13,6 @@ internal sealed record ArbiterOptions(
     string DataDirectory, IPEndPoint Listen, IPAddress Address, StoreServerOptions Store)
 {
     public AddressTracking? AddressTracking { get; init; }
+
+    public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
 }

@@ -51,7 +51,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _metrics = _resources.Push(options.ComponentPorts is { } ports ? new MasterMetrics(ports) : null);
         _service = options.Store.IsInMemory || options.IsReadOnly
             ? null
-            : new(Directory, options.Name, MachineRole.Master, _context) { HasMember = options.ExternalStore is null };
+            : new(Directory, options.Name, MachineRole.Master, options.Upgrades, _context)
+            {
+                HasMember = options.ExternalStore is null,
+            };
     }
 
     public ApiServerNode Server { get; private set; } = null!;
@@ -123,7 +126,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await using DisposalStack resources = _resources;
-        // A cancelled start may hang on an external store. It is cleaned up when it ends, and delays no exit.
+        // A cancelled start may hang on its store. It is cleaned up when it ends, and delays no exit.
         bool isAbandoned = !_starting.IsCompleted;
         Task disposing = DisposeServicesAsync();
         if (!isAbandoned)
@@ -176,7 +179,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         }
 
         StoreNode store = await StartStoreAsync(certificates, cancellation);
-        await StartServicesAsync(
+        _starting = StartServicesAsync(
             ApiOptionsOf(certificates) with
             {
                 UnsentAnswers = store.UnsentAnswers,
@@ -191,6 +194,19 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                         Directory, store.KeyValues!, _context.Time),
             },
             store.KeyValues!);
+        await AwaitServicesAsync(cancellation);
+    }
+
+    /// <summary>A cancelled start gets time to end in order. One that has lost the majority would never end.</summary>
+    private async Task AwaitServicesAsync(CancellationToken cancellation)
+    {
+        await _starting.WaitAsync(cancellation).IgnoreFailure();
+        if (!_starting.IsCompleted)
+        {
+            await Task.WhenAny(_starting, Task.Delay(SlowStartDelay, _context.Time, CancellationToken.None));
+        }
+
+        await _starting.WaitAsync(cancellation);
     }
 
     private async Task<StoreNode> StartStoreAsync(CertificateFiles certificates, CancellationToken cancellation)
@@ -280,6 +296,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         Time = _context.Time.Steady(),
         IsReadOnly = _options.IsReadOnly,
         RespondAsMachine = _service is null ? null : _service.RespondToClientAsync,
+        AreWritesPaused = _service is null ? null : _service.AreWritesPaused,
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
         TaintsNewNodes = _options is not { HasScheduler: true, HasControllers: false },
@@ -306,6 +323,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
         _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
         _services.Push(_options.RotatesKeys ? new MasterKeys(_options, store, Admin, ReloadKeysAsync, _context) : null);
+        if (_service is not null && _options.RotatesKeys)
+        {
+            _services.Push(new BackgroundWork(stop => _service.RunAsync(store, stop)));
+        }
     }
 
     private async Task ReloadKeysAsync()

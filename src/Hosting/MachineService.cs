@@ -1,9 +1,14 @@
+using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.Etcd;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Hosting.Status;
+using Keelson.Hosting.Upgrades;
+using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 
 namespace Keelson.Hosting;
@@ -19,16 +24,25 @@ internal sealed class MachineService
     /// <summary>A status asks every machine, so any number of dashboards share one.</summary>
     private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>A restore that is killed before it holds this master must not leave it without writes.</summary>
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
+
     private readonly string _directory;
     private readonly string _name;
     private readonly MachineRole _role;
     private readonly HostContext _context;
     private readonly SharedWork<MachineReport> _report;
     private readonly SharedWork<byte[]> _status;
+    private readonly UpgradeFollower _upgrades;
     private volatile StoreNode? _store;
+    private volatile UpgradeStore? _plans;
 
-    public MachineService(string directory, string name, MachineRole role, HostContext context)
+    /// <summary>A timestamp; 0 unless a restore has paused the writes.</summary>
+    private long _pausedAt;
+
+    public MachineService(string directory, string name, MachineRole role, UpgradeTarget program, HostContext context)
     {
+        _upgrades = new UpgradeFollower(program, directory, name, role, context.Time);
         (_directory, _name, _role, _context) = (directory, name, role, context);
         _report = new(ReadReportAsync, TimeSpan.Zero, context.Time);
         _status = new(ReadStatusAsync, StatusAgeMax, context.Time);
@@ -51,24 +65,44 @@ internal sealed class MachineService
         set => Volatile.Write(ref field, value);
     }
 
+    public bool AreWritesPaused() =>
+        Volatile.Read(ref _pausedAt) is not 0 and var since && _context.Time.GetElapsedTime(since) < PauseMax;
+
+    /// <summary>Takes part in upgrades, until it is cancelled.</summary>
+    /// <param name="store">Null on a node.</param>
+    public Task RunAsync(IKeyValueStore? store, CancellationToken stop)
+    {
+        UpgradeStore? plans = _plans = store is null ? null : new UpgradeStore(store);
+        var loops = new ServerLoops(_context.Time, _context.LoggerOf("Upgrade"), stop);
+        return Task.WhenAll(
+            loops.RunAsync(end => _upgrades.RunAsync(plans, end)),
+            _role == MachineRole.Master
+                ? loops.RunAsync(new UpgradeDriver(plans!, _directory, _context).RunAsync)
+                : Task.CompletedTask);
+    }
+
     /// <summary>For masters and arbiters, at the peer port.</summary>
     public async Task<byte[]?> RespondToMemberAsync(string path, CancellationToken cancellation)
     {
         switch (path.Split('/'))
         {
+            case [RestoreHold.Path, RestoreHold.Pause]:
+                Volatile.Write(ref _pausedAt, _context.Time.GetTimestamp());
+                return [];
             case [RestoreHold.Path, RestoreHold.Begin, var restorer]:
                 RestoreHold.Write(_directory, Finding.Printable(restorer));
                 _context.RequestRestart($"{Finding.Printable(restorer)} restores the cluster from a backup");
                 return [];
             case [RestoreHold.Path, RestoreHold.End] when RestoreHold.Find(_directory) is null:
                 // The request to stop has not arrived. One that is stopping is released once it is held.
+                Volatile.Write(ref _pausedAt, 0);
                 return [];
             default:
                 return await RespondToAnyAsync(path, cancellation);
         }
     }
 
-    /// <summary>For the API's clients that may read the path. Nothing here changes anything.</summary>
+    /// <summary>For the API's clients that may read the path. No request decides anything.</summary>
     public async Task<byte[]?> RespondToClientAsync(string path, CancellationToken cancellation) =>
         path.Split('/') switch
         {
@@ -88,8 +122,28 @@ internal sealed class MachineService
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
+        [UpgradePaths.Root, .. var rest] => await RespondOnUpgradeAsync(rest, cancellation),
         _ => null,
     };
+
+    private async Task<byte[]?> RespondOnUpgradeAsync(string[] path, CancellationToken cancellation)
+    {
+        switch (path)
+        {
+            case [UpgradePaths.Notice, var version]:
+                _upgrades.Notify(version);
+                return (await _report.GetAsync(cancellation)).ToPage();
+            case [UpgradePaths.Order, var name] when _plans is { } plans:
+                return (await plans.ReadAsync(cancellation)).Plan?.OrderFor(name) is { } order
+                    ? JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.UpgradeOrder)
+                    : [];
+            case [UpgradePaths.File, var hash, var text]
+                when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset):
+                return _upgrades.ReadPiece(hash, offset);
+            default:
+                return null;
+        }
+    }
 
     private async Task<byte[]?> DescribeNameAsync(string name)
     {
@@ -125,7 +179,12 @@ internal sealed class MachineService
     {
         Task<string?> vote = FindVoteObstacleAsync();
         MachineReport report = await OwnReport.ReadAsync(_directory, _name, _role, _context.Time);
-        return report with { VoteObstacle = await vote };
+        return report with
+        {
+            VoteObstacle = await vote,
+            UpgradeExclusion = _upgrades.Exclusion,
+            Upgrade = _upgrades.Progress,
+        };
     }
 
     private async Task<string?> FindVoteObstacleAsync()

@@ -18,7 +18,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 {
     private readonly MachineNodeOptions _node = options.Node;
     private readonly MachineService _service =
-        new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, context);
+        new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, options.Upgrades, context);
 
     private readonly ClientOptions _access = options.Access with
     {
@@ -81,6 +81,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         session.Informers.Start();
         network.Start();
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");
+        await using var upgrades = new BackgroundWork(end => _service.RunAsync(store: null, end));
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
         NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);

@@ -13,4 +13,6 @@ internal sealed record NodeHostOptions(MachineNodeOptions Node, ClientOptions Ac
     public bool RotatesCertificates { get; init; } = true;
 
     public AddressTracking? AddressTracking { get; init; }
+
+    public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
 }

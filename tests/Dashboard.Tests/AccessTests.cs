@@ -77,6 +77,7 @@ internal sealed class AccessTests
 
     [TestCase("/api/view")]
     [TestCase("/api/store")]
+    [TestCase("/api/status")]
     [TestCase("/api/usage")]
     [TestCase("/api/changes")]
     [TestCase("/api/log?namespace=a&pod=b")]

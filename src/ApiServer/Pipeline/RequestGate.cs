@@ -23,6 +23,8 @@ internal sealed class RequestGate(IStoreSpace? space)
     private static readonly StatusError OnlyReadable =
         new(StatusCodes.Status403Forbidden, "Forbidden", "this server is a view of a backup, and can only be read");
 
+    private static readonly StatusError Paused = StatusErrors.Unavailable("the cluster is being restored");
+
     private volatile bool _isInitialized;
 
     /// <inheritdoc cref="ApiServerOptions.Readiness"/>
@@ -30,6 +32,9 @@ internal sealed class RequestGate(IStoreSpace? space)
 
     /// <inheritdoc cref="ApiServerOptions.IsReadOnly"/>
     public bool IsReadOnly { get; init; }
+
+    /// <inheritdoc cref="ApiServerOptions.AreWritesPaused"/>
+    public Func<bool>? AreWritesPaused { get; init; }
 
     public bool IsOpen => Error is null;
 
@@ -58,6 +63,11 @@ internal sealed class RequestGate(IStoreSpace? space)
             || info.Subresource is "exec" or "attach" or "portforward" or "proxy" or "log"))
         {
             return OnlyReadable;
+        }
+
+        if (AreWritesPaused?.Invoke() == true && !HttpMethods.IsGet(context.Request.Method))
+        {
+            return Paused;
         }
 
         if (Error is not { } error || info.Path is "/livez" or "/version" or Metrics.ServerMetrics.Path)

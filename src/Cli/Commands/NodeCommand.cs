@@ -24,7 +24,7 @@ internal static class NodeCommand
     public static Command Create()
     {
         var command = new Command("node", "Run the node agent, in place of the kubelet");
-        command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data);
+        command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data, UpgradeFlag.Option);
         Access.AddTo(command);
         command.AddFlags(HelpGroup.Node, CloudFlags.Provider, CloudFlags.ProviderId);
         Server.AddTo(command);
@@ -48,8 +48,10 @@ internal static class NodeCommand
                 DataDirectory = flags.GetRequiredValue(Data),
                 Server = own => Server.Read(flags, flags.GetRequiredValue(Name), own),
             };
-            var host = new NodeHostOptions(Pods.Read(flags, node), client)
+            node = Pods.Read(flags, node);
+            var host = new NodeHostOptions(node, client)
             {
+                Upgrades = UpgradeFlag.Read(flags, node.DataDirectory, node.EndsPods),
                 AddressTracking = joined ?? AddressTracking.Of(node.DataDirectory, hasDefaultAddress: ip is null),
             };
             return new NodeHost(Access.Read(flags, host), context).RunAsync;

@@ -70,7 +70,7 @@ internal static class UpFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
-        command.AddFlags(HelpGroup.Common, Define.Config());
+        command.AddFlags(HelpGroup.Common, Define.Config(), UpgradeFlag.Option);
         command.AddFlags(HelpGroup.Network, Pods, Balancers);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
@@ -146,6 +146,7 @@ internal static class UpFlags
         var tracking = AddressTracking.Of(settings.DataDirectory, hasDefaultAddress);
         return options.WithTasks(flags) with
         {
+            Upgrades = UpgradeFlag.Read(flags, settings.DataDirectory, options.Node is { EndsPods: true }),
             AddressTracking = settings.JoinedTracking ?? tracking with { Families = MasterFlags.FindFamilies(flags) },
         };
     }

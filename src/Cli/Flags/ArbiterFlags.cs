@@ -13,7 +13,7 @@ internal static class ArbiterFlags
     public static IReadOnlyList<string> Names { get; } =
     [
         FlagNames.NodeName, FlagNames.AdvertiseAddress, FlagNames.BindAddress, FlagNames.PeerPort,
-        FlagNames.AutoReplace, "--listen-metrics-urls", Level,
+        FlagNames.AutoReplace, "--listen-metrics-urls", Level, UpgradeFlag.Option.Name,
     ];
 
     /// <summary>Describes the first flag that an arbiter does not have; null if there is none.</summary>
@@ -35,6 +35,7 @@ internal static class ArbiterFlags
         return new ArbiterOptions(settings.DataDirectory, listen, ApiAddressFlags.ReadAdvertised(flags)!, store)
         {
             AddressTracking = settings.JoinedTracking ?? new(settings.DataDirectory, AddressOrigin.Fixed),
+            Upgrades = UpgradeFlag.Read(flags, settings.DataDirectory, endsPods: false),
         };
     }
 }

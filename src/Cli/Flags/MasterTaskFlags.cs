@@ -55,6 +55,12 @@ internal static class MasterTaskFlags
         "--continuous-backup-retention", "48h", "How far back any moment can be restored.")
         .AcceptingDuration(static time => time > TimeSpan.Zero, "a time such as 48h");
 
+    private static readonly Option<string> Released = Define.Flag<string>(
+        "--released-volume-retention",
+        "How long a deleted claim's directory waits; 0 deletes it at once. Defaults to how far backups go back.")
+        .AcceptingDuration(static time => time >= TimeSpan.Zero, "0, or a time such as 48h")
+        .Shared(FlagSharing.Masters);
+
     private static readonly S3Flags S3 = new();
 
     private static readonly Option<bool> Encrypts = Define.Flag<bool>(
@@ -64,7 +70,7 @@ internal static class MasterTaskFlags
     {
         command.AddFlags(HelpGroup.Common, Manifests);
         command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
-        command.AddFlags(HelpGroup.Controllers, Metrics);
+        command.AddFlags(HelpGroup.Controllers, Metrics, Released);
         command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket, Continuous, Retention);
         S3.AddTo(command, HelpGroup.Store);
     }
@@ -85,6 +91,7 @@ internal static class MasterTaskFlags
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
+            ReleasedVolumeRetention = ReadReleased(flags),
             ContinuousBackup = ReadContinuous(flags, Folder(Backups, "backups")),
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
                 ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
@@ -121,6 +128,23 @@ internal static class MasterTaskFlags
     /// <summary>Whoever has turned a service's scheduled backups off wants no others either.</summary>
     private static string ContinuousOf(ParseResult flags) => flags.GetValue(Continuous)
         ?? (Systemd.IsService && flags.ReadDuration(Interval) > TimeSpan.Zero ? "folder" : "none");
+
+    /// <summary>A claim's data is of use for as long as a backup has the claim.</summary>
+    private static TimeSpan ReadReleased(ParseResult flags)
+    {
+        if (flags.GetValue(Released) is not null)
+        {
+            return flags.ReadDuration(Released);
+        }
+
+        if (ContinuousOf(flags) != "none")
+        {
+            return flags.ReadDuration(Retention);
+        }
+
+        double seconds = flags.ReadDuration(Interval).TotalSeconds * flags.GetValue(Kept);
+        return TimeSpan.FromSeconds(Math.Min(seconds, int.MaxValue));
+    }
 
     private static ContinuousBackupOptions? ReadContinuous(ParseResult flags, string folder)
     {

@@ -22,6 +22,7 @@ internal static class RestorePlan
         KeyRange.Prefix(StoreConnection.ServersPrefix),
         KeyRange.Prefix(RuleComparison.Prefix),
         KeyRange.Prefix(RotationStore.Prefix),
+        KeyRange.Single(UpgradePaths.StoreKey),
         KeyRange.Prefix("/registry/masterleases/"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.ControllersLease}"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.SchedulerLease}"),

@@ -167,6 +167,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             Evictions = options.Evictions,
             BalancerPool = options.BalancerPool,
             HasProvisioner = options.HasProvisioner,
+            ReleasedVolumeRetention = options.ReleasedVolumeRetention,
             Time = Time,
             Logger = _controllersLogger,
         };

@@ -64,6 +64,11 @@ internal sealed record ControlPlaneOptions
 
     public bool HasProvisioner { get; init; } = true;
 
+    /// <inheritdoc cref="ControllerHostOptions.ReleasedVolumeRetention"/>
+    public TimeSpan ReleasedVolumeRetention { get; init; }
+
+    public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
+
     public AutoscalerOptions Autoscalers { get; init; } = new();
 
     public EvictionLimits Evictions { get; init; } = new();

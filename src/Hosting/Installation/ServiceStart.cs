@@ -14,20 +14,33 @@ internal sealed class ServiceStart(string directory, HostContext context)
 
     private const string Import = "the import of ";
 
-    /// <summary>One failure may be a master that was not ready yet.</summary>
-    private const int RestartsMax = 3;
-
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Systemctl _systemd = new(context.Time);
     private DateTimeOffset _stoppedAt;
 
+    /// <summary>Ends the message of a failure.</summary>
+    public string Advice { get; init; } =
+        "`keelson status` and `journalctl -u keelson` say more. Remove the cause, and repeat this command";
+
+    /// <summary>What happens to a service that is late.</summary>
+    public string AfterTimeout { get; init; } = "; the service goes on trying";
+
+    public async Task<bool> IsNodeReadyAsync(string name) => await FindNodeErrorAsync(name) is null;
+
     /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
     public async Task RunAsync(string nodeName, TimeSpan timeout)
     {
         await _systemd.RunAsync("daemon-reload");
         await _systemd.RunAsync("enable", Unit);
+        await RestartAsync(nodeName, timeout);
+    }
+
+    /// <param name="nodeName">Null if no node is awaited.</param>
+    /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
+    public async Task RestartAsync(string? nodeName, TimeSpan timeout)
+    {
         // Not "restart": without waiting for that, the old process would pass for the new one.
         await _systemd.RunAsync("stop", Unit);
         // A unit that was stopped between two restarts keeps their count, which says nothing about this start.
@@ -46,7 +59,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
             TimeSpan elapsed = context.Time.GetElapsedTime(started);
             if (elapsed > timeout)
             {
-                throw await FailureOfAsync($"still waiting for {awaited}; the service goes on trying");
+                throw await FailureOfAsync($"still waiting for {awaited}{AfterTimeout}");
             }
 
             if (elapsed >= next || (awaited != shown && awaited.StartsWith(Import, StringComparison.Ordinal)))
@@ -60,13 +73,12 @@ internal sealed class ServiceStart(string directory, HostContext context)
     }
 
     /// <summary>Null once all is ready.</summary>
-    private async Task<string?> FindAwaitedAsync(string nodeName)
+    private async Task<string?> FindAwaitedAsync(string? nodeName)
     {
         // A machine that has left its cluster exits with success. Its unit is then inactive, with no start queued.
         bool isQueued = await _systemd.ShowAsync(Unit, "Job") is not ("" or "0");
         string state = await _systemd.ShowAsync(Unit, "ActiveState");
-        if (state == "failed" || (state == "inactive" && !isQueued)
-            || (int.TryParse(await _systemd.ShowAsync(Unit, "NRestarts"), out int count) && count >= RestartsMax))
+        if ((state == "inactive" && !isQueued) || await _systemd.KeepsFailingAsync(Unit))
         {
             throw await FailureOfAsync("the service does not start");
         }
@@ -79,7 +91,8 @@ internal sealed class ServiceStart(string directory, HostContext context)
         string? awaited = "the service to start";
         if (state == "active")
         {
-            awaited = await FindNodeErrorAsync(nodeName) is { } error ? $"the node {nodeName}: {error}" : null;
+            string? error = nodeName is null ? null : await FindNodeErrorAsync(nodeName);
+            awaited = error is null ? null : $"the node {nodeName}: {error}";
         }
 
         return awaited is not null && NodeImages.FindImport(directory) is { } archive
@@ -114,7 +127,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
                 : null;
             NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
             // The former process' report says nothing about this one. The API's times are whole seconds.
-            if (ready?.LastHeartbeatTime <= _stoppedAt.AddSeconds(-1))
+            if (ready?.LastHeartbeatTime?.AddSeconds(1) <= _stoppedAt)
             {
                 return "it has not reported since its start";
             }
@@ -131,7 +144,6 @@ internal sealed class ServiceStart(string directory, HostContext context)
         }
     }
 
-    private async Task<IOException> FailureOfAsync(string what) => new(
-        $"{what}\n{await _systemd.ReadLogAsync(Unit)}`keelson status` and `journalctl -u keelson` say more. "
-        + "Remove the cause, and repeat this command");
+    private async Task<IOException> FailureOfAsync(string what) =>
+        new($"{what}\n{await _systemd.ReadLogAsync(Unit)}{Advice}");
 }

@@ -5,6 +5,9 @@ namespace Keelson.Hosting.Installation;
 /// <summary>The machine's service manager.</summary>
 internal sealed class Systemctl(TimeProvider time)
 {
+    /// <summary>One failure may be a master that was not ready yet.</summary>
+    private const int RestartsMax = 3;
+
     /// <summary>A service takes this long at most to end its pods.</summary>
     private static readonly TimeSpan JobTimeout = TimeSpan.FromMinutes(20);
 
@@ -20,6 +23,15 @@ internal sealed class Systemctl(TimeProvider time)
         (await RunAsync("show", "--value", "--property", property, unit)).Trim();
 
     public async Task<bool> IsInstalledAsync(string unit) => await ShowAsync(unit, "LoadState") == "loaded";
+
+    /// <summary>Whether systemd has given a unit up, or has started it again several times.</summary>
+    public async Task<bool> KeepsFailingAsync(string unit)
+    {
+        // A unit whose start waits for another unit still has the state in which it has ended.
+        bool isQueued = await ShowAsync(unit, "Job") is not ("" or "0");
+        return (!isQueued && await ShowAsync(unit, "ActiveState") == "failed")
+            || (int.TryParse(await ShowAsync(unit, "NRestarts"), out int count) && count >= RestartsMax);
+    }
 
     /// <summary>Waits for the end of a unit, which need not exist.</summary>
     public async Task StopAsync(string unit)

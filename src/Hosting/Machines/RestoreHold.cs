@@ -11,6 +11,9 @@ internal static class RestoreHold
     /// <summary>The first part of the paths of a restore. The next is one of the words below.</summary>
     public const string Path = "restore";
 
+    /// <summary>The API takes no more writes, while the member still passes the last ones on.</summary>
+    public const string Pause = "pause";
+
     /// <summary>The restoring machine's name follows.</summary>
     public const string Begin = "hold";
 

@@ -38,6 +38,7 @@ internal static class NodeTroubles
         [nameof(NodeLogMessages.ReservationsNotEnforced)] = new("reservations", Retried),
         [nameof(NodeLogMessages.RotationFailed)] = new("logs", Retried),
         [nameof(NodeLogMessages.DirectoryNotRemoved)] = new("volumes", Retried),
+        [nameof(NodeLogMessages.ReleasedNotTended)] = new("volumes", Retried),
         [nameof(NodeLogMessages.UnstageFailed)] = new("volumes", Retried),
         [nameof(NodeLogMessages.PluginFailed)] = new("plugins", "correct that, or delete a former plugin's socket"),
     };

@@ -11,21 +11,36 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     /// <summary>All nodes together get this many timeouts, so that thousands of silent ones take no hour.</summary>
     private const int TimeoutsForNodes = 10;
 
+    /// <inheritdoc cref="MachineSurvey.ReportPath"/>
+    public required string ReportPath { get; init; }
+
+    /// <inheritdoc cref="MachineSurvey.AsksNode"/>
+    public required Func<string, bool> AsksNode { get; init; }
+
     /// <summary>Unlike the store's survey, this also finds masters without a member.</summary>
     public async Task<MachineFacts> RunAsync()
     {
         using var links = new MachineLinks(facts.Directory, MachineRole.Master);
+        return await AskAllAsync(links);
+    }
+
+    private async Task<MachineFacts> AskAllAsync(MachineLinks links)
+    {
         ClusterMachine[] members = facts is { Machine: not null, Store: { IsExternal: false } store }
             ? [.. store.Members.Select(MachineOf)]
             : await Task.WhenAll(facts.Servers.Select(server => AskServerAsync(links, server)));
         Task<(string, MachineReport)[]> rivals = FindRivalsAsync(links, members);
         NodeFacts[] nodes =
         [
-            .. facts.Nodes.Where(node => !node.IsSimulated
-                && !members.Any(member => member.Role == MachineRole.Master && member.Name == node.Name)),
+            .. facts.Nodes.Where(
+                node => !node.IsSimulated && AsksNode(node.Name) && !members.Any(member => Runs(member, node))),
         ];
         return facts with { Machines = [.. members, .. await AskNodesAsync(links, nodes)], Rivals = await rivals };
     }
+
+    /// <summary>A master whose own store is down knows the other members only by their addresses.</summary>
+    private static bool Runs(ClusterMachine member, NodeFacts node) => member.Role == MachineRole.Master
+        && (member.Name == node.Name || (node.IsMaster && member.Name == node.Address));
 
     private static ClusterMachine MachineOf(StoreMemberFacts member) => new(
         member.Name,
@@ -39,7 +54,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     {
         MachineResponse response = server.Error is not null
             ? new MachineResponse(null, server.Error)
-            : await AskAsync(end => links.AskMasterAsync(server.Address, MachineReport.Path, end));
+            : await AskAsync(end => links.AskMasterAsync(server.Address, ReportPath, end));
         string name = response.Report?.Name ?? (server.IsOwn ? facts.Machine?.Name : null) ?? server.Address;
         return new ClusterMachine(name, MachineRole.Master, response) { IsDown = server.Error is not null };
     }
@@ -67,7 +82,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
 
             return machine with
             {
-                Response = await AskAsync(end => links.AskNodeAsync(server, node.Name, MachineReport.Path, end)),
+                Response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end)),
             };
         });
     }

@@ -59,6 +59,12 @@ internal sealed record MachineFacts
     /// <summary>Machines of other clusters that have this one's keys, by the address at which they respond.</summary>
     public IReadOnlyList<(string Address, MachineReport Report)> Rivals { get; init; } = [];
 
+    /// <summary>This machine's; null if it has no directory volumes.</summary>
+    public VolumeFolder? VolumeFolder { get; init; }
+
+    /// <summary>The names of the cluster's PersistentVolumes; null if they were not read.</summary>
+    public IReadOnlySet<string>? VolumeNames { get; init; }
+
     /// <summary>Why leases and nodes are not known; null if they are.</summary>
     public string? Unknown { get; init; }
 
@@ -107,6 +113,21 @@ internal sealed record MachineFacts
     /// <summary>A cluster of one machine has one master, and so needs no name for it.</summary>
     public bool IsOwn(ClusterMachine other) => other.Role == (Machine?.Role ?? MachineRole.Master)
         && (Machine is null || other.Name == Machine.Name);
+
+    /// <summary>Null if the machine has no store member.</summary>
+    public StoreMemberFacts? MemberOf(ClusterMachine machine)
+    {
+        if (machine.Role == MachineRole.Node || Store is not { IsExternal: false } store)
+        {
+            return null;
+        }
+
+        return store.Members.FirstOrDefault(member => Machine is null || member.Name == machine.Name);
+    }
+
+    /// <inheritdoc cref="StopRule"/>
+    public StopVerdict JudgeStop(ClusterMachine machine) =>
+        Store is null ? new(KeepsMajority: true, []) : StopRule.Judge(Store, MemberOf(machine));
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>

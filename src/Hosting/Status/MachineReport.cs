@@ -35,6 +35,15 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Null without a continuous backup.</summary>
     public double? BackupLagSeconds { get; init; }
 
+    /// <summary>Null if it has no directory volumes.</summary>
+    public VolumeFolder? Volumes { get; init; }
+
+    /// <inheritdoc cref="UpgradeTarget.Exclusion"/>
+    public string? UpgradeExclusion { get; init; }
+
+    /// <summary>Null if it has taken part in none.</summary>
+    public UpgradeProgress? Upgrade { get; init; }
+
     /// <summary>The problems that only this machine can see.</summary>
     public required IReadOnlyList<Finding> Findings { get; init; }
 

@@ -9,6 +9,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Simulated;
+using Keelson.Objects;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -25,6 +26,12 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     /// <summary>Whether this process runs the machine, so that it need not be searched for.</summary>
     public bool IsInside { get; init; }
+
+    /// <summary>What the other machines are asked for. Its response is their report.</summary>
+    public string ReportPath { get; init; } = MachineReport.Path;
+
+    /// <summary>Nodes that it rejects are left out of the machines.</summary>
+    public Func<string, bool> AsksNode { get; init; } = static _ => true;
 
     /// <summary>The facts that the machine's own files and sockets give.</summary>
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
@@ -56,6 +63,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsRotating = HintFile.RotationKey.IsIn(directory),
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),
+            VolumeFolder = VolumeFolder.Find(directory),
             ContinuousBackup = await BackupLag.ReadAsync(directory, timeout),
         };
     }
@@ -84,12 +92,29 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         }
 
         facts = await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster);
-        return await new ClusterSurvey(facts, cluster, timeout, time).RunAsync();
+        var others = new ClusterSurvey(facts, cluster, timeout, time) { ReportPath = ReportPath, AsksNode = AsksNode };
+        return await ReadVolumesAsync(await others.RunAsync());
+    }
+
+    /// <summary>The volumes are read after the directories, so that a new one does not pass for an orphan.</summary>
+    private async Task<MachineFacts> ReadVolumesAsync(MachineFacts facts)
+    {
+        if (ReportPath != MachineReport.Path || facts.Servers.FirstOrDefault(MayServe) is not { } server
+            || !facts.Machines.Any(static machine => machine.Report?.Volumes?.Names.Count > 0))
+        {
+            return facts;
+        }
+
+        (List<string>? names, _) = await _servers.ReadAsync(
+            server.Address,
+            UserOf(facts),
+            static (client, end) => ListAsync(client, "", static (PersistentVolume each) => each.Metadata.Name, end));
+        return facts with { VolumeNames = names?.ToHashSet() };
     }
 
     private async Task<MachineFacts> ReadObjectsAsync(MachineFacts facts, ClusterSettings cluster)
     {
-        MachineFile? machine = facts.Machine;
+        string selector = facts.IsNode ? $"metadata.name={facts.Machine!.Name}" : "";
         if (facts.Servers.OrderBy(static server => !server.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
             return facts with { Unknown = "no API server is ready" };
@@ -101,7 +126,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             async (client, deadline) => facts with
             {
                 Servers = facts.IsNode ? await DropFormerAsync(client, facts.Servers, deadline) : facts.Servers,
-                Nodes = await ReadNodesAsync(client, facts.IsNode ? $"metadata.name={machine!.Name}" : "", deadline),
+                Nodes = await ListAsync<Node, NodeFacts>(client, selector, FactsOf, deadline),
                 Leases =
                     await Task.WhenAll(
                         ElectionsOf(facts, cluster).Select(entry => ReadLeaseAsync(client, entry, deadline))),
@@ -151,21 +176,22 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
     }
 
-    private static async Task<List<NodeFacts>> ReadNodesAsync(
-        ApiClient client, string selector, CancellationToken deadline)
+    private static async Task<List<TFacts>> ListAsync<TObject, TFacts>(
+        ApiClient client, string selector, Func<TObject, TFacts> describe, CancellationToken deadline)
+        where TObject : KubernetesObject, IDescribedKind
     {
-        List<NodeFacts> nodes = [];
+        List<TFacts> all = [];
         string next = "";
         do
         {
             var page = new ListOptions { FieldSelector = selector, Limit = PageItems, Continue = next };
-            ObjectList<Node> list = await client.ListAsync<Node>("", page, deadline);
-            nodes.AddRange(list.Items.Select(FactsOf));
+            ObjectList<TObject> list = await client.ListAsync<TObject>("", page, deadline);
+            all.AddRange(list.Items.Select(describe));
             next = list.Metadata.Continue;
         }
         while (next.Length > 0);
 
-        return nodes;
+        return all;
     }
 
     private static NodeFacts FactsOf(Node node)
@@ -223,7 +249,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             ? match.Groups[1].Value
             : $"{new UriBuilder { Host = facts.Machine?.Address ?? "127.0.0.1" }.Host}:{cluster.ApiPort}";
         Task<ServerFacts> query = _servers.QueryAsync(own, UserOf(facts));
-        var survey = new StoreSurvey(directory, facts.Machine, cluster, timeout, time);
+        var survey = new StoreSurvey(directory, facts.Machine, cluster, timeout, time) { ReportPath = ReportPath };
         StoreFacts store = await survey.RunAsync();
         // A dead server's key expires within seconds, but its store member remains.
         string HostOf(string server) => server[..server.LastIndexOf(':')];

@@ -12,7 +12,8 @@ internal static class OwnReport
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <exception cref="IOException">The directory cannot be read.</exception>
-    public static async Task<MachineReport> ReadAsync(string directory, string name, MachineRole role, TimeProvider time)
+    public static async Task<MachineReport> ReadAsync(
+        string directory, string name, MachineRole role, TimeProvider time)
     {
         MachineFacts facts = role == MachineRole.Node && MachineFile.Find(directory) is null
             ? ReadUnjoined(directory, time)
@@ -27,6 +28,7 @@ internal static class OwnReport
             DiskFreeBytes = facts.DiskFreeBytes,
             Repairs = facts.Disk.RecentRepairs.Count,
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,
+            Volumes = facts.VolumeFolder,
             Findings = MachineDiagnosis.OfOwn(facts),
         };
     }
@@ -41,5 +43,6 @@ internal static class OwnReport
         DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
         ImageErrors = HintFile.ImageErrors.Read(directory),
         Troubles = Troubles.ReadAll(directory),
+        VolumeFolder = VolumeFolder.Find(directory),
     };
 }

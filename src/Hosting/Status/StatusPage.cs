@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
+using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.Hosting.Status;
 
@@ -43,6 +44,14 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["advice"] = finding.Advice,
     };
 
+    private static JsonObject ToJson(ReleasedDirectory released) => new()
+    {
+        ["volume"] = released.Volume,
+        ["claim"] = released.Claim,
+        ["until"] = released.Until,
+        ["path"] = released.Path,
+    };
+
     private static string WordOf(FindingSeverity severity) => severity.ToString().ToLowerInvariant();
 
     private JsonObject ToJson(ClusterMachine machine) => new()
@@ -56,7 +65,21 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["repairs"] = machine.Report?.Repairs,
         ["backupLagSeconds"] = machine.Report?.BackupLagSeconds,
         ["vote"] = VoteOf(machine),
-        ["mayStop"] = MayStop(machine),
+        ["mayStop"] = facts.JudgeStop(machine).KeepsMajority,
+        ["releasedVolumes"] = machine.Report is null
+            ? null
+            : new JsonArray([.. (machine.Report.Volumes?.Released ?? []).Select(ToJson)]),
+        ["orphanedVolumes"] = OrphansOf(machine) is { } paths
+            ? new JsonArray([.. paths.Select(static path => JsonValue.Create(path))])
+            : null,
+    };
+
+    /// <summary>Null if they are not known.</summary>
+    private string[]? OrphansOf(ClusterMachine machine) => machine.Report switch
+    {
+        null => null,
+        { Volumes: not { Names.Count: > 0 } } => [],
+        { Volumes: var folder } => facts.VolumeNames is { } names ? folder.FindOrphans(names) : null,
     };
 
     private string DescribeMachines()
@@ -97,7 +120,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
                 machine.Role == MachineRole.Master,
                 static report => report.BackupLagSeconds is { } lag ? $"{Math.Ceiling(lag)} s" : None),
             VoteOf(machine) ?? None,
-            MayStop(machine) ? "yes" : "no",
+            facts.JudgeStop(machine).KeepsMajority ? "yes" : "no",
         ];
     }
 
@@ -118,24 +141,11 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
     private string? VersionOf(ClusterMachine machine) =>
         machine.IsKubelet ? _nodes[machine.Name].First().Version : machine.Report?.Version;
 
-    private string? VoteOf(ClusterMachine machine) => FindMember(machine) switch
+    private string? VoteOf(ClusterMachine machine) => facts.MemberOf(machine) switch
     {
         null => null,
         { IsLearner: true } => "learner",
         { Counts: true } => "counts",
         _ => machine.Report is null ? Unknown : "missing",
     };
-
-    private bool MayStop(ClusterMachine machine) => machine.Role == MachineRole.Node
-        || (facts.Store is { } store && StopRule.Judge(store, FindMember(machine)).KeepsMajority);
-
-    private StoreMemberFacts? FindMember(ClusterMachine machine)
-    {
-        if (machine.Role == MachineRole.Node || facts.Store is not { IsExternal: false } store)
-        {
-            return null;
-        }
-
-        return store.Members.FirstOrDefault(member => facts.Machine is null || member.Name == machine.Name);
-    }
 }

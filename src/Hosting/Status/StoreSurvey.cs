@@ -23,6 +23,9 @@ internal sealed class StoreSurvey(
     /// <summary>Whether the members' machines are asked for their reports, which say whose vote counts.</summary>
     public bool AsksMachines { get; init; } = true;
 
+    /// <inheritdoc cref="MachineSurvey.ReportPath"/>
+    public string ReportPath { get; init; } = MachineReport.Path;
+
     /// <summary>The API servers that the store knows of, as ADDRESS:PORT.</summary>
     public IReadOnlyList<string> Servers { get; private set; } = [];
 
@@ -124,7 +127,7 @@ internal sealed class StoreSurvey(
         string url = member.PeerURLs.FirstOrDefault("");
         using var links = new MachineLinks(directory, machine?.Role ?? MachineRole.Master);
         Task<MachineResponse>? asking = AsksMachines && machine is not null
-            ? MachineResponse.AskAsync(timeout, time, end => links.AskMemberAsync(url, MachineReport.Path, end))
+            ? MachineResponse.AskAsync(timeout, time, end => links.AskMemberAsync(url, ReportPath, end))
             : null;
         string? error = isOwn ? null : await FindErrorAsync(member, clusterId);
         return new StoreMemberFacts(NameOf(member), error, member.IsLearner)

@@ -76,11 +76,11 @@ internal sealed class MachineRequests(TransportSecurity security)
         var self = new MemberId(new SystemRandom().Next() | 1);
         using var meter = new Meter("Keelson.MachineRequests");
         await using var listener = PeerListener.Start(
-            [url], Anonymous with { Self = self }, new Responder(respond), new(meter, self), NullLogger.Instance);
+            [url], Anonymous with { Self = self }, new HeldPeer(respond), new(meter, self), NullLogger.Instance);
         await stopped;
     }
 
-    private sealed class Responder(Func<string, CancellationToken, Task<byte[]?>> respond) : WaitingPeer
+    private sealed class HeldPeer(Func<string, CancellationToken, Task<byte[]?>> respond) : WaitingPeer
     {
         public override Task<PeerResponse> RespondAsync(
             PeerHello hello, PeerRequest request, CancellationToken cancellationToken) =>

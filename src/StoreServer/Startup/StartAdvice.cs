@@ -42,7 +42,8 @@ internal static class StartAdvice
     }
 
     public static string Removed(MemberFacts facts) => facts.Options.IsUnattended
-        ? $"{RemovedReason}. If it is wanted again, {JoinAnew(facts)}"
+        ? $"{RemovedReason}. If it is wanted again, run `keelson leave --force` here, and join it with "
+            + TokenCommand(facts)
         : $"{RemovedReason}: add it again, and start it with an empty directory. Or {Rejoin(facts)}";
 
     public static string Superseded(MemberFacts facts, PeerReply later, StartCase end) =>

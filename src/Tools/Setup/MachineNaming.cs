@@ -19,7 +19,7 @@ internal sealed class MachineNaming(FormerMachine former, Confirmation confirmat
         ?? MachineSettings.HostName;
 
     /// <param name="name">The machine's name from now on; null if it keeps its own.</param>
-    /// <exception cref="IOException">The name is another machine's, or nobody agrees to the end of the pods.</exception>
+    /// <exception cref="IOException">The name is another machine's, or nobody agrees to end the pods.</exception>
     public async Task CheckAsync(string? name)
     {
         if (name is null || _last is null || name == _last || name == _accepted)

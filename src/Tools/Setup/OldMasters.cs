@@ -16,6 +16,9 @@ internal sealed class OldMasters(FormerCluster cluster)
     /// <summary>Servers drain within seconds.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
 
+    /// <summary>The time that writes get which a master has taken just before its pause.</summary>
+    private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(15);
 
     private static TimeProvider Time => TimeProvider.System;
@@ -36,6 +39,22 @@ internal sealed class OldMasters(FormerCluster cluster)
         }
 
         return [.. found];
+    }
+
+    /// <summary>
+    /// Returns once this machine's member, and so its backup, has every write that the others have acknowledged. If
+    /// they just stopped, it might never learn that the last ones were committed.
+    /// </summary>
+    /// <param name="own">This machine's peer URL; null if it is no member.</param>
+    public async Task CollectWritesAsync(IEnumerable<OldMaster> masters, string? own, CancellationToken stop)
+    {
+        await Task.WhenAll(masters.Select(master => TellAsync(master, $"{RestoreHold.Path}/{RestoreHold.Pause}")));
+        await Task.Delay(LastWrites, stop);
+        if (own is not null)
+        {
+            // A member catches up with the leader before it reports.
+            await AskAsync(own).WaitAsync(stop);
+        }
     }
 
     /// <summary>Returns once none of them serves.</summary>

@@ -14,6 +14,8 @@ internal sealed record RestorePreview(
     /// <summary>Whether running masters still add to the backup, which is read again once they have stopped.</summary>
     public bool Grows { get; init; }
 
+    public bool EndsUpgrade { get; init; }
+
     public string Describe(DateTimeOffset now)
     {
         string revision = Manifest.Revision > 0 ? $", revision {Manifest.Revision}" : "";
@@ -26,6 +28,7 @@ internal sealed record RestorePreview(
                 : "lost     every change of an object since then; volumes stay as they are",
             $"CAs      {DescribeAuthorities()}",
             $"Secrets  {DescribeSecretsKey()}",
+            .. EndsUpgrade ? ["upgrade  the one under way ends where it is: repeat it afterwards"] : (string[])[],
             .. Masters.Select(static master => $"{master.Role.Noun(),-9}{DescribeFate(master)}"),
         ];
         return $"The restore:\n{string.Join('\n', lines.Select(static line => $"  {line}"))}\n";

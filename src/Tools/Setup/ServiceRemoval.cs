@@ -1,6 +1,7 @@
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
+using Keelson.Hosting.Upgrades;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Units;
 
@@ -28,6 +29,11 @@ internal static class ServiceRemoval
         bool hasData = Directory.Exists(directory)
             && (OwnFiles.IsDataDirectory(directory) || DataDirectories.FindInstalled() == directory);
         var former = FormerMachine.In(directory);
+
+        // The guard of an upgrade would take the stop for a failure, and start the service again.
+        var upgrade = new UpgradeFolder();
+        await new GuardUnit(upgrade, TimeProvider.System).RemoveAsync();
+        upgrade.Delete();
         await new Uninstallation(directory, ProcessHost.Console) { HasData = hasData }.RunAsync(former.FindRuntime());
         string data = $"There is no data in {directory}; --data-dir names another directory.";
         if (hasData)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Upgrades;
 using Keelson.Store.Host.Continuous;
 using Keelson.Tools.Processes;
 
@@ -33,7 +34,11 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         OldMaster[] all = await masters.FindAsync([.. own, .. backup.Manifest.Peers ?? []]).WaitAsync(stop);
         OldMaster[] serving = Array.FindAll(all, static master => master is { Report: not null, IsHeld: false });
         bool grows = source.MayGrow && (serving.Length > 0 || await ServicePause.IsRunningAsync());
-        var preview = new RestorePreview(backup.Manifest, keys, present, all) { Grows = grows };
+        var preview = new RestorePreview(backup.Manifest, keys, present, all)
+        {
+            Grows = grows,
+            EndsUpgrade = Array.Exists(Troubles.ReadAll(_directory), static each => each.Topic == UpgradeDriver.Topic),
+        };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
         await ConfirmAsync(serving, isOfCluster: present is not null, stop);
         try
@@ -41,6 +46,12 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             if (serving.Length > 0)
             {
                 await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
+                if (grows)
+                {
+                    string? member = present is null ? null : MachineFile.Find(_directory)?.PeerUrl;
+                    await masters.CollectWritesAsync(serving, member, stop);
+                }
+
                 await masters.HoldAsync(serving, stop);
             }
 

@@ -30,7 +30,7 @@ internal sealed class SharedFlagsTests
         horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-downscale-stabilization
         horizontal-pod-autoscaler-tolerance tls-san kubelet-insecure-tls quota-backend-bytes event-ttl
         etcd-compaction-interval ingress-controller api-virtual-ip component-metrics history-retention history-size
-        auto-replace
+        auto-replace released-volume-retention
         """)]
     [TestCase(FlagSharing.AllMachines, """
         cluster-domain cluster-dns dns pod-network network-policy service-proxy

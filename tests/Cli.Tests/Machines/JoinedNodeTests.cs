@@ -27,7 +27,7 @@ internal sealed class JoinedNodeTests
         await machines.RunPodAsync(1);
         (_, string text) =
             await machines.RunAsync(3, [.. line, "--hostname-override", "annex", "--node-ip", "127.0.0.3"]);
-        Assert.That(text, Does.Contain("a node named annex runs at"));
+        Assert.That(text, Does.Contain("the cluster has a machine named annex"));
 
         await machines.RunAsync(1, "token", "delete", line[3]);
         await machines[2].KillAsync();

@@ -46,7 +46,12 @@ internal sealed class FilterStage : IAsyncDisposable
         };
         writer.AddObservers(Flows);
         Audit = options.Audit is { } audit ? new AuditTrail(audit, context.Meter, time, logger) : null;
-        Gate = new RequestGate(options.StoreSpace) { Readiness = options.Readiness, IsReadOnly = options.IsReadOnly };
+        Gate = new RequestGate(options.StoreSpace)
+        {
+            Readiness = options.Readiness,
+            IsReadOnly = options.IsReadOnly,
+            AreWritesPaused = options.AreWritesPaused,
+        };
     }
 
     public TokenSigner Signer { get; }

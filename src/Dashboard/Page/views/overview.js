@@ -1,7 +1,15 @@
 /** The first view: what is wrong and why, what is in motion, and what changed last. */
 
 import { cluster, rowsOf, unreadable } from '../cluster.js';
-import { byUrgency, objectProblems, shownRows, stateOf, statusProblems, storeProblems, WORKLOADS } from '../problems.js';
+import {
+  byUrgency,
+  objectProblems,
+  shownRows,
+  stateOf,
+  statusProblems,
+  storeProblems,
+  WORKLOADS,
+} from '../problems.js';
 import { readChanges, readStatus, readStore } from '../reads.js';
 import { chosenNamespace, linkTo } from '../route.js';
 import { age, bytes, count, visible } from '../text.js';

@@ -1,0 +1,77 @@
+using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Text;
+using Keelson.Hosting.Upgrades;
+using Keelson.StoreServer.Membership;
+using Keelson.Tools.Setup;
+using Keelson.Tools.Units;
+using Keelson.Tools.Upgrades;
+
+namespace Keelson.Cli.Commands;
+
+/// <summary><c>keelson upgrade</c>: replaces the program on all machines. Hidden flags run its helpers.</summary>
+internal static class UpgradeCommand
+{
+    public static Command Create()
+    {
+        var files = new Argument<string[]>("files")
+        {
+            Description = "The new .deb or .tar.gz, one for each architecture. Without any, show the latest upgrade.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        Option<string> timeout = Define.Text("--timeout", "5m", "How long a machine may take to be healthy again.")
+            .AcceptingDuration(static time => time is { TotalSeconds: >= 10, TotalDays: <= 1 }, "from 10s to 24h");
+        Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
+        var checks = new Option<bool>(UpgradePreparation.CheckFlag) { Hidden = true };
+        var guards = new Option<bool>(GuardUnit.Flag) { Hidden = true };
+        var command = new Command("upgrade", "Upgrade all machines, and go back if one fails (run on a master)")
+        {
+            files, timeout, agrees, checks, guards,
+        };
+        command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
+        {
+            if (flags.GetValue(checks))
+            {
+                return CheckAsync(flags.RootCommandResult.Command);
+            }
+
+            if (flags.GetValue(guards))
+            {
+                return new UpgradeGuard(new UpgradeFolder(), ProcessHost.Console).RunAsync();
+            }
+
+            var confirmation = new Confirmation(flags.GetValue(agrees));
+            return new ClusterUpgrade(FindDirectory(), flags.ReadDuration(timeout), confirmation)
+                .RunAsync(flags.GetValue(files) ?? []);
+        }));
+        return command.WithExamples("""
+            # Upgrade the cluster while its pods keep running
+            keelson upgrade keelson_*_amd64.deb keelson_*_arm64.deb
+            """);
+    }
+
+    private static string FindDirectory() => DataDirectories.FindInstalled() ?? throw new IOException(
+        "this machine has no keelson.service: run this on an installed master, or upgrade by hand as the manual says");
+
+    /// <summary>The new program reads what it would start with: the unit's flags, their files, and the data.</summary>
+    private static async Task CheckAsync(Command root)
+    {
+        string directory = FindDirectory();
+        InstalledUnit unit = InstalledUnit.Find(new UnitFolder(UnitFolder.Default))
+            ?? throw new IOException("keelson.service runs neither `keelson up` nor `keelson join`");
+        if (new UnitPlanner(root).Read(unit.Role, unit.Flags).FindUnusablePath() is { } unusable)
+        {
+            throw new IOException(unusable);
+        }
+
+        _ = MachineDirectory.Read(directory);
+        _ = MachineDirectory.ReadSettings(directory);
+        string store = Path.Combine(directory, "store");
+        if (File.Exists(Path.Combine(store, IdentityFile.FileName)) && IdentityFile.FindOrigin(store) is null)
+        {
+            throw new IOException($"the store in {store} is of a newer version, or damaged");
+        }
+
+        await Console.Out.WriteLineAsync(ProgramVersion.Text);
+    }
+}

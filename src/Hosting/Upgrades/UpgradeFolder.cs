@@ -1,0 +1,131 @@
+using System.Text.Json;
+using Keelson.Base;
+using Keelson.Hosting.Machines;
+using Keelson.Rpc.Certificates;
+using Keelson.Store.Host.Snapshots;
+
+namespace Keelson.Hosting.Upgrades;
+
+/// <summary>
+/// The files of a machine's upgrade. They are not in its data directory, which may be mounted without the right to run
+/// programs, and which a restore replaces.
+/// </summary>
+internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
+{
+    public const string Default = "/var/lib/keelson-upgrade";
+
+    private const int PieceBytes = 2 << 20;
+    private const string LockFile = "state.lock";
+    private const string TrialFile = "given";
+
+    public string Next => Path.Combine(Files, "next");
+
+    /// <summary>The program from before the latest upgrade. It stays afterwards.</summary>
+    public string Previous => Path.Combine(folder, "previous");
+
+    public string PreviousPackage => Path.Combine(Files, "previous.deb");
+
+    /// <summary>What is needed only until the upgrade has ended.</summary>
+    public string Files => Path.Combine(folder, "files");
+
+    public string StatePath => Path.Combine(folder, "state.json");
+
+    /// <exception cref="IOException">The text is no hash.</exception>
+    public string PathOf(string hash) =>
+        ReleaseFile.IsHash(hash) ? Path.Combine(Files, hash) : throw new IOException($"\"{hash}\" is no SHA-256");
+
+    public void Create()
+    {
+        PrivateFiles.CreateDirectory(folder);
+        PrivateFiles.CreateDirectory(Files);
+        SnapshotRestore.Sync(Path.GetDirectoryName(folder)!);
+    }
+
+    /// <summary>Where the command unpacks a program to ask for its version.</summary>
+    public string CreateTrialPath()
+    {
+        PrivateFiles.CreateDirectory(folder);
+        return Path.Combine(folder, TrialFile);
+    }
+
+    /// <summary>Null if there is none, or it is damaged: the next upgrade then checks the machine anew.</summary>
+    public UpgradeState? ReadState()
+    {
+        try
+        {
+            return File.Exists(StatePath)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(StatePath), UpgradeJson.Default.UpgradeState)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
+    public async Task<UpgradeState?> ChangeAsync(Func<UpgradeState?, UpgradeState?> change, TimeProvider time)
+    {
+        while (true)
+        {
+            await using FileStream? held = MachineDirectory.TryHold(folder, LockFile);
+            if (held is null)
+            {
+                await Task.Delay(RetryDelays.UntilReady, time);
+                continue;
+            }
+
+            UpgradeState? next = change(ReadState());
+            if (next is not null)
+            {
+                PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, UpgradeJson.Default.UpgradeState));
+                SnapshotRestore.Sync(folder);
+            }
+
+            return next;
+        }
+    }
+
+    /// <summary>Null if this machine does not have the file.</summary>
+    public byte[]? ReadPiece(string hash, long offset)
+    {
+        if (!File.Exists(PathOf(hash)))
+        {
+            return null;
+        }
+
+        using var file = File.OpenHandle(PathOf(hash));
+        byte[] piece = new byte[Math.Clamp(RandomAccess.GetLength(file) - offset, 0, PieceBytes)];
+        return piece[..RandomAccess.Read(file, piece, offset)];
+    }
+
+    /// <summary>Deletes what earlier upgrades have left.</summary>
+    public void KeepOnly(Release release)
+    {
+        foreach (FileInfo file in new DirectoryInfo(Files).GetFiles())
+        {
+            if (!release.Files.Any(wanted => file.Name.StartsWith(wanted.Hash, StringComparison.Ordinal)))
+            {
+                file.Delete();
+            }
+        }
+    }
+
+    public void DeleteFiles()
+    {
+        if (Directory.Exists(Files))
+        {
+            Directory.Delete(Files, recursive: true);
+        }
+    }
+
+    public void Delete()
+    {
+        if (Directory.Exists(folder))
+        {
+            DeleteFiles();
+            OwnFiles.Delete(folder, [Path.GetFileName(Previous), Path.GetFileName(StatePath), TrialFile, LockFile]);
+            OwnFiles.DeleteIfEmpty(folder);
+        }
+    }
+}

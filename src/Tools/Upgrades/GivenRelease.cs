@@ -1,0 +1,63 @@
+using Keelson.Hosting.Text;
+using Keelson.Hosting.Upgrades;
+using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Tools.Upgrades;
+
+/// <summary>The files that <c>keelson upgrade</c> was given.</summary>
+/// <param name="Files">By their paths.</param>
+internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, ReleaseFile> Files)
+{
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(30);
+
+    /// <exception cref="IOException">The files are no release, or none of them runs here.</exception>
+    public static async Task<GivenRelease> ReadAsync(IEnumerable<string> paths, UpgradeFolder folder)
+    {
+        Dictionary<string, ReleaseFile> files = paths.Distinct().ToDictionary(static path => path, ReleaseFile.Inspect);
+        if (files.GroupBy(static each => (each.Value.Architecture, each.Value.IsPackage), static each => each.Key)
+            .FirstOrDefault(static same => same.Count() > 1) is { } twins)
+        {
+            throw new IOException($"{string.Join(" and ", twins)} are for the same machines: give one of them");
+        }
+
+        string own = files.FirstOrDefault(static each => each.Value.Architecture == ReleaseFile.OwnArchitecture).Key
+            ?? throw new IOException($"this machine needs a file for {ReleaseFile.OwnArchitecture}, and none is");
+        string program = folder.CreateTrialPath();
+        try
+        {
+            ReleaseFile.Unpack(own, program);
+            var tool = new Tool(program, TimeProvider.System) { Timeout = VersionTimeout, Input = "" };
+            return new(ProgramVersion.Shorten(await tool.RunAsync(["--version"], CancellationToken.None)), files);
+        }
+        catch (IOException exception) when (File.Exists(program))
+        {
+            throw new IOException($"the program in {own} does not run here: {exception.Message}", exception);
+        }
+        finally
+        {
+            File.Delete(program);
+        }
+    }
+
+    public bool IsSameAs(Release release) => Files.Values.ToHashSet().SetEquals(release.Files);
+
+    /// <summary>Puts the files where the machines fetch them.</summary>
+    /// <exception cref="IOException">One has changed since it was read.</exception>
+    public void CopyTo(UpgradeFolder folder)
+    {
+        folder.Create();
+        foreach ((string path, ReleaseFile file) in Files)
+        {
+            string unfinished = folder.PathOf(file.Hash) + PrivateFiles.UnfinishedSuffix;
+            File.Copy(path, unfinished, overwrite: true);
+            if (ReleaseFile.HashOf(unfinished) != file.Hash)
+            {
+                File.Delete(unfinished);
+                throw new IOException($"{path} has changed while it was read: repeat this command");
+            }
+
+            FileReplacement.Finish(unfinished, folder.PathOf(file.Hash));
+        }
+    }
+}

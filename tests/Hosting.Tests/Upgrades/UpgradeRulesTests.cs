@@ -1,0 +1,152 @@
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Tests.Status;
+using Keelson.Hosting.Upgrades;
+
+namespace Keelson.Hosting.Tests.Upgrades;
+
+/// <summary>Goal: machines get their turns in order, never at the majority's cost, and end in one version.</summary>
+internal sealed class UpgradeRulesTests
+{
+    private static readonly Release Release = new("id", "2.0.0", [], [], TimeSpan.FromMinutes(5));
+
+    private readonly Dictionary<string, UpgradePhase> _phases = [];
+    private readonly HashSet<string> _silent = [];
+    private readonly HashSet<string> _failing = [];
+    private readonly List<string> _turns = [];
+    private UpgradePlan _plan = null!;
+
+    [SetUp]
+    public void Reset()
+    {
+        _phases.Clear();
+        _silent.Clear();
+        _failing.Clear();
+        _turns.Clear();
+    }
+
+    [TestCase("m1", "m1")]
+    [TestCase("n1 a1 m1 m2 n2", "m2 m1 a1 n1 n2")]
+    [TestCase("m1 m2 m3", "m2 m3 m1")]
+    public void Turns_GoToFollowers_TheLeader_TheArbiter_AndNodes(string machines, string turns)
+    {
+        Begin(machines);
+        Assert.That((Run(), _plan.Stage), Is.EqualTo((turns, UpgradeStage.Done)));
+    }
+
+    [Test]
+    public void Nodes_GetGrowingTurns_UpToATenth()
+    {
+        Begin($"m1 {string.Join(' ', Enumerable.Range(1, 49).Select(static number => $"n{number}"))}");
+        Run();
+        Assert.That(_turns.Select(static turn => turn.Split('+').Length).Take(7), Is.EqualTo([1, 1, 1, 2, 4, 5, 5]));
+    }
+
+    [Test]
+    public void Failure_TakesTheOthersBack_InReverse()
+    {
+        Begin("m1 m2 a1 n1 n2 n3");
+        _failing.Add("n2");
+        Assert.That(Run(), Is.EqualTo("m2 m1 a1 n1 n2 n1 a1 m1 m2"));
+        Assert.That((_plan.Stage, _plan.Failure), Is.EqualTo((UpgradeStage.Undone, "n2: it fails")));
+    }
+
+    [Test]
+    public void Failure_AfterItsTurn_TakesTheOthersBackToo()
+    {
+        Begin("m1 m2 m3");
+        Run(steps: 4);
+        _phases["m2"] = UpgradePhase.Returned;
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m3", UpgradeStage.Undone)));
+    }
+
+    [Test]
+    public void Member_DoesNotStop_WhileAnotherVoteIsMissing()
+    {
+        Begin("m1 m2 a1 n1");
+        _silent.Add("a1");
+        Assert.That(Run(TimeSpan.FromDays(1)), Is.Empty);
+        Assert.That(_plan.Awaited, Is.EqualTo(["a1"]));
+        _silent.Clear();
+        Assert.That(Run(), Is.EqualTo("m2 m1 a1 n1"));
+    }
+
+    [Test]
+    public void Machine_ThatIsOff_IsPassedOverAfterAWhile_AndFailsAloneLater([Values] bool fails)
+    {
+        Begin("m1 n1 n2");
+        _silent.Add("n1");
+        Assert.That((Run(), _plan.IsBusy), Is.EqualTo(("m1 n2", true)));
+        Run(TimeSpan.FromMinutes(1));
+        Assert.That((_plan.Stage, _plan.IsBusy), Is.EqualTo((UpgradeStage.Upgrading, false)));
+
+        _silent.Clear();
+        _failing.UnionWith(fails ? ["n1"] : []);
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n2 n1", UpgradeStage.Done)));
+        Assert.That(_plan.Failure, Is.EqualTo(fails ? "n1: it fails" : ""));
+    }
+
+    [Test]
+    public void Machine_ThatFallsSilentInItsTurn_FailsTheUpgrade_AndGoesBackWhenItReturns()
+    {
+        Begin("m1 n1 n2");
+        Run(steps: 3);
+        _silent.Add("n1");
+        Assert.That(Run(TimeSpan.FromMinutes(11)), Is.EqualTo("m1 n1"));
+        Assert.That(Run(TimeSpan.FromMinutes(13)), Is.EqualTo("m1 n1 m1"));
+        _silent.Clear();
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 m1 n1", UpgradeStage.Undone)));
+    }
+
+    [Test]
+    public void Machine_ThatLeavesInItsTurn_HoldsNothingUp()
+    {
+        Begin("m1 m2 m3 n1");
+        Run(steps: 1);
+        _phases.Remove("m2");
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m1 n1", UpgradeStage.Done)));
+    }
+
+    [Test]
+    public void Machine_ThatIsNotListed_IsDropped_OnlyIfTheListIsKnown([Values(null, "no API server")] string? unknown)
+    {
+        Begin("m1 n1");
+        UpgradePlan next = new UpgradeRules(_plan, ClusterSample.Of("m1") with { Unknown = unknown }, default).Next();
+        Assert.That(next.Pending, Has.Count.EqualTo(unknown is null ? 1 : 2));
+    }
+
+    private void Begin(string machines)
+    {
+        string[] names = machines.Split(' ');
+        Array.ForEach(names, name => _phases[name] = UpgradePhase.Checked);
+        _plan = UpgradePlan.Begin(Release) with { Stage = UpgradeStage.Upgrading, Pending = names };
+    }
+
+    /// <summary>Takes steps until the rules wait. A machine finishes its turn at once.</summary>
+    /// <returns>All turns so far.</returns>
+    private string Run(TimeSpan age = default, int steps = 1000)
+    {
+        for (; _plan.IsActive && steps > 0; steps--)
+        {
+            MachineFacts facts = ClusterSample.Of(string.Join(' ', _phases.Keys), Ask);
+            UpgradePlan next = new UpgradeRules(_plan, facts, age).Next();
+            if (ReferenceEquals(next, _plan))
+            {
+                break;
+            }
+
+            _plan = next;
+            _turns.AddRange(next.Turn.Count > 0 ? [string.Join('+', next.Turn)] : []);
+            foreach (string name in next.Turn)
+            {
+                bool upgrades = next.Stage == UpgradeStage.Upgrading && !_failing.Contains(name);
+                _phases[name] = upgrades ? UpgradePhase.Upgraded : UpgradePhase.Returned;
+            }
+        }
+
+        return string.Join(' ', _turns);
+    }
+
+    private MachineResponse Ask(MachineReport report) => _silent.Contains(report.Name)
+        ? ClusterSample.Silence
+        : new(report with { Upgrade = new(Release.Id, _phases[report.Name], "it fails") }, null);
+}
