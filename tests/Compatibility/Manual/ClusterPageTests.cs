@@ -121,6 +121,7 @@ internal sealed partial class ClusterPageTests : PageFixture
         machine.Run(AsAdministrator, "kubectl create configmap kept", "systemctl is-enabled keelson");
         machine.Follow(ManualPage.Read(Running).Section("From another machine"));
         machine.Follow(ManualPage.Read(Backups).Section("A Kubernetes cluster"));
+        machine.Run("systemctl stop keelson", "keelson restore cluster.tar --data-dir /var/lib/keelson");
         machine.Run("! systemctl is-failed keelson", "ls /var/lib/keelson/replaced-*/store");
         machine.Start("keelson up --data-dir /var/lib/keelson", Ready);
         machine.Run(AsAdministrator, "kubectl get configmap kept");

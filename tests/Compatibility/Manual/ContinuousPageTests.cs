@@ -43,49 +43,45 @@ internal sealed class ContinuousPageTests : PageFixture
     }
 
     [Test]
-    public void Masters_AreRestoredWithOneCommandEach_AndMistakesChangeNothing()
+    public void Namespace_ComesBackWithItsDatabase_AndARestoreNamesItsOrphans()
     {
-        PageMachine[] masters = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
-        (PageMachine first, PageMachine second, PageMachine third) = (masters[0], masters[1], masters[2]);
-        const string Flags = "--container-runtime-endpoint /run/containerd/containerd.sock --ignore-checks";
-        const string Restore = $"keelson setup --restore {Data}/backups {Flags}";
-        const string IsUntouched = $"systemctl is-active keelson && test ! -e {Data}/replaced-*";
-        first.Run($"keelson setup {Flags}");
-        second.Run($"{first.Run("keelson token create --master").Trim()} {Flags}");
-        third.Run($"{first.Run("keelson token create --master").Trim()} {Flags}");
-        first.Profile = [$"export KUBECONFIG={Data}/admin.kubeconfig"];
-        string revision = first.Run("kubectl create configmap kept -o jsonpath={.metadata.resourceVersion}").Trim();
-        first.Run("kubectl delete configmap kept");
-        second.Await($"test $(keelson restore {Data}/backups --list | awk 'END {{ print $NF }}') -gt {revision}");
+        PageMachine master = BootForSetup();
+        master.Write("db.yaml", """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: db}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: db}
+            spec:
+              selector: {matchLabels: {app: db}}
+              template:
+                metadata: {labels: {app: db}}
+                spec:
+                  containers: [{name: db, image: "localhost/shell:1", volumeMounts: [{name: db, mountPath: /db}]}]
+                  volumes: [{name: db, persistentVolumeClaim: {claimName: db}}]
+            """);
+        const string Started = "kubectl rollout status -n shop deployment/db";
+        const string Create = $"kubectl create namespace shop && kubectl create -n shop -f db.yaml && {Started}";
+        master.Run("keelson setup", Create, "kubectl exec -n shop deployment/db -- sh -c 'echo rows >/db/table'");
+        string moment = master.Run("date -u +%FT%T.%3NZ").Trim();
+        master.Run("kubectl delete namespace shop");
+        master.Await("keelson status | grep 'm1 keeps the data of the deleted claim shop/db'");
+        master.Await($"keelson restore {Data}/backups --list >/dev/null && keelson status | grep 'would lose 0 s'");
 
-        Assert.That(second.Try($"{Restore} --at 1d").Errors, Does.Contain("does not have that moment"));
-        second.Write("key", new string('k', 32));
-        Assert.That(second.Try($"{Restore} --backup-key-file key").Output, Does.Not.Contain("stopping"));
-        second.Run(IsUntouched);
-        second.Try($"{Restore} --at {revision} & until [ -e {Data}/restore-pending ]; do sleep 0.05; done; kill -9 $!");
-        string rejoin = Regex.Match(second.Run($"keelson setup {Flags}"), "keelson setup join .*--rejoin").Value;
-        Assert.That(rejoin, Is.Not.Empty, "the setup after an interrupted one prints the line");
-        string mistyped = Regex.Replace(rejoin, @"--key \S+", $"--key {new string('0', 64)}");
-        Assert.That(first.Try($"{mistyped} {Flags}").Errors, Does.Contain("--key does not belong"));
-        first.Run(IsUntouched, $"{rejoin} {Flags}");
-        third.Run($"{rejoin} {Flags}");
+        RunningCommand view = master.Start($"keelson restore {Data}/backups --at {moment} --serve", Ready);
+        string past = $"--kubeconfig {Regex.Match(view.Output, @"/tmp/keelson-view-\w+").Value}/admin.kubeconfig";
+        master.Run($"kubectl {past} get -n shop -o yaml namespace/shop pvc/db deployment/db | kubectl create -f -");
+        master.Interrupt(view);
+        const string Read = "kubectl exec -n shop deployment/db -- cat /db/table";
+        Assert.That(master.Run(Started, Read), Does.EndWith("rows\n"));
 
-        Assert.That(masters.Select(each => each.Run($"{rejoin} {Flags}")), Has.All.Contain("already runs"));
-        string needless = $"{second.Run("keelson token create --master").Trim()} --rejoin {Flags}";
-        Assert.That(masters.Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
-        second.Run("systemctl stop keelson");
-        first.Await("kubectl label --overwrite configmap kept after=restore");
-
-        second.Run("systemctl start keelson");
-        PageMachine arbiter = Boot();
-        string line = first.Run("keelson token create --arbiter").Trim();
-        Assert.That(arbiter.Run(line), Does.Contain("firewall").And.Contain("The arbiter m4 is ready"));
-        first.Run("keelson leave m4");
-        Assert.That(arbiter.Try(line).Errors, Does.Contain("the service does not start"));
-
-        // A second restore brings back the token of the first line.
-        Assert.That(second.Run(Restore), Does.Contain("--rejoin").And.Not.Contain(rejoin));
-        Assert.That(second.Run($"{rejoin} {Flags}"), Does.Contain("already runs"));
+        // The restore brings the first claim back, and knows nothing of the second.
+        master.Run("kubectl delete namespace shop", Create, $"keelson setup --restore {Data}/backups --at {moment}");
+        master.Await($"{Read} | grep rows");
+        master.Await($"keelson status | grep 'no volume has {Data}/node/volumes/pvc-.* on m1'");
     }
 
     [Test]

@@ -74,6 +74,7 @@ internal sealed class KeyPageTests : PageFixture
     [Follows(Backups, "Copies in S3")]
     public void Backup_GoesToS3Encrypted_AndIsRestoredOnAnotherMachine()
     {
+        const string Restore = $"keelson restore s3://backups/cluster --data-dir {Data}";
         string weed = PeerPrograms.FromCondaForge("weed");
         (PageMachine master, PageMachine other) = (Boot(), Boot());
         ManualPage page = ManualPage.Read(Backups).Section("Copies in S3");
@@ -109,8 +110,8 @@ internal sealed class KeyPageTests : PageFixture
         Assert.That(up.Output, Does.Not.Contain("backup failed"));
 
         other.Run("test -z \"$(grep -rl findme /var/tmp)\"", commands[0]);
-        Assert.That(other.Try(commands[1]).Errors, Does.Contain("encrypted with another key"));
-        other.Run("cp key /etc/keelson/backup.key", commands[1]);
+        Assert.That(other.Try(Restore).Errors, Does.Contain("encrypted with another key"));
+        other.Run("cp key /etc/keelson/backup.key", Restore);
         up = other.Start($"keelson up --data-dir {Data} --continuous-backup s3", Ready);
         other.Run($"export KUBECONFIG={Data}/admin.kubeconfig", "kubectl get configmap/big12 secret/kept");
 
@@ -118,7 +119,7 @@ internal sealed class KeyPageTests : PageFixture
         other.Run($"KUBECONFIG={Data}/admin.kubeconfig kubectl create configmap later --from-literal a=findme");
         other.Interrupt(up);
         other.Run("test -z \"$(grep -rl findme /var/tmp)\"");
-        Assert.That(master.Run(commands[1]), Does.Contain("from timeline-"));
+        Assert.That(master.Run(Restore), Does.Contain("from timeline-"));
         master.Start($"keelson up --data-dir {Data} --config ''", Ready);
         master.Run($"export KUBECONFIG={Data}/admin.kubeconfig", "kubectl get configmap/later secret/kept");
     }

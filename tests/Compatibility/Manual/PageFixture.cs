@@ -75,6 +75,22 @@ internal abstract class PageFixture
         return machine;
     }
 
+    /// <summary>For <c>keelson setup</c>, with the image localhost/shell:1, which sleeps.</summary>
+    protected PageMachine BootForSetup()
+    {
+        if (!File.Exists("/usr/bin/busybox") || !File.Exists("/usr/bin/containerd"))
+        {
+            Assert.Ignore("needs containerd and busybox-static");
+        }
+
+        PageMachine machine = Boot(runsPods: true);
+        TestImage.Write(
+            machine.PathOf("shell.tar"), "localhost/shell:1", "sh", "-c", "trap exit TERM; sleep 999999 & wait");
+        machine.Run("mkdir -p /var/lib/keelson/images", "mv shell.tar /var/lib/keelson/images");
+        machine.Profile = ["export KUBECONFIG=/var/lib/keelson/admin.kubeconfig"];
+        return machine;
+    }
+
     private T Keep<T>(T part)
         where T : IDisposable
     {

@@ -14,7 +14,8 @@ internal sealed class PageMachine : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("keelson-machine-").FullName;
     private readonly List<RunningCommand> _terminals = [];
     private readonly string _name;
-    private readonly RunningCommand _supervisor;
+    private readonly Func<RunningCommand> _boot;
+    private RunningCommand _supervisor;
 
     /// <param name="network">The file of its network namespace.</param>
     public PageMachine(string name, string network, bool runsPods)
@@ -22,10 +23,14 @@ internal sealed class PageMachine : IDisposable
         _name = name;
         string script = Path.Combine(PeerPrograms.Root, "tests/Compatibility/Manual/machine.sh");
         Directory.CreateDirectory(_folder + Home);
-        _supervisor = RunningCommand.Start(
-            "nsenter",
-            [$"--net={network}", "unshare", "--mount", script, _folder, name],
-            new Dictionary<string, string> { ["RUNS_PODS"] = runsPods ? "1" : "" });
+        var variables = new Dictionary<string, string>
+        {
+            ["RUNS_PODS"] = runsPods ? "1" : "",
+            ["BUILD"] = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!,
+        };
+        _boot = () => RunningCommand.Start(
+            "nsenter", [$"--net={network}", "unshare", "--mount", script, _folder, name], variables);
+        _supervisor = _boot();
     }
 
     /// <summary>What a page has, and what the reader types instead: a token, or this machine's address.</summary>
@@ -40,10 +45,17 @@ internal sealed class PageMachine : IDisposable
     /// <summary>Waits for systemd, and installs the program.</summary>
     public void FinishBoot()
     {
-        Assert.That(_supervisor.WaitForOutput("\n"), Is.True, () => $"{_name} does not boot: {_supervisor.Errors}");
-        // Mounted, so that services of other users reach it wherever the repository is.
-        string build = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!;
-        Run($"mkdir /opt/keelson; mount --bind '{build}' /opt/keelson; ln -sf /opt/keelson/keelson /usr/local/bin");
+        AwaitSystemd();
+        Run("ln -sf /opt/keelson/keelson /usr/local/bin");
+    }
+
+    /// <summary>Kills all its processes, and boots it again. Its files stay as they were written.</summary>
+    public void CutPower()
+    {
+        PullPlug();
+        _supervisor.Dispose();
+        _supervisor = _boot();
+        AwaitSystemd();
     }
 
     /// <summary>Where the test reaches a file of the machine's home directory.</summary>
@@ -111,6 +123,9 @@ internal sealed class PageMachine : IDisposable
         _terminals.ForEach(static terminal => terminal.Dispose());
         Directory.Delete(_folder, recursive: true);
     }
+
+    private void AwaitSystemd() =>
+        Assert.That(_supervisor.WaitForOutput("\n"), Is.True, () => $"{_name} does not boot: {_supervisor.Errors}");
 
     /// <summary>
     /// Drops the variables of the developer's shell, such as KUBECONFIG. A test that was started in the background

@@ -1,7 +1,9 @@
 #!/bin/sh
 # Boots a machine for the manual's commands: systemd as process 1 of new namespaces, without this system's units.
 # What it writes to /etc, /usr, /opt, /var and /run stays in FOLDER or in memory. It ends when standard input is closed.
-# usage: unshare --mount machine.sh FOLDER HOST-NAME     prints the host's ID for its process 1
+# Another run over the same FOLDER boots it again.
+# usage: BUILD=FOLDER unshare --mount machine.sh FOLDER HOST-NAME     prints the host's ID for its process 1
+# BUILD has the program. It is mounted at /opt/keelson, where services of other users reach it too.
 # RUNS_PODS=1: on a host with cgroups of version 1, it gets their controllers too.
 set -eu
 folder=$1 name=$2
@@ -56,19 +58,20 @@ supervise() {
 
 mount_files() {
     for own in etc usr opt; do
-        mkdir "$folder/$own" "$folder/$own.work"
+        mkdir -p "$folder/$own" "$folder/$own.work"
         mount -t overlay none -o "lowerdir=/$own,upperdir=$folder/$own,workdir=$folder/$own.work" "/$own"
     done
-    mkdir -p "$folder/var/lib" "$folder/var/log" "$folder/var/tmp"
-    ln -s /run "$folder/var/run"
+    mkdir -p /opt/keelson "$folder/systemd" "$folder/var/lib" "$folder/var/log" "$folder/var/tmp"
+    mount --bind "$BUILD" /opt/keelson
+    mount --bind "$folder/systemd" /etc/systemd
+    ln -sfn /run "$folder/var/run"
     mount --bind "$folder/var" /var
     mount -t tmpfs none /run
-    mount -t tmpfs none /etc/systemd
 }
 
 # As systemd's "Container Interface" asks: no real devices, and only the network's kernel settings are writable.
 mount_kernel() {
-    mkdir "$folder/dev"
+    mkdir -p "$folder/dev"
     mount -t tmpfs none "$folder/dev"
     cp -a /dev/null /dev/zero /dev/random /dev/urandom "$folder/dev"
     mount --move "$folder/dev" /dev

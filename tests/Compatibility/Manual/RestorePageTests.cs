@@ -1,0 +1,96 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Goal: one command brings all masters back, never beside the old ones; mistakes change nothing.</summary>
+internal sealed class RestorePageTests : PageFixture
+{
+    private const string Data = "/var/lib/keelson";
+    private const string Restore = $"keelson setup --restore {Data}/backups";
+    private const string IsUntouched = $"systemctl is-active keelson && test ! -e {Data}/replaced-*";
+    private const string VirtualIP = "10.0.0.100";
+
+    [Test]
+    [Follows("docs/operations/backups.md", "Restore")]
+    public void Restore_BesideOldMastersAndAVirtualIP_LosesNoLaterWrite()
+    {
+        PageMachine[] all = SetUp($"--api-virtual-ip {VirtualIP}", "--master", "--arbiter", "");
+        (PageMachine first, PageMachine second) = (all[0], all[1]);
+        string revision = first.Run("kubectl create configmap kept -o jsonpath={.metadata.resourceVersion}").Trim();
+        first.Run("kubectl delete configmap kept");
+        second.Await($"test $(keelson restore {Data}/backups --list | awk 'END {{ print $NF }}') -gt {revision}");
+        Assert.That(second.Try($"{Restore} --at 1d").Errors, Does.Contain("does not have that moment"));
+        second.Write("key", new string('k', 32));
+        Assert.That(second.Try($"{Restore} --backup-key-file key").Output, Does.Not.Contain("stopping"));
+        Array.ForEach(all, static machine => machine.Run(IsUntouched));
+
+        var writer = new ConfigMapWriter(first, VirtualIP);
+        second.Replacements["s3://backups/cluster"] = $"{Data}/backups";
+        string output = second.Run(ManualPage.Read("docs/operations/backups.md").Section("Restore").Commands);
+        Assert.That(output, Does.Contain("m1 stops serving").And.Contain("the arbiter m3 rejoins"));
+        Assert.That(output, Does.Contain("All nodes know").And.Not.Contain("have not rejoined"));
+        writer.RequireAllKept(second);
+        Array.ForEach(all, static machine => machine.Await("keelson status"));
+
+        // The setup after one that was killed goes on, and the masters have not served in between.
+        second.Try($"{Restore} --at {revision} & until [ -e {Data}/restore-pending ]; do sleep 0.05; done; kill -9 $!");
+        Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
+        string rejoin = RejoinLineIn(second.Run("keelson setup"));
+        first.Await("kubectl label --overwrite configmap kept after=restore");
+        Assert.That(second.Run(rejoin), Does.Contain("already runs"));
+        string needless = $"{LineIn(second.Run("keelson token create --master"))} --rejoin";
+        Assert.That(all[..2].Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
+    }
+
+    [Test]
+    public void Master_ThatMissedTheRestore_IsNamed_AndAForcedOneGoesOnAlone()
+    {
+        (PageMachine old, PageMachine restored) = (SetUp("")[0], BootForSetup());
+        old.Run("keelson backup cluster.tar");
+        File.Copy(old.PathOf("cluster.tar"), restored.PathOf("cluster.tar"));
+        const string Command = "keelson setup --restore cluster.tar";
+        Assert.That(restored.Try(Command).Errors, Does.Contain("still works on other machines").And.Contain("--yes"));
+        string output = restored.Run("ip route add prohibit 10.0.0.1", Command, "ip route delete prohibit 10.0.0.1");
+        Assert.That(output, Does.Contain("10.0.0.1 cannot be stopped").And.Contain("have not rejoined"));
+        Assert.That(restored.Try("keelson status").Output, Does.Contain("m1 at 10.0.0.1 still runs the former"));
+
+        string rejoin = RejoinLineIn(output);
+        Assert.That(old.Try(rejoin.Replace(" --rejoin", "")).Errors, Does.Contain("Add --rejoin"));
+        string mistyped = Regex.Replace(rejoin, @"--key \S+", $"--key {new string('0', 64)}");
+        Assert.That(old.Try(mistyped).Errors, Does.Contain("--key does not belong"));
+        old.Run($"test ! -e {Data}/replaced-*", rejoin, "kubectl run db --image localhost/shell:1");
+
+        old.Run("kubectl wait pod/db --for condition=Ready --timeout 100s");
+        PageMachine runs = old.Run("kubectl get pod db -o jsonpath={.spec.nodeName}") == "m1\n" ? old : restored;
+        string setup = runs == restored ? "keelson setup" : "keelson setup join";
+        Assert.That(runs.Try($"{setup} --hostname-override new").Errors, Does.Contain("ends the pods"));
+        Assert.That(
+            old.Try("keelson setup join --hostname-override m2 --yes").Errors,
+            Does.Contain("has a machine named m2"));
+
+        Assert.That(old.Try("keelson setup --force-new-cluster").Errors, Does.Contain("has a majority"));
+        restored.PullPlug();
+        old.Await("(keelson status || true) | grep 'no majority'");
+        old.Run("hostname renamed", "keelson setup --force-new-cluster", "kubectl create configmap alone");
+        Assert.That(old.Run("kubectl get nodes"), Does.Not.Contain("renamed"));
+    }
+
+    private static string LineIn(string output) => Regex.Match(output, "keelson setup join .*").Value;
+
+    private static string RejoinLineIn(string output) => Regex.Match(output, "keelson setup join .* --rejoin").Value;
+
+    /// <param name="flags">Those of the first master.</param>
+    /// <param name="others">For each further machine, the flag of its token.</param>
+    private PageMachine[] SetUp(string flags, params string[] others)
+    {
+        List<PageMachine> all = [BootForSetup()];
+        all[0].Run($"keelson setup {flags}");
+        foreach (string role in others)
+        {
+            all.Add(BootForSetup());
+            all[^1].Run(LineIn(all[0].Run($"keelson token create {role}")));
+        }
+
+        return [.. all];
+    }
+}

@@ -1,0 +1,186 @@
+using System.Text.RegularExpressions;
+using Keelson.Compatibility.Processes;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>
+/// Goal: one command upgrades a cluster of services, and whatever fails, it ends in one version. Each release is a
+/// script around this build, with a version and a fault of its own.
+/// </summary>
+internal sealed class UpgradePageTests : PageFixture
+{
+    private const string Page = "docs/operations/upgrading.md";
+    private const string Program = "/usr/bin/keelson";
+    private const string IsClean = "test ! -e /var/lib/keelson-upgrade/files -a ! -e /etc/systemd/system/*-upgrade.*";
+    private const int TimedOut = 124;
+
+    [Test]
+    [Follows(Page, "Upgrade a cluster")]
+    public void FiveMachines_AreUpgradedUnderLoad_AndGoBackTogether()
+    {
+        PageMachine[] all = SetUp("--master", "--arbiter", "", "");
+        (PageMachine first, PageMachine away) = (all[0], all[4]);
+        const string Containers = "kubectl get pods -o jsonpath='{..containerID} {..restartCount}'";
+        foreach (string node in (string[])["m1", "m2", "m4"])
+        {
+            string placed = $$"""'{"spec":{"nodeName":"{{node}}"} }'""";
+            first.Await($"kubectl run {node} --image localhost/shell:1 --overrides {placed}");
+        }
+
+        first.Run("kubectl wait pods --all --for condition=Ready --timeout 100s");
+        string running = first.Run(Containers);
+        var writer = new ConfigMapWriter(all[1], "10.0.0.1", "10.0.0.2");
+        away.Run("systemctl stop keelson");
+
+        Pack(first, "2.0.0");
+        string command = ManualPage.Read(Page).Section("Upgrade a cluster").Commands.Single();
+        first.Replacements["keelson_*_arm64.deb"] = "";
+        Assert.That(first.Start(command, "upgrading").Output, Does.Contain("m5: no response").And.Contain("a backup"));
+        first.Run("pkill -INT -f '[k]eelson upgrade keelson_'");
+        Assert.That(Follow(first, command).RequireSuccess(), Does.Contain("The cluster runs 2.0.0. m5 will follow"));
+        Assert.That(all.Select(VersionOf), Is.EqualTo(["2.0.0", "2.0.0", "2.0.0", "2.0.0", "1.0.0"]));
+        away.Run("systemctl start keelson");
+        Array.ForEach(all, static machine => machine.Await(IsClean + $" && {Program} --version | grep -q 2.0.0"));
+
+        Pack(first, "3.0.0", fault: "[ $(hostname) != m3 ] || exit 1");
+        ProcessResult failed = Follow(first, command);
+        Assert.That(failed.Errors, Does.Contain("m3: the service does not start").And.Contain("previous program"));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("2.0.0"));
+        Assert.That(first.Run("dpkg-query --show keelson"), Is.EqualTo("keelson\t2.0.0\n"));
+        writer.RequireAllKept(first);
+        Assert.That(first.Run(Containers), Is.EqualTo(running));
+        first.Await("keelson status");
+    }
+
+    [Test]
+    [Category("Slow")]
+    public void Program_ThatIsUnfit_ChangesNothing_AndOneThatHangs_IsTakenBack()
+    {
+        PageMachine[] all = SetUp("", "--disable-upgrades");
+        PageMachine master = all[0];
+        master.Run("head -c 99999 /dev/urandom >noise.deb");
+        Assert.That(master.Try("keelson upgrade noise.deb").Errors, Does.Contain("neither Keelson's .deb nor"));
+        Pack(master, "2.0.0", check: "[ $(hostname) != m2 ] || { echo 'no such flag' >&2; exit 2; }");
+        Assert.That(master.Try("keelson upgrade *.tar.gz").Errors, Does.Contain("m1 (it needs the .deb"));
+        ProcessResult refused = master.Try("keelson upgrade keelson_*.deb");
+        Assert.That(refused.Output, Does.Contain("m3: left out, because it has --disable-upgrades"));
+        Assert.That(refused.Errors, Does.Match("cannot run on m2 .*no such flag").And.Contain("No machine was"));
+        Array.ForEach(all, static machine => machine.Await(IsClean));
+
+        // The guard's many calls of systemctl must not use its files up.
+        all[1].Run(
+            "cd /etc/systemd/system && mkdir keelson-upgrade.service.d",
+            @"printf '[Service]\nLimitNOFILE=300\n' >keelson-upgrade.service.d/files.conf");
+        Pack(master, "3.0.0", fault: "[ $(hostname) != m2 ] || exec sleep 9999");
+        Assert.That(
+            Follow(master, "keelson upgrade keelson_*.deb --timeout 40s").Errors,
+            Does.Contain("m2: still waiting for the service to start"));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
+        master.Await("keelson status");
+    }
+
+    /// <summary>All machines lose their power as each of them tries the new program, or takes it back.</summary>
+    [TestCase("Trying", "", "2.0.0")]
+    [TestCase("Returning", "[ $(hostname) != m4 ] || exit 1", "1.0.0")]
+    [Category("Slow")]
+    public void PowerCuts_AtEachStage_EndInOneVersion(string phase, string fault, string version)
+    {
+        PageMachine[] all = SetUp("--master", "--arbiter", "");
+        Pack(all[0], "2.0.0", fault);
+        all[0].Start("keelson upgrade keelson_*.deb", "which checks them");
+        CutPower(all);
+        all[0].Await("keelson status");
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
+
+        all[0].Start("keelson upgrade keelson_*.deb", "a backup");
+        List<PageMachine> uncut = [.. all];
+        for (int looks = 0; uncut.Count > 0 && all[0].Try(IsClean).ExitCode != 0; looks++)
+        {
+            Assert.That(looks, Is.LessThan(10_000), "the upgrade does not end");
+            string isInPhase = $"grep {phase} /var/lib/keelson-upgrade/state.json";
+            if (uncut.Find(each => each.Try(isInPhase).ExitCode == 0) is { } busy)
+            {
+                uncut.Remove(busy);
+                CutPower(all);
+            }
+        }
+
+        Assert.That(uncut, Has.Count.LessThanOrEqualTo(1), "the node may go back too fast to be seen");
+        Array.ForEach(all, static machine => machine.Await(IsClean));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo(version), all[0].Try("keelson upgrade").Errors);
+        all[0].Await("keelson status");
+    }
+
+    private static void CutPower(PageMachine[] machines)
+    {
+        Array.ForEach(machines, static machine => machine.PullPlug());
+        Array.ForEach(machines, static machine => machine.CutPower());
+    }
+
+    private static string VersionOf(PageMachine machine) => machine.Run($"{Program} --version").Trim();
+
+    /// <summary>A command of a test may take less time than an upgrade, and its repetition goes on.</summary>
+    private static ProcessResult Follow(PageMachine master, string command)
+    {
+        ProcessResult result = master.Try(command);
+        for (int repetitions = 0; result.ExitCode == TimedOut && repetitions < 3; repetitions++)
+        {
+            result = master.Try("keelson upgrade");
+        }
+
+        return result;
+    }
+
+    /// <summary>Leaves the release's package and tarball in the machine's home, in place of the last ones.</summary>
+    /// <param name="fault">Runs before the service.</param>
+    /// <param name="check">Runs before its check of a machine.</param>
+    private static void Pack(PageMachine machine, string version, string fault = "", string check = "")
+    {
+        machine.Run("rm -f keelson_*.deb keelson-*.tar.gz");
+        machine.Write("release", ScriptOf(version, fault, check));
+        string[] arguments = [machine.PathOf("release"), version, machine.PathOf("")];
+        RunningCommand.Run($"{PeerPrograms.Root}/eng/archives.sh", arguments).RequireSuccess();
+    }
+
+    private static string ScriptOf(string version, string fault = "", string check = "") => $"""
+        #!/bin/sh
+        # The package takes its dependency from this word: GLIBC_2.17
+        case "$*" in
+            --version) exec echo {version} ;;
+            "upgrade --check")
+                {check}
+                /opt/keelson/keelson "$@" >/dev/null && exec echo {version}
+                exit 1 ;;
+            "up "* | "join "*) {fault} ;;
+        esac
+        exec /opt/keelson/keelson "$@"
+
+        """;
+
+    /// <summary>The first machine has the package, and the others a plain file. All run the release 1.0.0.</summary>
+    /// <param name="others">For each further machine, the flag of its token, or else that of its node.</param>
+    private PageMachine[] SetUp(params string[] others)
+    {
+        PageMachine first = BootForSetup();
+        Pack(first, "1.0.0");
+        first.Run(
+            "mkdir -p /var/lib/dpkg && touch /var/lib/dpkg/status && echo force-depends >/etc/dpkg/dpkg.cfg.d/force",
+            "dpkg --install keelson_*.deb",
+            "keelson setup");
+        List<PageMachine> all = [first];
+        foreach (string flag in others)
+        {
+            string role = flag is "--master" or "--arbiter" ? flag : "";
+            string line = Regex.Match(first.Run($"keelson token create {role}"), "keelson setup join .*").Value;
+            all.Add(BootForSetup());
+            all[^1].Write("release", ScriptOf("1.0.0"));
+            all[^1].Run($"install release {Program}", role == flag ? line : $"{line} {flag}");
+        }
+
+        all.ForEach(static machine => machine.Run(
+            $"sed -i 's|^ExecStart=[^ ]*|ExecStart={Program}|' /etc/systemd/system/keelson.service",
+            "systemctl daemon-reload && systemctl restart keelson"));
+        first.Await("keelson status");
+        return [.. all];
+    }
+}
