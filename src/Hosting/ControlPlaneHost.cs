@@ -200,6 +200,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     /// <summary>A cancelled start gets time to end in order. One that has lost the majority would never end.</summary>
     private async Task AwaitServicesAsync(CancellationToken cancellation)
     {
+        // The last line throws what this one drops.
         await _starting.WaitAsync(cancellation).IgnoreFailure();
         if (!_starting.IsCompleted)
         {

@@ -7,13 +7,18 @@ internal static class ClusterDiagnosis
 {
     private const string Topic = "machines";
 
+    /// <summary>All masters report these alike, so this one's line is enough.</summary>
+    private static readonly string[] ClusterTopics = ["keys", "upgrade"];
+
     /// <summary>Many machines have one problem, and then share a line.</summary>
     public static IEnumerable<Finding> OfOthers(MachineFacts facts)
     {
         ClusterMachine[] others = [.. facts.Machines.Where(machine => !facts.IsOwn(machine))];
+        string[] said = [.. TaskDiagnosis.Of(facts).Select(static own => own.Topic).Intersect(ClusterTopics)];
         IEnumerable<IGrouping<Finding, string>> problems =
             from machine in others
             from finding in machine.Report?.Findings ?? []
+            where !said.Contains(finding.Topic)
             group machine.Name by finding;
         foreach (IGrouping<Finding, string> same in problems)
         {

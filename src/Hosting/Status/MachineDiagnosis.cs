@@ -9,6 +9,9 @@ internal static class MachineDiagnosis
 {
     public const string OwnTopic = "this machine";
 
+    private const string JoinAgain =
+        "join again: run the line here that `keelson token create` prints on a master. Pods keep running";
+
     /// <summary>The store keeps a reserve of 256 MiB, and stores no new objects in it.</summary>
     private const long DiskFreeMin = 512 << 20;
 
@@ -121,9 +124,15 @@ internal static class MachineDiagnosis
                 "it trusts no other master: the cluster's CAs were rotated while it was away, or the masters have "
                     + "begun another cluster",
                 facts.IsNode
-                    ? "join again: run the line here that `keelson token create` prints on a master. Pods keep running"
+                    ? JoinAgain
                     : $"stop it, run {facts.Command("leave", "--force")}, and join again with the line that "
                         + $"`keelson token create --{facts.Machine!.Role.Noun()}` prints on a master");
+        }
+
+        if (facts.IsNode && facts.Unknown?.EndsWith("(Unauthorized)", StringComparison.Ordinal) == true)
+        {
+            yield return Finding.Error(
+                Topic, "the masters refuse its certificate, as after a restore from before a rotation", JoinAgain);
         }
 
         if (facts.RuntimeError is { } error)

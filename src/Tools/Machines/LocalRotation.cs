@@ -4,6 +4,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
+using Keelson.Hosting.Upgrades;
 
 namespace Keelson.Tools.Machines;
 
@@ -28,6 +29,11 @@ internal static class LocalRotation
             StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
                 ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
             var store = new EtcdClient(contact.Channel, new EtcdCallOptions { Timeout = RequestTimeout });
+            if ((await new UpgradeStore(store).ReadAsync(wait.Stop)).Plan is { IsBusy: true })
+            {
+                throw new IOException("an upgrade is under way: `keelson upgrade` waits for its end");
+            }
+
             await new KeyRotation(new RotationStore(store), wait, directory)
             {
                 Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),

@@ -14,6 +14,8 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
 {
     private const string TokenAdvice = "`keelson token create` on a master prints the join command";
 
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(3);
+
     private readonly string _directory = settings.DataDirectory;
     private readonly JoinRequest _request = settings.Join!;
 
@@ -80,8 +82,13 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
     /// <summary>A directory belongs to one cluster until it leaves. That cluster may have new CAs by now.</summary>
     private async Task RequireSameClusterAsync(MachineFile? machine)
     {
-        if (machine is null || _request.CAHash is not { } hash
-            || hash.Equals(ClusterInfo.Read(_directory).Hash, StringComparison.OrdinalIgnoreCase))
+        if (machine is null || _request.CAHash is not { } hash)
+        {
+            return;
+        }
+
+        if (hash.Equals(ClusterInfo.Read(_directory).Hash, StringComparison.OrdinalIgnoreCase)
+            && !(machine.Role == MachineRole.Node && await IsCertificateRefusedAsync()))
         {
             return;
         }
@@ -96,6 +103,33 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
         }
 
         await Console.Out.WriteLineAsync($"the node {machine.Name} has the cluster's new CAs");
+    }
+
+    /// <summary>
+    /// A restore from before an unfinished rotation leaves a node that trusts the masters, with a certificate of a CA
+    /// that they do not know. Only their refusal counts, so the node's first line still starts it while they are down.
+    /// </summary>
+    private async Task<bool> IsCertificateRefusedAsync()
+    {
+        if (_request.Token is null || _request.ParseMasters() is not [var master, ..])
+        {
+            return false;
+        }
+
+        using var links = new MachineLinks(_directory, MachineRole.Node);
+        (bool isRefused, _) = await TimedQuery.RunAsync(ProbeTimeout, TimeProvider.System, async end =>
+        {
+            try
+            {
+                await links.AskMasterAsync(master, MachineNames.PathOf(MachineSettings.HostName), end);
+                return false;
+            }
+            catch (HttpRequestException exception) when (exception.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                return true;
+            }
+        });
+        return isRefused;
     }
 
     /// <summary>A directory keeps its role until it leaves.</summary>

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Keelson.Client;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.PolicyV1;
@@ -33,6 +35,7 @@ internal sealed class JoinedNodeTests
         await machines[2].KillAsync();
         await machines.Start(2, ["join", .. own]).WaitForLineAsync("node annex is registered");
         client = await MissRotationAsync(machines, own);
+        await ReturnWithARefusedCertificateAsync(machines, own);
         PodDisruptionBudget budget = await client.CreateAsync(new PodDisruptionBudget
         {
             Metadata = { Namespace = "default", Name = "all" },
@@ -47,6 +50,22 @@ internal sealed class JoinedNodeTests
         Assert.That(await machines[2].WaitForExitAsync(), Is.Zero, machines[2].Text);
         Assert.That((await client.ListAsync<Node>()).Items, Is.Empty);
         Assert.That(Directory.GetFiles(machines.DirectoryOf(2)).Select(Path.GetFileName), Is.EqualTo(["machine.lock"]));
+    }
+
+    /// <summary>A restore from before an unfinished rotation leaves a node with such a certificate.</summary>
+    private static async Task ReturnWithARefusedCertificateAsync(LoopbackMachines machines, string[] own)
+    {
+        await machines[2].KillAsync();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 stranger =
+            new CertificateRequest("O=system:nodes, CN=system:node:annex", key, HashAlgorithmName.SHA256)
+                .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddYears(1));
+        await File.WriteAllTextAsync(
+            Path.Combine(machines.DirectoryOf(2), "node.kubeconfig.pem"),
+            $"{stranger.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+
+        Assert.That((await machines.RunAsync(2, "status")).Text, Does.Contain("the masters refuse its certificate"));
+        await machines.Start(2, [.. await machines.CreateLineAsync(1), .. own]).WaitForLineAsync("annex is registered");
     }
 
     /// <returns>A client with the new CAs.</returns>

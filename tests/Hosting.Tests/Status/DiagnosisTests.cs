@@ -162,6 +162,8 @@ internal sealed class DiagnosisTests
         Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Error = "no" }] }, "FAULT*cannot be read*"),
         Case("node", Node),
         Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
+        Case("node refused", Node with { Unknown = "10.0.0.1:6443 does not show them (Unauthorized)" },
+            "FAULT*refuse its certificate*`keelson token create`*", "WARN*not known*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
         Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
             "FAULT*Connection refused*pods keep running*if it has moved", "WARN*not known: none is ready*"),
