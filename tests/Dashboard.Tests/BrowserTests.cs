@@ -27,6 +27,7 @@ internal sealed class BrowserTests
         _dashboard = await _cluster.StartDashboardAsync();
         await _tab.Page.GoToAsync(LiveCluster.LinkOf(_dashboard).AbsoluteUri);
         await _tab.SeeAsync(".clear", "Everything is healthy");
+        await RequireProblemOfTheStatusAsync();
         await CreateServicesAndClaimsAsync();
         await CreateSilentNodeAsync();
         await _cluster.CreateAsync<Deployment>("""
@@ -369,5 +370,16 @@ internal sealed class BrowserTests
         pod.Status = LiveCluster.Parse<Pod>(
             """{"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}""").Status;
         await _cluster.Client.UpdateStatusAsync(pod);
+    }
+
+    /// <summary>A warning that only <c>keelson status</c> knows of is shown too, and goes with its cause.</summary>
+    private async Task RequireProblemOfTheStatusAsync()
+    {
+        string file = Path.Combine(
+            Directory.CreateDirectory(Path.Combine(_cluster.DataDirectory, "troubles")).FullName, "sample.trouble");
+        await File.WriteAllLinesAsync(file, ["logs", "the folder is full", "make room"]);
+        await _tab.SeeAsync("a.problem", "Logs.*the folder is full. Next: make room");
+        File.Delete(file);
+        await _tab.SeeAsync(".clear", "Everything is healthy");
     }
 }

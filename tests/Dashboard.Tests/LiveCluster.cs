@@ -21,6 +21,8 @@ internal sealed partial class LiveCluster : IDisposable
 
     public ApiClient Client => field ??= ApiClient.FromKubeconfig(Kubeconfig);
 
+    public string DataDirectory => _folder;
+
     public string Kubeconfig => Path.Combine(_folder, "admin.kubeconfig");
 
     /// <summary>The newest link that a dashboard has printed.</summary>

@@ -68,19 +68,21 @@ internal sealed record ReleaseFile(string Architecture, bool IsPackage, string H
             using var content = new GZipStream(file, CompressionMode.Decompress);
             using var archive = new TarReader(content);
             string name = isPackage ? "usr/bin/keelson" : "keelson";
+            bool isFound = false;
+
+            // GZipStream does not notice a file that is cut short, but the reader does on its way to the next entry.
             while (archive.GetNextEntry() is { } entry)
             {
                 if (entry.DataStream is { } program && (entry.Name == name || entry.Name == $"./{name}"))
                 {
                     read(program);
-
-                    // The checksum of gzip is at its end.
-                    content.CopyTo(Stream.Null);
-                    return isPackage;
+                    isFound = true;
                 }
             }
 
-            throw new InvalidDataException($"it has no file {name}");
+            // The checksum of gzip is at its end.
+            content.CopyTo(Stream.Null);
+            return isFound ? isPackage : throw new InvalidDataException($"it has no file {name}");
         }
         catch (Exception exception) when (exception is InvalidDataException or EndOfStreamException or FormatException)
         {

@@ -98,6 +98,32 @@ public sealed class DirectoryTests
         Assert.That($"{volumes}/db/table", Does.Exist);
     }
 
+    [Test]
+    public async Task Directories_ThatWait_GoOldestFirst_UntilTheDiskHasRoom()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        await node.StopAgentAsync();
+        string volumes = Directory.CreateDirectory($"{node.Data}/volumes").FullName;
+        NativeFiles.MountMemory("tmpfs", volumes, "size=10m");
+        try
+        {
+            foreach ((string name, int year) in new[] { ("new", 2102), ("old", 2100), ("middle", 2101) })
+            {
+                string data = Directory.CreateDirectory($"{volumes}/.released/{name}/data").FullName;
+                await File.WriteAllBytesAsync($"{data}/table", new byte[3 << 20]);
+                await File.WriteAllTextAsync($"{data}/../note", $"shop/{name}\n{year}-01-01 00:00:00Z\n");
+            }
+
+            await node.StartAgentAsync();
+            await UntilAnnotatedAsync(node, "volumes.keelson/released", "new shop/new\nmiddle shop/middle");
+            Assert.That($"{volumes}/.released/old", Does.Not.Exist);
+        }
+        finally
+        {
+            NativeFiles.Unmount(volumes);
+        }
+    }
+
     [TestCase("local")]
     [TestCase("hostPath")]
     public async Task Directory_ThatHasVanished_IsNotMadeAgain_AndItsPodWaits(string type)
