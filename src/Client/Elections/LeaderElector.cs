@@ -220,6 +220,14 @@ public sealed class LeaderElector
         }
 
         TimeSpan wait = Leader.Length == 0 ? TimeSpan.Zero : FindDuration();
+
+        // People delete a lease that would block everybody for long, so it then counts only for a usual time.
+        TimeSpan usual = TimeSpan.FromTicks(Math.Max(_options.LeaseDuration.Ticks, StoreFollowing.LeaseDuration.Ticks));
+        if (_isDeleted && wait > usual)
+        {
+            wait = usual;
+        }
+
         if (store.Leader == StoreLeader.OtherCandidate)
         {
             wait += StoreFollowing.HeadStart;
