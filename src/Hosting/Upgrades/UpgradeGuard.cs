@@ -27,6 +27,8 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
 
     public async Task RunAsync()
     {
+        // Early in a boot systemd may not respond yet. The guard then fails and starts again, and blames no program.
+        _ = await _systemd.IsInstalledAsync(ServiceStart.Unit);
         if (folder.ReadState() is { Phase: UpgradePhase.Trying })
         {
             await TryAsync((await folder.ChangeAsync(static now => now! with { Tries = now.Tries + 1 }, Time))!);

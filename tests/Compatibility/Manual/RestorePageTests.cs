@@ -85,6 +85,7 @@ internal sealed class RestorePageTests : PageFixture
     {
         List<PageMachine> all = [BootForSetup()];
         all[0].Run($"keelson setup {flags}");
+        all[0].Await(flags.Contains(VirtualIP) ? $"ip address | grep {VirtualIP}" : "true");
         foreach (string role in others)
         {
             all.Add(BootForSetup());

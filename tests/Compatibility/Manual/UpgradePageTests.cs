@@ -105,9 +105,9 @@ internal sealed class UpgradePageTests : PageFixture
             }
         }
 
-        Assert.That(uncut, Has.Count.LessThanOrEqualTo(1), "the node may go back too fast to be seen");
         Array.ForEach(all, static machine => machine.Await(IsClean));
         Assert.That(all.Select(VersionOf), Has.All.EqualTo(version), all[0].Try("keelson upgrade").Errors);
+        Assert.That(uncut, Has.Count.LessThanOrEqualTo(1), "the node may go back too fast to be seen");
         all[0].Await("keelson status");
     }
 
