@@ -59,7 +59,7 @@ internal static class MasterTaskFlags
         "--released-volume-retention",
         "How long a deleted claim's directory waits; 0 deletes it at once. Defaults to how far backups go back.")
         .AcceptingDuration(static time => time >= TimeSpan.Zero, "0, or a time such as 48h")
-        .Shared(FlagSharing.Masters);
+        .Shared(FlagSharing.ComparedValue);
 
     private static readonly S3Flags S3 = new();
 

@@ -282,7 +282,7 @@ internal static class NativeFiles
     }
 
     private static int Check(int result, string what) =>
-        result >= 0 ? result : throw new IOException($"{what}: {Reason}");
+        result >= 0 ? result : throw new IOException($"{what}: {Reason}", Marshal.GetLastPInvokeError());
 
     [DllImport(Library, EntryPoint = "rename", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -87,10 +87,12 @@ internal sealed class DirectoryRemovals(AgentContext agent)
             if (RequestsOf(node).Contains(name)
                 && (!agent.Settings.KeepsFiles || await Task.Run(() => TryRemove(node, name), cancellation)))
             {
+                // The list goes with the response, so that a claim which comes back at once finds its data there.
                 var response = new JsonObject
                 {
                     [NodeDirectories.RemovalPrefix + name] = NodeDirectories.Done,
-                    [NodeDirectories.ReleasedAnnotation] = UpdateList(),
+                    [NodeDirectories.ReleasedAnnotation] =
+                        UpdateList(agent.Settings.KeepsFiles ? _released.List() : []),
                 };
                 await agent.Node.AnnotateAsync(response, cancellation);
                 agent.Logger.Recovered(nameof(NodeLogMessages.DirectoryNotRemoved), name);
@@ -123,14 +125,17 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     }
 
     /// <summary>On a full disk, or on another than the node's, the data goes as its claim's owner has asked.</summary>
+    /// <exception cref="IOException">Something else has failed, which may pass, so the data stays.</exception>
     private bool TryKeep(string path, string name, string claim, TimeSpan retention)
     {
+        // EBUSY is for a mount point. The others are EXDEV, ENOSPC and EDQUOT, as in rename(2).
+        const int Busy = 16, OtherDisk = 18, NoSpace = 28, NoQuota = 122;
         try
         {
             _released.Keep(path, name, claim, agent.Time.GetUtcNow() + retention);
             return true;
         }
-        catch (IOException exception)
+        catch (IOException exception) when (exception.HResult is Busy or OtherDisk or NoSpace or NoQuota)
         {
             agent.Logger.DirectoryNotKept(name, exception.Message);
             return false;
@@ -142,16 +147,16 @@ internal sealed class DirectoryRemovals(AgentContext agent)
     {
         try
         {
-            bool hasAny = await Task.Run(ReturnAndExpire, cancellation);
+            ReleasedDirectory[] kept = await Task.Run(ReturnAndExpire, cancellation);
             agent.Logger.Recovered(nameof(NodeLogMessages.ReleasedNotTended));
-            string? list = UpdateList();
+            string? list = UpdateList(kept);
             if (list != ListIn(agent.Node.Latest))
             {
                 await agent.Node.AnnotateAsync(NodeDirectories.ReleasedAnnotation, list, cancellation);
                 await agent.Node.ReadAsync(cancellation);
             }
 
-            return hasAny;
+            return kept.Length > 0;
         }
         catch (Exception exception) when (exception is ApiException or HttpRequestException)
         {
@@ -165,37 +170,38 @@ internal sealed class DirectoryRemovals(AgentContext agent)
         }
     }
 
-    private bool ReturnAndExpire()
+    /// <returns>Those that stay.</returns>
+    private ReleasedDirectory[] ReturnAndExpire()
     {
         foreach (string name in ReturnsOf(agent.Node.Latest))
         {
             _released.Return(name);
         }
 
-        foreach (ReleasedDirectory released in _released.List())
+        var kept = new Queue<ReleasedDirectory>(_released.List());
+        while (kept.TryPeek(out ReleasedDirectory? released))
         {
             bool hasExpired = released.Until <= agent.Time.GetUtcNow();
             if (!hasExpired && !_released.LacksRoom)
             {
-                _released.RemoveLeftovers();
-                return true;
+                break;
             }
 
-            ReleasedDirectories.Delete(released);
+            ReleasedDirectories.Delete(kept.Dequeue());
             agent.Logger.ReleasedDeleted(released.Volume, hasExpired ? "its time is over" : "the disk lacks room");
         }
 
         _released.RemoveLeftovers();
-        return false;
+        return [.. kept];
     }
 
     /// <summary>The newest come first, as only they may fit.</summary>
-    private string? UpdateList()
+    private string? UpdateList(ReleasedDirectory[] kept)
     {
         int length = 0;
         string[] lines =
         [
-            .. Enumerable.Reverse(agent.Settings.KeepsFiles ? _released.List() : [])
+            .. Enumerable.Reverse(kept)
                 .Select(static released => $"{released.Volume} {released.Claim}")
                 .TakeWhile(line => (length += line.Length + 1) <= ListLengthMax),
         ];

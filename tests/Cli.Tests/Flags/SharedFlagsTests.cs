@@ -30,7 +30,7 @@ internal sealed class SharedFlagsTests
         horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-downscale-stabilization
         horizontal-pod-autoscaler-tolerance tls-san kubelet-insecure-tls quota-backend-bytes event-ttl
         etcd-compaction-interval ingress-controller api-virtual-ip component-metrics history-retention history-size
-        auto-replace released-volume-retention
+        auto-replace
         """)]
     [TestCase(FlagSharing.AllMachines, """
         cluster-domain cluster-dns dns pod-network network-policy service-proxy
@@ -58,7 +58,7 @@ internal sealed class SharedFlagsTests
         authorization-webhook-cache-unauthorized-ttl service-account-issuer api-audiences service-account-jwks-uri
         service-account-max-token-expiration service-account-extend-token-expiration enable-admission-plugins
         disable-admission-plugins allow-privileged default-not-ready-toleration-seconds
-        default-unreachable-toleration-seconds encryption-provider-config-automatic-reload
+        default-unreachable-toleration-seconds encryption-provider-config-automatic-reload released-volume-retention
         """)]
     public void Sets_AreThoseOfEarlierReleases(FlagSharing sharing, string names)
     {

@@ -99,6 +99,43 @@ public sealed class DirectoryTests
     }
 
     [Test]
+    public async Task Directory_OnAnotherDisk_GoesAtOnce_ButAnErrorThatMayPass_DeletesNothing()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        await node.StopAgentAsync();
+        string volumes = Directory.CreateDirectory($"{node.Data}/volumes").FullName;
+        string former = Directory.CreateDirectory($"{node.Folder}/former").FullName;
+        string other = $"pvc-{Guid.NewGuid()}";
+        Directory.CreateDirectory($"{volumes}/db/table");
+        NativeFiles.MountMemory("tmpfs", former, "size=1m");
+        try
+        {
+            string path = Directory.CreateDirectory($"{former}/volumes/{other}").FullName;
+            await File.WriteAllTextAsync($"{volumes}/.released", "in the way");
+            await AnnotateAsync(
+                node.Cluster.Client,
+                new Node { Metadata = { Name = VolumeNode.Name } },
+                "'removal.volumes.keelson/db':'requested','keep.volumes.keelson/db':'3600 shop/db',"
+                    + $"'removal.volumes.keelson/{other}':'requested','keep.volumes.keelson/{other}':'3600 shop/other',"
+                    + $"'path.volumes.keelson/{other}':'{path}','removal.volumes.keelson/unkept':'requested'");
+            await node.StartAgentAsync();
+            await UntilAnnotatedAsync(node, "removal.volumes.keelson/unkept", "done");
+            await node.StopAgentAsync();
+            Assert.That($"{volumes}/db/table", Does.Exist);
+
+            File.Delete($"{volumes}/.released");
+            await node.StartAgentAsync();
+            await UntilAnnotatedAsync(node, $"removal.volumes.keelson/{other}", "done");
+            Assert.That($"{volumes}/.released/db/data/table", Does.Exist);
+            Assert.That(path, Does.Not.Exist);
+        }
+        finally
+        {
+            NativeFiles.Unmount(former);
+        }
+    }
+
+    [Test]
     public async Task Directories_ThatWait_GoOldestFirst_UntilTheDiskHasRoom()
     {
         await using VolumeNode node = await VolumeNode.StartAsync();
