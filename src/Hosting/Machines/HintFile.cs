@@ -40,7 +40,7 @@ internal sealed record HintFile(string Name)
     /// <summary>The machine for whose restore this master or arbiter has stopped serving.</summary>
     public static HintFile Held { get; } = new("held");
 
-    /// <summary>Empty. A setup has restored a backup, and has yet to print the line for the other masters.</summary>
+    /// <summary>A setup has restored a backup, and has yet to print the line for the other masters.</summary>
     public static HintFile Restored { get; } = new("restore-pending");
 
     /// <summary>The cluster's ID, and the revisions of the backups from which this master's data descends.</summary>

@@ -6,6 +6,9 @@ internal sealed record Confirmation(bool IsGiven)
 {
     public const string Flag = "--yes";
 
+    /// <summary>Whether anybody can agree to more than the command itself says.</summary>
+    public bool CanBeHad => IsGiven || HasTerminal;
+
     private static bool HasTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected;
 
     /// <summary>Without a terminal, the command itself counts as consent.</summary>
@@ -29,7 +32,7 @@ internal sealed record Confirmation(bool IsGiven)
     /// <exception cref="IOException">Nobody agrees.</exception>
     public async Task RequireAsync(string loss, CancellationToken stop)
     {
-        if (!IsGiven && !HasTerminal)
+        if (!CanBeHad)
         {
             throw new IOException($"{loss}. Nothing was changed: add {Flag} if that is meant");
         }

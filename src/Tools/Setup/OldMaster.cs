@@ -18,5 +18,9 @@ internal sealed record OldMaster(string Url, MachineResponse Response)
     /// <summary>Whether it has a leader, so that its cluster takes writes.</summary>
     public bool Works => Report is { HeldBy: null, VoteObstacle: null };
 
+    /// <summary>Whether it counts this machine among its cluster's members.</summary>
+    public bool KnowsUs => (Report?.Peers ?? []).Any(
+        static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? peer) && AddressChoice.IsOwn(peer.IdnHost));
+
     public override string ToString() => Report is null ? Address : Finding.Printable(Report.Name);
 }

@@ -21,6 +21,7 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly FormerCluster _former = new(master.Directory);
+    private readonly bool _isCopy = HintFile.Restored.Read(master.Directory).Contains(SetupRestore.CopyNote);
 
     /// <param name="line">Joins a master.</param>
     public async Task RunAsync(string line)
@@ -56,7 +57,10 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
               {line} {SetupRecovery.RejoinFlag}
             On an arbiter, add {SetupRecovery.RejoinFlag} to the line of `keelson token create --arbiter`.
             """);
-        await TellNodesAsync();
+        if (!_isCopy)
+        {
+            await TellNodesAsync();
+        }
     }
 
     private static JoinRequest Parse(string line)
@@ -71,6 +75,11 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
         if (await OldMasters.HasJoinedAsync(old, master.Directory))
         {
             return null;
+        }
+
+        if (_isCopy)
+        {
+            return $"it was not stopped, as the command had no {Confirmation.Flag}";
         }
 
         if (!old.IsHeld)

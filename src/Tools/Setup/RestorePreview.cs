@@ -14,6 +14,9 @@ internal sealed record RestorePreview(
     /// <summary>Whether running masters still add to the backup, which is read again once they have stopped.</summary>
     public bool Grows { get; init; }
 
+    /// <summary>Whether the former cluster goes on beside the restored one.</summary>
+    public bool IsCopy { get; init; }
+
     public bool EndsUpgrade { get; init; }
 
     public string Describe(DateTimeOffset now)
@@ -29,14 +32,22 @@ internal sealed record RestorePreview(
             $"CAs      {DescribeAuthorities()}",
             $"Secrets  {DescribeSecretsKey()}",
             .. EndsUpgrade ? ["upgrade  the one under way ends where it is: repeat it afterwards"] : (string[])[],
-            .. Masters.Select(static master => $"{master.Role.Noun(),-9}{DescribeFate(master)}"),
+            .. Masters.Select(master => $"{master.Role.Noun(),-9}{DescribeFate(master)}"),
         ];
         return $"The restore:\n{string.Join('\n', lines.Select(static line => $"  {line}"))}\n";
     }
 
-    private static string DescribeFate(OldMaster master) => master.Report is null
-        ? $"{master} cannot be stopped from here ({master.Response.Error}): if it runs, stop it first"
-        : $"{master} stops serving, and then rejoins; its pods keep running";
+    private string DescribeFate(OldMaster master)
+    {
+        if (IsCopy)
+        {
+            return $"{master} goes on with its cluster, so this is a second one: {Confirmation.Flag} replaces that";
+        }
+
+        return master.Report is null
+            ? $"{master} cannot be stopped from here ({master.Response.Error}): if it runs, stop it first"
+            : $"{master} stops serving, and then rejoins; its pods keep running";
+    }
 
     private string DescribeAuthorities()
     {

@@ -17,6 +17,9 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     public const string Continuation =
         "The backup is restored, and the old masters wait for it: `keelson setup`, without --restore, goes on.";
 
+    /// <summary>In <see cref="HintFile.Restored"/>, it says that the former cluster keeps its machines.</summary>
+    public const string CopyNote = "copy";
+
     private readonly string _directory = former.Directory;
 
     private static TimeProvider Time => TimeProvider.System;
@@ -33,14 +36,23 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         string[] own = present is null ? [] : OwnFiles.ListPeerUrls(_directory);
         OldMaster[] all = await masters.FindAsync([.. own, .. backup.Manifest.Peers ?? []]).WaitAsync(stop);
         OldMaster[] serving = Array.FindAll(all, static master => master is { Report: not null, IsHeld: false });
+        // An earlier copy has the cluster's keys too, so only the masters can say that this machine is one of them.
+        bool replacesOthers = Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs));
+        bool isCopy = replacesOthers && !confirmation.CanBeHad && !HasVirtualAddress(backup.Manifest);
+        if (isCopy)
+        {
+            serving = [];
+        }
+
         bool grows = source.MayGrow && (serving.Length > 0 || await ServicePause.IsRunningAsync());
         var preview = new RestorePreview(backup.Manifest, keys, present, all)
         {
             Grows = grows,
+            IsCopy = isCopy,
             EndsUpgrade = Array.Exists(Troubles.ReadAll(_directory), static each => each.Topic == UpgradeDriver.Topic),
         };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
-        await ConfirmAsync(serving, isOfCluster: present is not null, stop);
+        await ConfirmAsync(replacesOthers && !isCopy, stop);
         try
         {
             if (serving.Length > 0)
@@ -60,7 +72,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 backup.DropStore();
             }
 
-            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, stop));
+            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, isCopy, stop));
         }
         catch
         {
@@ -72,19 +84,23 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         return ExitCode.Success;
     }
 
+    /// <summary>A copy would take that address from the working cluster, and with it some of its writes.</summary>
+    private static bool HasVirtualAddress(BackupManifest manifest) =>
+        FlagSet.Parse(manifest.Flags).Find(FlagNames.VirtualIP) is not null;
+
     /// <summary>
     /// A machine outside the cluster may only be trying the backup, as in a nightly drill, and must not end the cluster
-    /// by accident.
+    /// by accident. A script that has not agreed therefore gets a copy beside it.
     /// </summary>
-    private Task ConfirmAsync(OldMaster[] serving, bool isOfCluster, CancellationToken stop) =>
-        !isOfCluster && Array.Exists(serving, static master => master.Works)
+    private Task ConfirmAsync(bool replacesOthers, CancellationToken stop) =>
+        replacesOthers
             ? confirmation.RequireAsync(
                 "the cluster of this backup still works on other machines, and this restore replaces it "
                     + "(`keelson restore` tries a backup, and leaves them alone)",
                 stop)
             : confirmation.AskAsync("Restore it?", stop);
 
-    private async Task<int> ReplaceAsync(ClusterSource source, CancellationToken stop)
+    private async Task<int> ReplaceAsync(ClusterSource source, bool isCopy, CancellationToken stop)
     {
         (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
         FlagSet simulated =
@@ -92,7 +108,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
             .Where(flag => RestorePlan.Keeps(shared, flag.Name));
         former.Keep(FormerMachine.WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
-        HintFile.Restored.Write(_directory, []);
+        HintFile.Restored.Write(_directory, isCopy ? [CopyNote] : []);
         return ExitCode.Success;
     }
 

@@ -49,7 +49,12 @@ internal sealed class RestorePageTests : PageFixture
         old.Run("keelson backup cluster.tar");
         File.Copy(old.PathOf("cluster.tar"), restored.PathOf("cluster.tar"));
         const string Command = "keelson setup --restore cluster.tar";
-        Assert.That(restored.Try(Command).Errors, Does.Contain("still works on other machines").And.Contain("--yes"));
+        for (int drill = 1; drill <= 2; drill++)
+        {
+            Assert.That(restored.Run(Command), Does.Contain("m1 goes on with its cluster").And.Contain("--rejoin"));
+            old.Run($"kubectl create configmap after-{drill}");
+        }
+
         string output = restored.Run("ip route add prohibit 10.0.0.1", Command, "ip route delete prohibit 10.0.0.1");
         Assert.That(output, Does.Contain("10.0.0.1 cannot be stopped").And.Contain("have not rejoined"));
         Assert.That(restored.Try("keelson status").Output, Does.Contain("m1 at 10.0.0.1 still runs the former"));
