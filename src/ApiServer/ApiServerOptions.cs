@@ -173,7 +173,7 @@ public sealed record ApiServerOptions
     /// <summary>A new node gets no pods until the node controller, which has to run, has seen it ready.</summary>
     public bool TaintsNewNodes { get; init; }
 
-    /// <summary>Null unless this server is one of <see cref="ListMasters"/>.</summary>
+    /// <summary>Null unless this server is that of a master which others may join.</summary>
     internal string? MasterName { get; init; }
 
     /// <summary>

@@ -188,7 +188,6 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                     ? null
                     : StoreReporting.OfMaster(Directory, _options.Cluster, _context.Time),
                 HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
-                MasterName = _options.Address is null ? null : _options.Name,
                 ListMasters = async () =>
                     _options.Address is null ? [] : await MasterNames.ListAsync(
                         Directory, store.KeyValues!, _context.Time),
@@ -271,6 +270,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,
+            MasterName = _options.Address is null ? null : _options.Name,
         };
     }
 

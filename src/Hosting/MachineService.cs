@@ -42,7 +42,7 @@ internal sealed class MachineService
 
     public MachineService(string directory, string name, MachineRole role, UpgradeTarget program, HostContext context)
     {
-        _upgrades = new UpgradeFollower(program, directory, name, role, context.Time);
+        _upgrades = new UpgradeFollower(program, directory, name, role, context);
         (_directory, _name, _role, _context) = (directory, name, role, context);
         _report = new(ReadReportAsync, TimeSpan.Zero, context.Time);
         _status = new(ReadStatusAsync, StatusAgeMax, context.Time);

@@ -37,7 +37,7 @@ internal static class UpgradeCommand
 
             if (flags.GetValue(guards))
             {
-                return new UpgradeGuard(new UpgradeFolder(), ProcessHost.Console).RunAsync();
+                return new UpgradeGuard(ProcessHost.Console).RunAsync();
             }
 
             var confirmation = new Confirmation(flags.GetValue(agrees));

@@ -38,12 +38,6 @@ internal sealed class MachineRemoval(HostContext context)
                 $"{name} is the only master, and the cluster would end with it: let another one join first");
         }
 
-        if (member is null && node is null && !isOwn)
-        {
-            throw new IOException(
-                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones");
-        }
-
         if (node is not null && member?.IsArbiter() == true)
         {
             // An arbiter has no node, so these are two machines.
@@ -57,10 +51,11 @@ internal sealed class MachineRemoval(HostContext context)
             await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
         }
 
-        if (member is not null)
+        bool wasInStore = await RemoveFromStoreAsync(master, name, member);
+        if (!wasInStore && node is null && !isOwn)
         {
-            using var store = new StoreMembers(master.Directory, context.Time);
-            await store.RemoveAsync(member);
+            throw new IOException(
+                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones");
         }
 
         await context.Output.WriteLineAsync($"{name} has left the cluster");
@@ -74,7 +69,7 @@ internal sealed class MachineRemoval(HostContext context)
             await context.Output.WriteLineAsync(
                 "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.");
         }
-        else if (isOwn || member is not null)
+        else if (isOwn || wasInStore)
         {
             await context.Output.WriteLineAsync(
                 "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them.");
@@ -102,6 +97,19 @@ internal sealed class MachineRemoval(HostContext context)
             await context.Output.WriteLineAsync(
                 $"The backups in {place} stay, and have the cluster's keys: delete those you do not need.");
         }
+    }
+
+    /// <returns>Whether the store knew the machine as a master or an arbiter.</returns>
+    private async Task<bool> RemoveFromStoreAsync(LocalMaster master, string name, Member? member)
+    {
+        if (member is null)
+        {
+            return !master.HasMember && await MasterRecord.DeleteAsync(master.Directory, master.Machine.Cluster, name);
+        }
+
+        using var store = new StoreMembers(master.Directory, context.Time);
+        await store.RemoveAsync(member);
+        return true;
     }
 
     /// <summary>The store would refuse only after the drain, and it takes a stalled member for a vote.</summary>

@@ -75,21 +75,19 @@ internal sealed class ServiceStart(string directory, HostContext context)
     /// <summary>Null once all is ready.</summary>
     private async Task<string?> FindAwaitedAsync(string? nodeName)
     {
-        // A machine that has left its cluster exits with success. Its unit is then inactive, with no start queued.
-        bool isQueued = await _systemd.ShowAsync(Unit, "Job") is not ("" or "0");
-        string state = await _systemd.ShowAsync(Unit, "ActiveState");
-        if ((state == "inactive" && !isQueued) || await _systemd.KeepsFailingAsync(Unit))
+        UnitActivity service = await _systemd.ReadActivityAsync(Unit);
+        if (service.HasEnded || service.KeepsFailing)
         {
             throw await FailureOfAsync("the service does not start");
         }
 
-        if (state == "active" && MachineFile.Find(directory) is { IsArbiter: true })
+        if (service.IsActive && MachineFile.Find(directory) is { IsArbiter: true })
         {
             return await FindArbiterErrorAsync();
         }
 
         string? awaited = "the service to start";
-        if (state == "active")
+        if (service.IsActive)
         {
             string? error = nodeName is null ? null : await FindNodeErrorAsync(nodeName);
             awaited = error is null ? null : $"the node {nodeName}: {error}";

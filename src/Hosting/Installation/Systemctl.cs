@@ -5,9 +5,6 @@ namespace Keelson.Hosting.Installation;
 /// <summary>The machine's service manager.</summary>
 internal sealed class Systemctl(TimeProvider time)
 {
-    /// <summary>One failure may be a master that was not ready yet.</summary>
-    private const int RestartsMax = 3;
-
     /// <summary>A service takes this long at most to end its pods.</summary>
     private static readonly TimeSpan JobTimeout = TimeSpan.FromMinutes(20);
 
@@ -24,13 +21,16 @@ internal sealed class Systemctl(TimeProvider time)
 
     public async Task<bool> IsInstalledAsync(string unit) => await ShowAsync(unit, "LoadState") == "loaded";
 
-    /// <summary>Whether systemd has given a unit up, or has started it again several times.</summary>
-    public async Task<bool> KeepsFailingAsync(string unit)
+    /// <summary>One call gives all values, so they belong to one moment.</summary>
+    public async Task<UnitActivity> ReadActivityAsync(string unit)
     {
-        // A unit whose start waits for another unit still has the state in which it has ended.
-        bool isQueued = await ShowAsync(unit, "Job") is not ("" or "0");
-        return (!isQueued && await ShowAsync(unit, "ActiveState") == "failed")
-            || (int.TryParse(await ShowAsync(unit, "NRestarts"), out int count) && count >= RestartsMax);
+        ILookup<string, string> values = (await RunAsync("show", "--property", "Job,ActiveState,NRestarts", unit))
+            .Split('\n').Select(static line => line.Split('=', 2))
+            .ToLookup(static parts => parts[0], static parts => parts[^1]);
+        return new UnitActivity(
+            values["ActiveState"].FirstOrDefault(""),
+            IsQueued: values["Job"].FirstOrDefault("") is not ("" or "0"),
+            int.TryParse(values["NRestarts"].FirstOrDefault(), out int restarts) ? restarts : 0);
     }
 
     /// <summary>Waits for the end of a unit, which need not exist.</summary>

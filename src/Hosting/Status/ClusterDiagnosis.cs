@@ -30,6 +30,14 @@ internal static class ClusterDiagnosis
             };
         }
 
+        foreach (ClusterMachine off in others.Where(static each => each.Response == MachineResponse.OfStoppedMaster))
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"the master {off.Name} does not run",
+                $"start it; if it is gone for good, {facts.Command("leave", off.Name)}");
+        }
+
         IEnumerable<IGrouping<MachineResponse, string>> silent =
             from machine in others
             where machine is { Report: null, IsDown: false, IsKubelet: false }

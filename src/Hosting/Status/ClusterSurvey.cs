@@ -28,7 +28,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     {
         ClusterMachine[] members = facts is { Machine: not null, Store: { IsExternal: false } store }
             ? [.. store.Members.Select(MachineOf)]
-            : await Task.WhenAll(facts.Servers.Select(server => AskServerAsync(links, server)));
+            : await AskMastersAsync(links);
         Task<(string, MachineReport)[]> rivals = FindRivalsAsync(links, members);
         NodeFacts[] nodes =
         [
@@ -50,12 +50,28 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
         IsDown = member.Error is not null,
     };
 
+    /// <summary>For masters without members, which are those of an external store, or a single one.</summary>
+    private async Task<ClusterMachine[]> AskMastersAsync(MachineLinks links)
+    {
+        ClusterMachine[] running = await Task.WhenAll(facts.Servers.Select(server => AskServerAsync(links, server)));
+        IEnumerable<string> recorded = facts.Machine is null ? [] : facts.Store?.Masters?.Keys ?? [];
+        return
+        [
+            .. running,
+            .. from name in recorded.Except(running.Select(static master => master.Name))
+               select new ClusterMachine(name, MachineRole.Master, MachineResponse.OfStoppedMaster) { IsDown = true },
+        ];
+    }
+
     private async Task<ClusterMachine> AskServerAsync(MachineLinks links, ServerFacts server)
     {
         MachineResponse response = server.Error is not null
             ? new MachineResponse(null, server.Error)
             : await AskAsync(end => links.AskMasterAsync(server.Address, ReportPath, end));
-        string name = response.Report?.Name ?? (server.IsOwn ? facts.Machine?.Name : null) ?? server.Address;
+        string? known = server.IsOwn
+            ? facts.Machine?.Name
+            : facts.Store?.Masters?.FirstOrDefault(master => master.Value == server.Address).Key;
+        string name = response.Report?.Name ?? known ?? server.Address;
         return new ClusterMachine(name, MachineRole.Master, response) { IsDown = server.Error is not null };
     }
 

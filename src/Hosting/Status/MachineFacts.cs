@@ -159,6 +159,14 @@ internal sealed record StoreFacts(IReadOnlyList<StoreMemberFacts> Members)
     /// </summary>
     public bool IsExternal { get; init; }
 
+    /// <summary>
+    /// The masters that have recorded themselves in an external store, by name, each with its API server; that is null
+    /// while the master does not run. Null if they were not read.
+    /// </summary>
+    public IReadOnlyDictionary<string, string?>? Masters { get; init; }
+
+    public bool NamesAllMasters => IsExternal ? Masters is not null : Members.Count > 0;
+
     /// <summary>A name; empty if there is none, and null if no member that would know was reached.</summary>
     public string? Leader { get; init; }
 

@@ -10,6 +10,9 @@ internal sealed record MachineResponse(MachineReport? Report, string? Error)
     /// <summary>The machine responds, and knows no reports.</summary>
     public static MachineResponse OfEarlierRelease { get; } = new(null, "it runs an earlier release");
 
+    /// <summary>An external store knows the master, and has no API server of it.</summary>
+    public static MachineResponse OfStoppedMaster { get; } = new(null, "it does not run");
+
     public static async Task<MachineResponse> AskAsync(
         TimeSpan timeout, TimeProvider time, Func<CancellationToken, Task<byte[]?>> ask)
     {

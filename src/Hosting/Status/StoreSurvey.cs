@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Registry.Versions;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
@@ -82,9 +83,10 @@ internal sealed class StoreSurvey(
                 .OrderByDescending(static entry => (entry.Status.Leader != 0, entry.Status.RaftTerm)),
         ];
         StatusResponse? status = up.FirstOrDefault().Status;
+        Dictionary<string, string?>? masters = null;
         if (status is not null)
         {
-            await ReadServersAsync(up[0].Contact);
+            masters = await ReadMastersAsync(up[0].Contact, await ReadServersAsync(up[0].Contact));
         }
 
         return FactsOf(
@@ -96,7 +98,28 @@ internal sealed class StoreSurvey(
             up.FirstOrDefault(entry => entry.Status.Header.MemberId == status!.Leader).Contact?.Address) with
         {
             IsExternal = true,
+            Masters = masters,
         };
+    }
+
+    /// <summary>An external store has no member for each master, but every master records its version there.</summary>
+    /// <param name="running">As NAME@ADDRESS:PORT.</param>
+    private static async Task<Dictionary<string, string?>?> ReadMastersAsync(
+        StoreConnection contact, IEnumerable<string> running)
+    {
+        if ((await contact.ListKeysAsync(VersionStore.MasterPrefix, needsMajority: false)).Value is not { } recorded)
+        {
+            return null;
+        }
+
+        Dictionary<string, string?> masters = recorded.Kvs.ToDictionary(
+            static each => each.Key.ToStringUtf8()[VersionStore.MasterPrefix.Length..], static string? (_) => null);
+        foreach (string[] parts in running.Select(static master => master.Split('@', 2)))
+        {
+            masters[parts[0]] = parts[^1];
+        }
+
+        return masters;
     }
 
     private async Task<StoreFacts> QueryOwnAsync(StoreConnection own)
@@ -139,7 +162,8 @@ internal sealed class StoreSurvey(
         };
     }
 
-    private async Task ReadServersAsync(StoreConnection contact)
+    /// <returns>The masters that run, as NAME@ADDRESS:PORT.</returns>
+    private async Task<IEnumerable<string>> ReadServersAsync(StoreConnection contact)
     {
         RpcResult<RangeResponse>[] responses = await Task.WhenAll(
             contact.ListKeysAsync(StoreConnection.ServersPrefix, needsMajority: false),
@@ -149,9 +173,10 @@ internal sealed class StoreSurvey(
             .. from key in responses[0].Value?.Kvs ?? []
                select key.Key.ToStringUtf8()[StoreConnection.ServersPrefix.Length..],
         ];
-        Differences = RuleComparison.FindDifferences(
-            RuleComparison.Read(
-                from item in responses[1].Value?.Kvs ?? [] select (item.Key.Memory, item.Value.Memory)));
+        Dictionary<string, string> rules =
+            RuleComparison.Read(from item in responses[1].Value?.Kvs ?? [] select (item.Key.Memory, item.Value.Memory));
+        Differences = RuleComparison.FindDifferences(rules);
+        return rules.Keys;
     }
 
     /// <summary>

@@ -51,6 +51,9 @@ internal sealed class StoreConnection : IDisposable
                new() { Endpoints = [endpoint], TlsPerConnection = store.TlsPerConnection }, timeout),
     ];
 
+    /// <summary>Unlike this connection's own calls, a client's are repeated within their time limit.</summary>
+    public EtcdClient CreateClient() => new(Channel, new EtcdCallOptions { Timeout = _once.Timeout });
+
     public Task<RpcResult<StatusResponse>> ReadStatusAsync() =>
         CallAsync("Maintenance/Status", new StatusRequest(), StatusResponse.Parser);
 

@@ -1,4 +1,5 @@
 using Keelson.Base.Tasks;
+using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
 
@@ -7,9 +8,6 @@ namespace Keelson.Hosting.Upgrades;
 /// <summary>Replaces files so that a power cut leaves the old or the new one whole.</summary>
 internal static class FileReplacement
 {
-    private const UnixFileMode Executable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-        | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
-
     public static void CopyProgram(string source, string target)
     {
         using FileStream content = File.OpenRead(source);
@@ -26,7 +24,7 @@ internal static class FileReplacement
                 content.CopyTo(file);
             }
 
-            File.SetUnixFileMode(unfinished, Executable);
+            File.SetUnixFileMode(unfinished, FileModes.Program);
             Finish(unfinished, target);
         }
         finally

@@ -5,7 +5,7 @@ using Keelson.Store.Host.Snapshots;
 namespace Keelson.Hosting.Upgrades;
 
 /// <summary>The service that runs <see cref="UpgradeGuard"/>, also after a reboot, until the upgrade ends.</summary>
-internal sealed class GuardUnit(UpgradeFolder folder, TimeProvider time)
+internal sealed class GuardUnit(TimeProvider time)
 {
     public const string Name = "keelson-upgrade.service";
 
@@ -24,11 +24,11 @@ internal sealed class GuardUnit(UpgradeFolder folder, TimeProvider time)
             # Written by `keelson upgrade`, and removed when that ends.
             [Unit]
             Description=Keelson (guard of an upgrade)
-            RequiresMountsFor={UpgradeFolder.Default}
+            RequiresMountsFor={UpgradeFolder.Root}
             StartLimitIntervalSec=0
 
             [Service]
-            ExecStart={folder.Previous} upgrade {Flag}
+            ExecStart={UpgradeFolder.Previous} upgrade {Flag}
             SyslogIdentifier=keelson-upgrade
             Restart=on-failure
             RestartSec=2

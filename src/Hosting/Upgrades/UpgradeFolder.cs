@@ -10,46 +10,46 @@ namespace Keelson.Hosting.Upgrades;
 /// The files of a machine's upgrade. They are not in its data directory, which may be mounted without the right to run
 /// programs, and which a restore replaces.
 /// </summary>
-internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
+internal static class UpgradeFolder
 {
-    public const string Default = "/var/lib/keelson-upgrade";
+    public const string Root = "/var/lib/keelson-upgrade";
 
     private const int PieceBytes = 2 << 20;
     private const string LockFile = "state.lock";
     private const string TrialFile = "given";
 
-    public string Next => Path.Combine(Files, "next");
+    public static string Next => Path.Combine(Files, "next");
 
     /// <summary>The program from before the latest upgrade. It stays afterwards.</summary>
-    public string Previous => Path.Combine(folder, "previous");
+    public static string Previous => Path.Combine(Root, "previous");
 
-    public string PreviousPackage => Path.Combine(Files, "previous.deb");
+    public static string PreviousPackage => Path.Combine(Files, "previous.deb");
 
     /// <summary>What is needed only until the upgrade has ended.</summary>
-    public string Files => Path.Combine(folder, "files");
+    public static string Files => Path.Combine(Root, "files");
 
-    public string StatePath => Path.Combine(folder, "state.json");
+    public static string StatePath => Path.Combine(Root, "state.json");
 
     /// <exception cref="IOException">The text is no hash.</exception>
-    public string PathOf(string hash) =>
+    public static string PathOf(string hash) =>
         ReleaseFile.IsHash(hash) ? Path.Combine(Files, hash) : throw new IOException($"\"{hash}\" is no SHA-256");
 
-    public void Create()
+    public static void Create()
     {
-        PrivateFiles.CreateDirectory(folder);
+        PrivateFiles.CreateDirectory(Root);
         PrivateFiles.CreateDirectory(Files);
-        SnapshotRestore.Sync(Path.GetDirectoryName(folder)!);
+        SnapshotRestore.Sync(Path.GetDirectoryName(Root)!);
     }
 
     /// <summary>Where the command unpacks a program to ask for its version.</summary>
-    public string CreateTrialPath()
+    public static string CreateTrialPath()
     {
-        PrivateFiles.CreateDirectory(folder);
-        return Path.Combine(folder, TrialFile);
+        PrivateFiles.CreateDirectory(Root);
+        return Path.Combine(Root, TrialFile);
     }
 
     /// <summary>Null if there is none, or it is damaged: the next upgrade then checks the machine anew.</summary>
-    public UpgradeState? ReadState()
+    public static UpgradeState? ReadState()
     {
         try
         {
@@ -64,11 +64,11 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
     }
 
     /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
-    public async Task<UpgradeState?> ChangeAsync(Func<UpgradeState?, UpgradeState?> change, TimeProvider time)
+    public static async Task<UpgradeState?> ChangeAsync(Func<UpgradeState?, UpgradeState?> change, TimeProvider time)
     {
         while (true)
         {
-            await using FileStream? held = MachineDirectory.TryHold(folder, LockFile);
+            await using FileStream? held = MachineDirectory.TryHold(Root, LockFile);
             if (held is null)
             {
                 await Task.Delay(RetryDelays.UntilReady, time);
@@ -79,7 +79,7 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
             if (next is not null)
             {
                 PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, UpgradeJson.Default.UpgradeState));
-                SnapshotRestore.Sync(folder);
+                SnapshotRestore.Sync(Root);
             }
 
             return next;
@@ -87,7 +87,7 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
     }
 
     /// <summary>Null if this machine does not have the file.</summary>
-    public byte[]? ReadPiece(string hash, long offset)
+    public static byte[]? ReadPiece(string hash, long offset)
     {
         if (!File.Exists(PathOf(hash)))
         {
@@ -100,7 +100,7 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
     }
 
     /// <summary>Deletes what earlier upgrades have left.</summary>
-    public void KeepOnly(Release release)
+    public static void KeepOnly(Release release)
     {
         foreach (FileInfo file in new DirectoryInfo(Files).GetFiles())
         {
@@ -111,7 +111,7 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
         }
     }
 
-    public void DeleteFiles()
+    public static void DeleteFiles()
     {
         if (Directory.Exists(Files))
         {
@@ -119,13 +119,13 @@ internal sealed class UpgradeFolder(string folder = UpgradeFolder.Default)
         }
     }
 
-    public void Delete()
+    public static void Delete()
     {
-        if (Directory.Exists(folder))
+        if (Directory.Exists(Root))
         {
             DeleteFiles();
-            OwnFiles.Delete(folder, [Path.GetFileName(Previous), Path.GetFileName(StatePath), TrialFile, LockFile]);
-            OwnFiles.DeleteIfEmpty(folder);
+            OwnFiles.Delete(Root, [Path.GetFileName(Previous), Path.GetFileName(StatePath), TrialFile, LockFile]);
+            OwnFiles.DeleteIfEmpty(Root);
         }
     }
 }

@@ -12,26 +12,28 @@ namespace Keelson.Hosting.Upgrades;
 /// itself. It leaves every change of the program to the <see cref="UpgradeGuard"/>, which outlives it.
 /// </summary>
 internal sealed class UpgradeFollower(
-    UpgradeTarget target, string directory, string name, MachineRole role, TimeProvider time)
+    UpgradeTarget target, string directory, string name, MachineRole role, HostContext context)
 {
     private static readonly ExponentialBackoff Retries =
         new(RetryDelays.UntilOthersAct, RetryDelays.AfterLastingFailure);
 
-    private readonly UpgradeFolder _folder = new();
-    private readonly UpgradeSource _source = new(directory, role, time);
+    private readonly UpgradeSource _source = new(directory, role, context.Time);
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     private string? _noticed;
+    private string? _loggedError;
 
     /// <summary>Null unless a check is under way, which a restart begins again.</summary>
     private volatile UpgradeProgress? _checking;
 
     public string? Exclusion => target.Exclusion;
 
-    public UpgradeProgress? Progress => Exclusion is null ? _checking ?? _folder.ReadState()?.Progress : null;
+    public UpgradeProgress? Progress => Exclusion is null ? _checking ?? UpgradeFolder.ReadState()?.Progress : null;
 
-    private GuardUnit Guard => new(_folder, time);
+    private TimeProvider Time => context.Time;
+
+    private GuardUnit Guard => new(Time);
 
     /// <param name="version">That of the plan.</param>
     public void Notify(string version)
@@ -43,14 +45,15 @@ internal sealed class UpgradeFollower(
     }
 
     /// <summary>Null if this machine does not have the file.</summary>
-    public byte[]? ReadPiece(string hash, long offset) => Exclusion is null ? _folder.ReadPiece(hash, offset) : null;
+    public byte[]? ReadPiece(string hash, long offset) =>
+        Exclusion is null ? UpgradeFolder.ReadPiece(hash, offset) : null;
 
     /// <param name="plans">Null on a node, which asks the masters.</param>
     public async Task RunAsync(UpgradeStore? plans, CancellationToken stop)
     {
         // The machine's start does not wait for this.
         await Task.Yield();
-        if (Exclusion is null && Directory.Exists(_folder.Files))
+        if (Exclusion is null && Directory.Exists(UpgradeFolder.Files))
         {
             _wake.Writer.TryWrite(true);
         }
@@ -60,7 +63,7 @@ internal sealed class UpgradeFollower(
             for (TimeSpan delay = default; Exclusion is null && !await TryFollowAsync(plans, stop);)
             {
                 delay = Retries.After(delay);
-                await Task.Delay(delay, time, stop);
+                await Task.Delay(delay, Time, stop);
             }
         }
     }
@@ -70,7 +73,7 @@ internal sealed class UpgradeFollower(
     {
         try
         {
-            if (_folder.ReadState() is { IsChanging: true })
+            if (UpgradeFolder.ReadState() is { IsChanging: true })
             {
                 await Guard.StartAsync();
                 return false;
@@ -85,13 +88,20 @@ internal sealed class UpgradeFollower(
         {
             // The command shows the reason, and the status of a master shows whom an upgrade waits for.
             _checking = _checking is { } progress ? progress with { Reason = exception.Message } : null;
+            if (exception.Message != _loggedError)
+            {
+                _loggedError = exception.Message;
+                await context.Warnings.WriteLineAsync($"a step of the upgrade is tried again: {exception.Message}");
+            }
+
             return false;
         }
     }
 
     private async Task<bool> FollowAsync(UpgradeOrder? order, CancellationToken stop)
     {
-        UpgradeState? state = _folder.ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
+        UpgradeState? state =
+            UpgradeFolder.ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
         switch (order, state)
         {
             case ({ Stage: UpgradeStage.Checking or UpgradeStage.Upgrading }, null):
@@ -102,7 +112,7 @@ internal sealed class UpgradeFollower(
                 return false;
             case ({ Stage: UpgradeStage.Returning, HasTurn: true } or { Stage: UpgradeStage.Undone },
                 { Phase: UpgradePhase.Upgraded, IsOver: false }):
-                await _folder.ChangeAsync(static now => now?.TurnBack(reason: null), time);
+                await UpgradeFolder.ChangeAsync(static now => now?.TurnBack(reason: null), Time);
                 await Guard.StartAsync();
                 return false;
             case (null or { Stage: UpgradeStage.Done or UpgradeStage.Undone }, _):
@@ -124,10 +134,10 @@ internal sealed class UpgradeFollower(
             throw new IOException("it is going back from an earlier upgrade");
         }
 
-        var preparation = new UpgradePreparation(_folder, _source, time) { FetchesAll = role == MachineRole.Master };
+        var preparation = new UpgradePreparation(_source, Time) { FetchesAll = role == MachineRole.Master };
         UpgradeState result =
             await preparation.RunAsync(new(release, UpgradePhase.Checking, target.Program, directory), stop);
-        await _folder.ChangeAsync(_ => result, time);
+        await UpgradeFolder.ChangeAsync(_ => result, Time);
         _checking = null;
     }
 
@@ -136,14 +146,14 @@ internal sealed class UpgradeFollower(
     {
         try
         {
-            FileReplacement.CopyProgram(state.Program, _folder.Previous);
+            FileReplacement.CopyProgram(state.Program, UpgradeFolder.Previous);
             if (state.Package is not null)
             {
-                await new DebianPackage(time).SaveAsync(_folder.PreviousPackage);
+                await new DebianPackage(Time).SaveAsync(UpgradeFolder.PreviousPackage);
             }
 
             await Guard.InstallAsync();
-            bool hasNode = await new ServiceStart(directory, new HostContext(time)).IsNodeReadyAsync(name);
+            bool hasNode = await new ServiceStart(directory, new HostContext(Time)).IsNodeReadyAsync(name);
             state = state with { Phase = UpgradePhase.Trying, Node = hasNode ? name : null };
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -151,7 +161,7 @@ internal sealed class UpgradeFollower(
             state = state with { Phase = UpgradePhase.Refused, Reason = exception.Message };
         }
 
-        await _folder.ChangeAsync(_ => state, time);
+        await UpgradeFolder.ChangeAsync(_ => state, Time);
         if (state.IsChanging)
         {
             await Guard.StartAsync();
@@ -166,15 +176,15 @@ internal sealed class UpgradeFollower(
             return false;
         }
 
-        _folder.DeleteFiles();
+        UpgradeFolder.DeleteFiles();
         return true;
     }
 
     /// <returns>False if the guard has just begun to go back.</returns>
     private async Task<bool> EndGuardAsync()
     {
-        if (_folder.ReadState() is not null
-            && await _folder.ChangeAsync(static now => now?.End(), time) is { IsChanging: true })
+        if (UpgradeFolder.ReadState() is not null
+            && await UpgradeFolder.ChangeAsync(static now => now?.End(), Time) is { IsChanging: true })
         {
             return false;
         }

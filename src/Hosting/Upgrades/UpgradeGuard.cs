@@ -10,7 +10,7 @@ namespace Keelson.Hosting.Upgrades;
 /// previous program, in a service of its own, so it needs neither the new one nor the cluster. After a power cut it
 /// repeats its step.
 /// </summary>
-internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
+internal sealed class UpgradeGuard(HostContext context)
 {
     /// <summary>A program that takes its machine down would otherwise be tried at every boot.</summary>
     private const int TriesMax = 3;
@@ -29,13 +29,13 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
     {
         // Early in a boot systemd may not respond yet. The guard then fails and starts again, and blames no program.
         _ = await _systemd.IsInstalledAsync(ServiceStart.Unit);
-        if (folder.ReadState() is { Phase: UpgradePhase.Trying })
+        if (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Trying })
         {
-            await TryAsync((await folder.ChangeAsync(static now => now! with { Tries = now.Tries + 1 }, Time))!);
+            await TryAsync((await UpgradeFolder.ChangeAsync(static now => now! with { Tries = now.Tries + 1 }, Time))!);
         }
 
         await WatchAsync();
-        if (folder.ReadState() is { Phase: UpgradePhase.Returning } state)
+        if (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Returning } state)
         {
             await ReturnAsync(state);
         }
@@ -59,11 +59,11 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            await folder.ChangeAsync(now => now?.TurnBack(exception.Message.Trim()), Time);
+            await UpgradeFolder.ChangeAsync(now => now?.TurnBack(exception.Message.Trim()), Time);
             return;
         }
 
-        await folder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Upgraded }, Time);
+        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Upgraded }, Time);
         await context.Output.WriteLineAsync($"{state.Release.Version} is healthy");
     }
 
@@ -71,11 +71,11 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
     {
         if (state.Package is { } hash)
         {
-            await InstallPackageAsync(folder.PathOf(hash), state.Release.Timeout);
+            await InstallPackageAsync(UpgradeFolder.PathOf(hash), state.Release.Timeout);
         }
         else
         {
-            FileReplacement.CopyProgram(folder.Next, state.Program);
+            FileReplacement.CopyProgram(UpgradeFolder.Next, state.Program);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
             {
                 healthy = (obstacle is null ? process : "", Time.GetTimestamp());
                 if (Time.GetElapsedTime(started) > state.Release.Timeout
-                    || await _systemd.KeepsFailingAsync(ServiceStart.Unit))
+                    || (await _systemd.ReadActivityAsync(ServiceStart.Unit)).KeepsFailing)
                 {
                     throw new IOException(obstacle ?? "the service starts again and again");
                 }
@@ -150,12 +150,13 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
     private async Task WatchAsync()
     {
         long started = Time.GetTimestamp();
-        while (folder.ReadState() is { Phase: UpgradePhase.Upgraded, IsOver: false } state
+        while (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Upgraded, IsOver: false } state
             && Time.GetElapsedTime(started) < state.Release.Timeout)
         {
-            if (await _systemd.KeepsFailingAsync(ServiceStart.Unit))
+            if ((await _systemd.ReadActivityAsync(ServiceStart.Unit)).KeepsFailing)
             {
-                await folder.ChangeAsync(static now => now?.TurnBack("the service has failed again and again"), Time);
+                await UpgradeFolder.ChangeAsync(
+                    static now => now?.TurnBack("the service has failed again and again"), Time);
                 return;
             }
 
@@ -166,16 +167,17 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
     private async Task ReturnAsync(UpgradeState state)
     {
         await context.Output.WriteLineAsync($"going back: {state.Reason ?? "another machine has failed"}");
-        if (!File.Exists(state.Program) || ReleaseFile.HashOf(state.Program) != ReleaseFile.HashOf(folder.Previous))
+        if (!File.Exists(state.Program)
+            || ReleaseFile.HashOf(state.Program) != ReleaseFile.HashOf(UpgradeFolder.Previous))
         {
-            FileReplacement.CopyProgram(folder.Previous, state.Program);
+            FileReplacement.CopyProgram(UpgradeFolder.Previous, state.Program);
         }
 
         if (state.Package is not null)
         {
             try
             {
-                await InstallPackageAsync(folder.PreviousPackage, state.Release.Timeout);
+                await InstallPackageAsync(UpgradeFolder.PreviousPackage, state.Release.Timeout);
             }
             catch (IOException exception)
             {
@@ -186,6 +188,6 @@ internal sealed class UpgradeGuard(UpgradeFolder folder, HostContext context)
 
         await _systemd.RunAsync("stop", ServiceStart.Unit);
         await _systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
-        await folder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Returned }, Time);
+        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Returned }, Time);
     }
 }

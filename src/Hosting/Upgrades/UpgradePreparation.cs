@@ -7,7 +7,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Hosting.Upgrades;
 
 /// <summary>Fetches the new program, and lets it check this machine. The service stays as it is.</summary>
-internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource source, TimeProvider time)
+internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time)
 {
     /// <summary>The flag by which every later program checks a machine, and prints its version.</summary>
     public const string CheckFlag = "--check";
@@ -30,8 +30,8 @@ internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource sou
         ReleaseFile? own = release.Files
             .Where(file => file.Architecture == ReleaseFile.OwnArchitecture && (file.IsPackage || !isPackaged))
             .MinBy(static file => file.IsPackage);
-        folder.Create();
-        folder.KeepOnly(release);
+        UpgradeFolder.Create();
+        UpgradeFolder.KeepOnly(release);
         if (own is null)
         {
             string kind = isPackaged ? "the .deb, from which it was installed," : "a file";
@@ -40,7 +40,7 @@ internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource sou
 
         foreach (ReleaseFile file in FetchesAll ? release.Files : [own])
         {
-            string path = folder.PathOf(file.Hash);
+            string path = UpgradeFolder.PathOf(file.Hash);
             if (!File.Exists(path) || ReleaseFile.HashOf(path) != file.Hash)
             {
                 await source.FetchAsync(release, file, path, stop);
@@ -49,7 +49,7 @@ internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource sou
 
         try
         {
-            ReleaseFile.Unpack(folder.PathOf(own.Hash), folder.Next);
+            ReleaseFile.Unpack(UpgradeFolder.PathOf(own.Hash), UpgradeFolder.Next);
             return await CheckAsync(state with { Package = isPackaged ? own.Hash : null }, stop);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -68,13 +68,15 @@ internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource sou
             return Refuse(state, "its program was replaced since its start, so it cannot go back: restart it first");
         }
 
-        if (ReleaseFile.HashOf(state.Program) == ReleaseFile.HashOf(folder.Next))
+        if (ReleaseFile.HashOf(state.Program) == ReleaseFile.HashOf(UpgradeFolder.Next))
         {
             return state with { Phase = UpgradePhase.Current };
         }
 
-        long needed = ProgramCopies * new FileInfo(folder.Next).Length;
-        foreach (string place in (string[])[folder.Files, Path.GetDirectoryName(state.Program)!])
+        long size = new FileInfo(UpgradeFolder.Next).Length;
+        (string, long)[] needs =
+            [(UpgradeFolder.Files, ProgramCopies * size), (Path.GetDirectoryName(state.Program)!, size)];
+        foreach ((string place, long needed) in needs)
         {
             if (DiskSpace.Of(place).FreeBytes < needed)
             {
@@ -84,7 +86,7 @@ internal sealed class UpgradePreparation(UpgradeFolder folder, UpgradeSource sou
 
         // A read-only system is found out now, and not after other machines have restarted.
         await File.Create(state.Program + PrivateFiles.UnfinishedSuffix, 1, FileOptions.DeleteOnClose).DisposeAsync();
-        var next = new Tool(folder.Next, time) { Timeout = CheckTimeout, Input = "" };
+        var next = new Tool(UpgradeFolder.Next, time) { Timeout = CheckTimeout, Input = "" };
         string version = ProgramVersion.Shorten(await next.RunAsync(["upgrade", CheckFlag], stop));
         return version == state.Release.Version
             ? state with { Phase = UpgradePhase.Checked }

@@ -22,10 +22,12 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
     private bool IsUpgrading => plan.Stage == UpgradeStage.Upgrading;
 
     /// <summary>Otherwise a machine that is missing from the facts need not have left the cluster.</summary>
-    private bool AreAllListed => facts is { Unknown: null, Store.Members.Count: > 0 };
+    private bool AreAllListed => facts is { Unknown: null, Store.NamesAllMasters: true };
 
-    /// <summary>A guard has had the time to try the new program, and to go back.</summary>
-    private bool IsOverdue => age > (plan.Release.Timeout * 2) + StopsMax;
+    private bool IsOverdue => age > LongestTurn(plan.Release.Timeout);
+
+    /// <summary>The time that a guard may take to try the new program, and to go back.</summary>
+    public static TimeSpan LongestTurn(TimeSpan timeout) => (timeout * 2) + StopsMax;
 
     /// <summary>The order of an upgrade: no node is newer than a master, and the leader changes only once.</summary>
     public static int RankOf(ClusterMachine machine, MachineFacts facts) => machine.Role switch
@@ -103,8 +105,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         return IsUpgrading && failure is not null ? Fail(next, failure) : next;
     }
 
-    /// <summary>Over an external store, a master is not listed while it restarts either.</summary>
-    private bool HasLeft(string name) => AreAllListed && !facts.Store!.IsExternal && !_machines.Contains(name);
+    private bool HasLeft(string name) => AreAllListed && !_machines.Contains(name);
 
     private bool HasFinished(string name) => ProgressOf(name)?.Phase switch
     {

@@ -18,6 +18,9 @@ internal static class FileModes
     /// <summary>rwxr-xr-x</summary>
     public const UnixFileMode ReadableFolder = (UnixFileMode)0b111_101_101;
 
+    /// <inheritdoc cref="ReadableFolder"/>
+    public const UnixFileMode Program = ReadableFolder;
+
     /// <summary>rwxrwxrwx</summary>
     public const UnixFileMode WritableFolder = (UnixFileMode)0b111_111_111;
 }

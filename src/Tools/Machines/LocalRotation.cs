@@ -28,7 +28,7 @@ internal static class LocalRotation
             var responses = await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
             StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
                 ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
-            var store = new EtcdClient(contact.Channel, new EtcdCallOptions { Timeout = RequestTimeout });
+            EtcdClient store = contact.CreateClient();
             if ((await new UpgradeStore(store).ReadAsync(wait.Stop)).Plan is { IsBusy: true })
             {
                 throw new IOException("an upgrade is under way: `keelson upgrade` waits for its end");

@@ -31,9 +31,8 @@ internal static class ServiceRemoval
         var former = FormerMachine.In(directory);
 
         // The guard of an upgrade would take the stop for a failure, and start the service again.
-        var upgrade = new UpgradeFolder();
-        await new GuardUnit(upgrade, TimeProvider.System).RemoveAsync();
-        upgrade.Delete();
+        await new GuardUnit(TimeProvider.System).RemoveAsync();
+        UpgradeFolder.Delete();
         await new Uninstallation(directory, ProcessHost.Console) { HasData = hasData }.RunAsync(former.FindRuntime());
         string data = $"There is no data in {directory}; --data-dir names another directory.";
         if (hasData)

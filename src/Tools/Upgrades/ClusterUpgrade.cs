@@ -1,5 +1,4 @@
 using Keelson.Base;
-using Keelson.Etcd.Client;
 using Keelson.Hosting.Installation;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
@@ -26,13 +25,12 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         Systemd.RequireControl();
         MachineDirectory.RequireMaster(directory);
         using var interruption = new Interruption { State = "No machine was changed. Repeat this command to begin." };
-        GivenRelease? given = paths.Length == 0 ? null : await GivenRelease.ReadAsync(paths, new UpgradeFolder());
+        GivenRelease? given = paths.Length == 0 ? null : await GivenRelease.ReadAsync(paths);
         StoreConnection[] contacts =
             StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
         try
         {
-            UpgradeStore[] stores = Array.ConvertAll(contacts, static contact =>
-                new UpgradeStore(new EtcdClient(contact.Channel, new EtcdCallOptions { Timeout = RequestTimeout })));
+            UpgradeStore[] stores = Array.ConvertAll(contacts, static each => new UpgradeStore(each.CreateClient()));
             (UpgradeStore store, StoredPlan last) = await ReadAsync(stores);
             if (given is null || await BeginAsync(given, store, last))
             {
@@ -92,7 +90,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         await Console.Out.WriteLineAsync($"The cluster runs {plan.Release.Version}.{late}");
         if (failure.Length > 0)
         {
-            throw new IOException($"a machine that came late keeps its previous program: {failure}");
+            throw new IOException($"a machine keeps its previous program: {failure}");
         }
     }
 
@@ -119,7 +117,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         return true;
     }
 
-    /// <summary>This master's store is away during its own turn, which may take two timeouts and two stops.</summary>
+    /// <summary>This master's store is away during its own turn.</summary>
     private async Task<(UpgradePlan? Plan, bool WasBusy)> FollowAsync(UpgradeStore[] stores)
     {
         long started = Time.GetTimestamp();
@@ -143,7 +141,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
                     text = UpgradeDriver.Describe(plan);
                 }
             }
-            catch (IOException exception) when (Time.GetElapsedTime(seen) > (timeout * 2) + TimeSpan.FromMinutes(2))
+            catch (IOException exception) when (Time.GetElapsedTime(seen) > UpgradeRules.LongestTurn(timeout))
             {
                 throw new IOException($"{ServiceStart.Unit} has not come back: {exception.Message}", exception);
             }

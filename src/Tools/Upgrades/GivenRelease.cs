@@ -12,7 +12,7 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
     private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(30);
 
     /// <exception cref="IOException">The files are no release, or none of them runs here.</exception>
-    public static async Task<GivenRelease> ReadAsync(IEnumerable<string> paths, UpgradeFolder folder)
+    public static async Task<GivenRelease> ReadAsync(IEnumerable<string> paths)
     {
         Dictionary<string, ReleaseFile> files = paths.Distinct().ToDictionary(static path => path, ReleaseFile.Inspect);
         if (files.GroupBy(static each => (each.Value.Architecture, each.Value.IsPackage), static each => each.Key)
@@ -23,7 +23,7 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
 
         string own = files.FirstOrDefault(static each => each.Value.Architecture == ReleaseFile.OwnArchitecture).Key
             ?? throw new IOException($"this machine needs a file for {ReleaseFile.OwnArchitecture}, and none is");
-        string program = folder.CreateTrialPath();
+        string program = UpgradeFolder.CreateTrialPath();
         try
         {
             ReleaseFile.Unpack(own, program);
@@ -44,12 +44,12 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
 
     /// <summary>Puts the files where the machines fetch them.</summary>
     /// <exception cref="IOException">One has changed since it was read.</exception>
-    public void CopyTo(UpgradeFolder folder)
+    public void Publish()
     {
-        folder.Create();
+        UpgradeFolder.Create();
         foreach ((string path, ReleaseFile file) in Files)
         {
-            string unfinished = folder.PathOf(file.Hash) + PrivateFiles.UnfinishedSuffix;
+            string unfinished = UpgradeFolder.PathOf(file.Hash) + PrivateFiles.UnfinishedSuffix;
             File.Copy(path, unfinished, overwrite: true);
             if (ReleaseFile.HashOf(unfinished) != file.Hash)
             {
@@ -57,7 +57,7 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
                 throw new IOException($"{path} has changed while it was read: repeat this command");
             }
 
-            FileReplacement.Finish(unfinished, folder.PathOf(file.Hash));
+            FileReplacement.Finish(unfinished, UpgradeFolder.PathOf(file.Hash));
         }
     }
 }

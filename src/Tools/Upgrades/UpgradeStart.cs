@@ -48,7 +48,7 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
         StoredPlan checking = await ReplaceAsync(last, UpgradePlan.Begin(release));
         try
         {
-            given.CopyTo(new UpgradeFolder());
+            given.Publish();
             return await CheckAndBeginAsync(checking);
         }
         catch (IOException exception)

@@ -90,6 +90,14 @@ internal sealed class MasterTests
         await machines.UntilAsync("the second election", async () => await FindLeaderAsync(machines, 2) == "m2");
         Assert.That(await ReadAsync(machines, 2), Is.EqualTo(["shared"]));
         Assert.That(Path.Combine(machines.DirectoryOf(2), "store"), Does.Not.Exist);
+
+        // The store has no member for a master, and the one that is off has no node either.
+        async Task<bool> IsNamedAsync() =>
+            (await machines.RunAsync(2, "status")).Text.Contains("master m1 does not run", StringComparison.Ordinal);
+        await machines.UntilAsync("the status to name the master that is off", IsNamedAsync);
+        Assert.That((await machines.RunAsync(2, "leave", "m1")).Text, Does.Contain("m1 has left the cluster"));
+        Assert.That(await IsNamedAsync(), Is.False);
+        Assert.That((await machines.RunAsync(2, "leave", "m1")).Text, Does.Contain("there is no node, master or"));
     }
 
     [Test]

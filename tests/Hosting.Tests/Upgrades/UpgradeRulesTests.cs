@@ -114,6 +114,15 @@ internal sealed class UpgradeRulesTests
         Assert.That(next.Pending, Has.Count.EqualTo(unknown is null ? 1 : 2));
     }
 
+    [Test]
+    public void Master_OfAnExternalStore_IsNotDropped_WhileTheMastersAreNotKnown()
+    {
+        Begin("m1 m2");
+        MachineFacts facts = ClusterSample.Of("m1");
+        facts = facts with { Store = facts.Store! with { IsExternal = true, Masters = null } };
+        Assert.That(new UpgradeRules(_plan, facts, default).Next(), Is.SameAs(_plan));
+    }
+
     private void Begin(string machines)
     {
         string[] names = machines.Split(' ');

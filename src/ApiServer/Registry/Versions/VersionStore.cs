@@ -13,7 +13,7 @@ namespace Keelson.ApiServer.Registry.Versions;
 /// </summary>
 internal sealed class VersionStore(IKeyValueStore store)
 {
-    private const string MasterPrefix = "/registry/masterversions/";
+    public const string MasterPrefix = "/registry/masterversions/";
 
     private static readonly byte[] Key = "/registry/clusterversion"u8.ToArray();
     private static readonly byte[] ValidationKey = [.. Key, .. "/validation"u8];
