@@ -3,11 +3,13 @@ using System.Text;
 using System.Text.Json;
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Membership;
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Upgrades;
+using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 
@@ -19,6 +21,9 @@ namespace Keelson.Hosting;
 /// </summary>
 internal sealed class MachineService
 {
+    /// <summary>A restore waits five seconds for a node, which asks its masters meanwhile.</summary>
+    private static readonly TimeSpan MasterTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>A status asks every machine, so any number of dashboards share one.</summary>
@@ -114,7 +119,8 @@ internal sealed class MachineService
     public async Task<byte[]?> RespondToMasterAsync(string path, CancellationToken cancellation) =>
         path.Split('/') switch
         {
-            [RestoreHold.Path, RestoreHold.Follow, var server] => FollowMaster(Uri.UnescapeDataString(server)),
+            [RestoreHold.Path, RestoreHold.Follow, var server] =>
+                await FollowMasterAsync(Uri.UnescapeDataString(server)),
             _ => await RespondToAnyAsync(path, cancellation),
         };
 
@@ -160,19 +166,40 @@ internal sealed class MachineService
     }
 
     /// <summary>Does what <c>keelson reconnect</c> does. The node still checks that master's certificate.</summary>
-    private byte[]? FollowMaster(string server)
+    private async Task<byte[]?> FollowMasterAsync(string server)
     {
         if (!IPText.TryParseEndPoint(server, out _) || MachineFile.Find(_directory) is null)
         {
             return null;
         }
 
-        if (!HintFile.Masters.Read(_directory).Contains(server))
+        string[] known = HintFile.Masters.Read(_directory);
+        if (known.Contains(server))
         {
-            HintFile.Contacts.Write(_directory, [server]);
+            return [];
         }
 
+        // A copy of the cluster has its keys, and must not take the nodes of masters that work without it.
+        string[]?[] lists = await Task.WhenAll(known.Select(ListServersAsync));
+        if (Array.Exists(lists, servers => servers?.Contains(server) == false))
+        {
+            return null;
+        }
+
+        HintFile.Contacts.Write(_directory, [server]);
         return [];
+    }
+
+    /// <summary>The API servers of a master's cluster; null if that does not work.</summary>
+    private async Task<string[]?> ListServersAsync(string master)
+    {
+        (string[]? servers, _) = await new ServerSurvey(_directory, MasterTimeout, _context.Time).ReadAsync(
+            master,
+            (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate),
+            static async (client, deadline) => ServerFollower
+                .ServersOf(await client.FindAsync<Endpoints>("default", "kubernetes", deadline))
+                .Select(static endpoint => $"{endpoint}").ToArray());
+        return servers;
     }
 
     private async Task<MachineReport> ReadReportAsync()

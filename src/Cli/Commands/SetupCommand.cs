@@ -133,7 +133,10 @@ internal static class SetupCommand
 
         string? Find(Option option) =>
             ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
-        var restore = new SetupRestore(former, UpFlags.Shared, new Confirmation(flags.GetValue(Agrees)));
+        var restore = new SetupRestore(former, UpFlags.Shared, new Confirmation(flags.GetValue(Agrees)))
+        {
+            SharedPlace = MasterTaskFlags.FindPlaceOf(backup, Find),
+        };
         interruption.State = null;
         await StopSignals.CatchDuringAsync(async stop =>
         {

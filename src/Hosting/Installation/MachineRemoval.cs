@@ -45,7 +45,7 @@ internal sealed class MachineRemoval(HostContext context)
             member = null;
         }
 
-        await RequireMajorityWithoutAsync(master, member);
+        await RequireOthersAsync(master, name, member);
         if (node is not null)
         {
             await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
@@ -113,9 +113,9 @@ internal sealed class MachineRemoval(HostContext context)
     }
 
     /// <summary>The store would refuse only after the drain, and it takes a stalled member for a vote.</summary>
-    private async Task RequireMajorityWithoutAsync(LocalMaster master, Member? member)
+    private async Task RequireOthersAsync(LocalMaster master, string name, Member? member)
     {
-        if (member is not { IsLearner: false })
+        if (master.HasMember && member is not { IsLearner: false })
         {
             return;
         }
@@ -123,6 +123,16 @@ internal sealed class MachineRemoval(HostContext context)
         MachineFile machine = master.Machine;
         StoreFacts store =
             await new StoreSurvey(master.Directory, machine, machine.Cluster, SurveyTimeout, context.Time).RunAsync();
+        if (member is null)
+        {
+            if (store.Masters?.ContainsKey(name) == true && !StopRule.JudgeMaster(store, name).KeepsMajority)
+            {
+                throw new IOException($"{name} is the only master that runs: start another one first, or let one join");
+            }
+
+            return;
+        }
+
         StopVerdict verdict =
             StopRule.Judge(store, store.Members.FirstOrDefault(each => each.Id == member.ID), leaves: true);
         if (verdict.Awaited.Count > 0)

@@ -1,3 +1,4 @@
+using Keelson.Base;
 using Keelson.NodeAgent.Files;
 
 namespace Keelson.Hosting.Installation;
@@ -5,15 +6,34 @@ namespace Keelson.Hosting.Installation;
 /// <summary>The machine's service manager.</summary>
 internal sealed class Systemctl(TimeProvider time)
 {
+    private const int TriesMax = 20;
+
     /// <summary>A service takes this long at most to end its pods.</summary>
     private static readonly TimeSpan JobTimeout = TimeSpan.FromMinutes(20);
 
     /// <summary>As sd_booted(3) finds out.</summary>
     public static bool IsRunning => Directory.Exists("/run/systemd/system");
 
+    /// <summary>
+    /// systemd is away for a moment whenever a package makes it run itself anew, so a call that does not reach it is
+    /// repeated. Each of them may be made twice.
+    /// </summary>
     /// <exception cref="IOException">systemctl failed.</exception>
-    public Task<string> RunAsync(params string[] arguments) =>
-        new Tool("systemctl", time) { Timeout = JobTimeout }.RunAsync(arguments, CancellationToken.None);
+    public async Task<string> RunAsync(params string[] arguments)
+    {
+        var tool = new Tool("systemctl", time) { Timeout = JobTimeout };
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                return await tool.RunAsync(arguments, CancellationToken.None);
+            }
+            catch (IOException exception) when (tries < TriesMax && IsRunning && LacksConnection(exception))
+            {
+                await Task.Delay(RetryDelays.UntilOthersAct, time);
+            }
+        }
+    }
 
     /// <summary>A property of a unit, which need not exist.</summary>
     public async Task<string> ShowAsync(string unit, string property) =>
@@ -68,4 +88,8 @@ internal sealed class Systemctl(TimeProvider time)
             return "";
         }
     }
+
+    /// <summary>systemctl has one exit code for all its failures, so its words decide.</summary>
+    private static bool LacksConnection(IOException exception) =>
+        exception.Message.Contains("connect", StringComparison.OrdinalIgnoreCase);
 }

@@ -15,7 +15,10 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     /// <summary>Otherwise the store is a cluster of its own, such as an etcd.</summary>
     public bool HasMember => Machine.Cluster.StoreUrls is null;
 
-    /// <summary>Whether join commands name this master, and not a virtual IP that a former one may hold.</summary>
+    /// <summary>
+    /// Whether join commands name this master, and not a virtual IP that a former one may hold. They also do while a
+    /// master from before a restore has not rejoined.
+    /// </summary>
     public bool NamesOwnAddress { get; init; }
 
     /// <exception cref="IOException">The directory does not belong to a master which others can reach.</exception>
@@ -62,7 +65,8 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         string token = await tokens.CreateAsync(
             role, ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl, secrets?.Encrypt(key));
         string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
-        return $"{command} {(NamesOwnAddress ? Machine.Servers[0] : server)} --token {token} --ca-hash {info.Hash}"
+        bool namesOwn = NamesOwnAddress || new FormerCluster(Directory).ListMembers(Time.GetUtcNow()).Length > 0;
+        return $"{command} {(namesOwn ? Machine.Servers[0] : server)} --token {token} --ca-hash {info.Hash}"
             + (secrets is not null ? $" --{role.Noun()} --key {Convert.ToHexStringLower(key)}" : "");
     }
 

@@ -81,7 +81,8 @@ internal static class ClusterDiagnosis
                 yield return Finding.Error(
                     Second,
                     $"{rival.Name} at {address} still runs the former cluster, whose writes will be lost",
-                    $"run {facts.Command("token", "create", token)}, and its line on {rival.Name} with --rejoin");
+                    "if this cluster is only a trial of the backup, do nothing. To replace that one, run "
+                        + $"{facts.Command("token", "create", token)}, and its line on {rival.Name} with --rejoin");
             }
         }
     }

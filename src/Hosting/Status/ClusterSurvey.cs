@@ -96,10 +96,10 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
                 return machine with { Response = new(null, server is null ? "no API server is ready" : "not asked") };
             }
 
-            return machine with
-            {
-                Response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end)),
-            };
+            MachineResponse response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end));
+            // A master gives its report elsewhere, so the lack of one here says nothing about its release.
+            bool isStranger = node.IsMaster && response == MachineResponse.OfEarlierRelease;
+            return machine with { Response = isStranger ? new(null, "it is no master of this cluster") : response };
         });
     }
 

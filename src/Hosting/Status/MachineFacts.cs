@@ -126,8 +126,12 @@ internal sealed record MachineFacts
     }
 
     /// <inheritdoc cref="StopRule"/>
-    public StopVerdict JudgeStop(ClusterMachine machine) =>
-        Store is null ? new(KeepsMajority: true, []) : StopRule.Judge(Store, MemberOf(machine));
+    public StopVerdict JudgeStop(ClusterMachine machine) => Store switch
+    {
+        null => new(KeepsMajority: true, []),
+        { IsExternal: true } when machine.Role == MachineRole.Master => StopRule.JudgeMaster(Store, machine.Name),
+        _ => StopRule.Judge(Store, MemberOf(machine)),
+    };
 }
 
 /// <param name="IsPaused">By a signal or a debugger.</param>

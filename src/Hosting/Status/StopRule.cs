@@ -22,6 +22,10 @@ internal static class StopRule
         bool keepsMajority = others.Length - missing.Length > voters / 2;
         return new StopVerdict(keepsMajority, keepsMajority ? [] : missing);
     }
+
+    /// <summary>Over an external store, a master has no vote, but the API needs one that runs.</summary>
+    public static StopVerdict JudgeMaster(StoreFacts store, string name) => new(
+        KeepsMajority: store.Masters?.Any(master => master.Key != name && master.Value is not null) != false, []);
 }
 
 /// <param name="KeepsMajority">Whether writes go on without the machine.</param>

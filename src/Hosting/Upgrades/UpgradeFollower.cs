@@ -14,15 +14,17 @@ namespace Keelson.Hosting.Upgrades;
 internal sealed class UpgradeFollower(
     UpgradeTarget target, string directory, string name, MachineRole role, HostContext context)
 {
+    private const string Topic = "new program";
+
     private static readonly ExponentialBackoff Retries =
         new(RetryDelays.UntilOthersAct, RetryDelays.AfterLastingFailure);
 
+    private readonly Troubles _troubles = new(directory, context.Warnings.WriteLine);
     private readonly UpgradeSource _source = new(directory, role, context.Time);
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     private string? _noticed;
-    private string? _loggedError;
 
     /// <summary>Null unless a check is under way, which a restart begins again.</summary>
     private volatile UpgradeProgress? _checking;
@@ -60,16 +62,19 @@ internal sealed class UpgradeFollower(
 
         while (await _wake.Reader.ReadAsync(stop))
         {
-            for (TimeSpan delay = default; Exclusion is null && !await TryFollowAsync(plans, stop);)
+            for (TimeSpan delay = default; Exclusion is null && !await TryFollowAsync(plans, delay, stop);)
             {
                 delay = Retries.After(delay);
                 await Task.Delay(delay, Time, stop);
             }
+
+            _troubles.Clear(Topic);
         }
     }
 
+    /// <param name="waited">The pause since the last try.</param>
     /// <returns>False if it has to be tried again.</returns>
-    private async Task<bool> TryFollowAsync(UpgradeStore? plans, CancellationToken stop)
+    private async Task<bool> TryFollowAsync(UpgradeStore? plans, TimeSpan waited, CancellationToken stop)
     {
         try
         {
@@ -86,12 +91,14 @@ internal sealed class UpgradeFollower(
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
         {
-            // The command shows the reason, and the status of a master shows whom an upgrade waits for.
+            // The command shows the reason during a check, and the status once it lasts.
             _checking = _checking is { } progress ? progress with { Reason = exception.Message } : null;
-            if (exception.Message != _loggedError)
+            if (waited == Retries.Longest)
             {
-                _loggedError = exception.Message;
-                await context.Warnings.WriteLineAsync($"a step of the upgrade is tried again: {exception.Message}");
+                _troubles.Report(Topic, new Trouble(
+                    Topic,
+                    $"its part of the upgrade fails again and again: {exception.Message}",
+                    "it goes on trying. If the masters' file is damaged, repeat `keelson upgrade` with the files"));
             }
 
             return false;

@@ -18,6 +18,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
 {
     /// <summary>The first encryption of Secrets takes seconds, unless it waits for another master.</summary>
     private static readonly TimeSpan RotationTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan AddressTimeout = TimeSpan.FromSeconds(30);
 
     private readonly MachineSettings _settings = plan.Machine!;
     private readonly string _directory = plan.Directory!;
@@ -66,6 +67,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
             await DropValidationAsync(folder, settled);
             await WaitForEncryptionAsync();
+            await WaitForVirtualAddressAsync();
             await CheckPodsAsync(ignoresFaults);
             return await ToolRunner.RunOnClusterAsync(DescribeAsync);
         }
@@ -218,6 +220,32 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         {
             await Task.Delay(RetryDelays.UntilReady);
         }
+    }
+
+    /// <summary>The lines for other machines name that address, and a script runs them at once.</summary>
+    private async Task WaitForVirtualAddressAsync()
+    {
+        if (MachineFile.Find(_directory) is not { IsMaster: true, Cluster.VirtualAddress: not null } machine)
+        {
+            return;
+        }
+
+        using var links = new MachineLinks(_directory, MachineRole.Master);
+        string server = machine.Cluster.ServerFor(machine.Servers[0]);
+        TimeProvider time = TimeProvider.System;
+        for (long started = time.GetTimestamp(); time.GetElapsedTime(started) < AddressTimeout;)
+        {
+            MachineResponse response = await MachineResponse.AskAsync(
+                RetryDelays.AfterLastingFailure, time, end => links.AskMasterAsync(server, MachineReport.Path, end));
+            if (response.Report is not null || response == MachineResponse.OfEarlierRelease)
+            {
+                return;
+            }
+
+            await Task.Delay(RetryDelays.UntilOthersAct);
+        }
+
+        await Console.Out.WriteLineAsync($"no master responds at {server} yet: `keelson status` shows why");
     }
 
     private async Task DescribeAsync()

@@ -77,6 +77,11 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
             return null;
         }
 
+        if (old.Response == MachineResponse.OfEarlierRelease)
+        {
+            return "it runs an earlier release, which cannot join a restored cluster: first install this one there";
+        }
+
         if (_isCopy)
         {
             return $"it was not stopped, as the command had no {Confirmation.Flag}";
@@ -118,8 +123,8 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
         string[] missed = [.. nodes.Where((_, index) => !told[index]).Select(static node => node.Metadata.Name)];
         await Console.Out.WriteLineAsync(missed.Length == 0
             ? "All nodes know the restored master."
-            : $"These nodes could not be told of the restored master: {Finding.List(missed)}. If one stays NotReady, "
-                + "`keelson status` there says what to do.");
+            : $"These nodes did not respond, or still have a working master: {Finding.List(missed)}. If one stays "
+                + "NotReady, `keelson status` there says what to do.");
     }
 
     /// <summary>

@@ -51,15 +51,14 @@ internal sealed record RestorePreview(
 
     private string DescribeAuthorities()
     {
-        string made = $"those of {Backup.Made:u}";
         if (Present is null)
         {
-            return $"{made}. If they were rotated since, the retired kubeconfigs and tokens work again";
+            return "those of the backup. If they were rotated since, the retired kubeconfigs and tokens work again";
         }
 
         return Present.Authority == Backup.Authority
             ? "the same as now"
-            : $"{made} come back, which a rotation has retired. Their kubeconfigs and tokens work again, and "
+            : "earlier ones come back, which a rotation has retired. Their kubeconfigs and tokens work again, and "
                 + "today's do not: nodes must join again, and `keelson rotate cas` must be repeated";
     }
 
@@ -85,9 +84,8 @@ internal sealed record RestorePreview(
 
 /// <summary>The keys of a master or a backup.</summary>
 /// <param name="Authority">The thumbprint of the CA that signs the API servers' certificates.</param>
-/// <param name="Made">From when that CA is valid.</param>
 /// <param name="SecretsKey">The provider that encrypts Secrets; null for none.</param>
-internal sealed record KeySummary(string Authority, DateTimeOffset Made, string? SecretsKey)
+internal sealed record KeySummary(string Authority, string? SecretsKey)
 {
     /// <exception cref="IOException">The CA is missing.</exception>
     /// <exception cref="System.Security.Cryptography.CryptographicException">The CA is damaged.</exception>
@@ -97,7 +95,6 @@ internal sealed record KeySummary(string Authority, DateTimeOffset Made, string?
             X509Certificate2.CreateFromPem(File.ReadAllText(Path.Combine(directory, ClusterInfo.ServingCAFile)));
         return new KeySummary(
             authority.Thumbprint,
-            authority.NotBefore.ToUniversalTime(),
             SecretsKeyFile.Encrypts(directory) ? SecretsKeyFile.Read(directory).FirstOrDefault() : null);
     }
 }

@@ -22,6 +22,9 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
 
     private readonly string _directory = former.Directory;
 
+    /// <summary>The flag by which new backups would go to where the restored one is; null for none.</summary>
+    public string? SharedPlace { get; init; }
+
     private static TimeProvider Time => TimeProvider.System;
 
     public async Task<int> RunAsync(ClusterSource source, CancellationToken stop)
@@ -38,7 +41,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         OldMaster[] serving = Array.FindAll(all, static master => master is { Report: not null, IsHeld: false });
         // An earlier copy has the cluster's keys too, so only the masters can say that this machine is one of them.
         bool replacesOthers = Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs));
-        bool isCopy = replacesOthers && !confirmation.CanBeHad && !HasVirtualAddress(backup.Manifest);
+        bool isCopy = replacesOthers && !confirmation.CanBeHad && FindObstacleToCopy(backup.Manifest) is null;
         if (isCopy)
         {
             serving = [];
@@ -52,7 +55,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             EndsUpgrade = Array.Exists(Troubles.ReadAll(_directory), static each => each.Topic == UpgradeDriver.Topic),
         };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
-        await ConfirmAsync(replacesOthers && !isCopy, stop);
+        await ConfirmAsync(replacesOthers && !isCopy, backup.Manifest, stop);
         try
         {
             if (serving.Length > 0)
@@ -84,21 +87,27 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         return ExitCode.Success;
     }
 
-    /// <summary>A copy would take that address from the working cluster, and with it some of its writes.</summary>
-    private static bool HasVirtualAddress(BackupManifest manifest) =>
-        FlagSet.Parse(manifest.Flags).Find(FlagNames.VirtualIP) is not null;
+    /// <summary>A copy must not take the working cluster's writes, nor pass for it in its backups.</summary>
+    private string? FindObstacleToCopy(BackupManifest manifest)
+    {
+        if (FlagSet.Parse(manifest.Flags).Find(FlagNames.VirtualIP) is not null)
+        {
+            return "a copy would take its virtual IP, but `keelson restore` tries a backup and starts nothing";
+        }
+
+        return SharedPlace is null ? null : $"for a copy, give another {SharedPlace} than the one that is restored";
+    }
 
     /// <summary>
     /// A machine outside the cluster may only be trying the backup, as in a nightly drill, and must not end the cluster
     /// by accident. A script that has not agreed therefore gets a copy beside it.
     /// </summary>
-    private Task ConfirmAsync(bool replacesOthers, CancellationToken stop) =>
-        replacesOthers
-            ? confirmation.RequireAsync(
-                "the cluster of this backup still works on other machines, and this restore replaces it "
-                    + "(`keelson restore` tries a backup, and leaves them alone)",
-                stop)
-            : confirmation.AskAsync("Restore it?", stop);
+    private Task ConfirmAsync(bool replacesOthers, BackupManifest manifest, CancellationToken stop) => replacesOthers
+        ? confirmation.RequireAsync(
+            "the cluster of this backup still works on other machines, and this restore replaces it "
+                + $"({FindObstacleToCopy(manifest) ?? "`keelson restore` tries a backup, and leaves them alone"})",
+            stop)
+        : confirmation.AskAsync("Restore it?", stop);
 
     private async Task<int> ReplaceAsync(ClusterSource source, bool isCopy, CancellationToken stop)
     {

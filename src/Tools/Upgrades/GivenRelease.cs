@@ -22,7 +22,7 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
         }
 
         string own = files.FirstOrDefault(static each => each.Value.Architecture == ReleaseFile.OwnArchitecture).Key
-            ?? throw new IOException($"this machine needs a file for {ReleaseFile.OwnArchitecture}, and none is");
+            ?? throw new IOException($"expected a file for this machine's {ReleaseFile.OwnArchitecture}, found none");
         string program = UpgradeFolder.CreateTrialPath();
         try
         {

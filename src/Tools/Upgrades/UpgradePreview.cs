@@ -57,7 +57,8 @@ internal sealed class UpgradePreview(MachineFacts facts, string version)
             group machine.Name by (Role: DescribeRole(machine), Fate: DescribeFate(machine)) into same
             select Finding.Printable($"  {same.Key.Role,-9}{Finding.List(same)}: {same.Key.Fate}");
         string pause = Present.Any(machine => !facts.JudgeStop(machine).KeepsMajority)
-            ? " With fewer than three votes in the store, the API pauses during each master's restart."
+            ? $" With {(facts.Store?.IsExternal == true ? "one master" : "fewer than three votes in the store")}, the "
+                + "API pauses during each master's restart."
             : "";
         return $"The upgrade to {version}, in this order:\n{string.Join('\n', lines)}\n"
             + $"Pods keep running, and the Kubernetes version stays.{pause}\n";

@@ -143,7 +143,9 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
     private async Task BackUpAsync()
     {
         string folder = BackupResult.Find(directory)?.Folder.Folder ?? Path.Combine(directory, "backups");
-        string file = new BackupFolder(folder, "before-upgrade").PathOf(Time.GetUtcNow());
+        var backups = new BackupFolder(folder, "before-upgrade");
+        string file = backups.PathOf(Time.GetUtcNow());
+        BackupWork.RemoveKilled(backups);
         PrivateFiles.CreateDirectory(folder);
         await new ClusterBackup(ProcessHost.Console, new DownloadProgress())
             .RunAsync(directory, file, CancellationToken.None);

@@ -97,6 +97,7 @@ internal sealed class MasterTests
         await machines.UntilAsync("the status to name the master that is off", IsNamedAsync);
         Assert.That((await machines.RunAsync(2, "leave", "m1")).Text, Does.Contain("m1 has left the cluster"));
         Assert.That(await IsNamedAsync(), Is.False);
+        Assert.That((await machines.RunAsync(2, "leave")).Text, Does.Contain("m2 is the only master that runs"));
         Assert.That((await machines.RunAsync(2, "leave", "m1")).Text, Does.Contain("there is no node, master or"));
     }
 

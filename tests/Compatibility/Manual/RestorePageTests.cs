@@ -42,6 +42,19 @@ internal sealed class RestorePageTests : PageFixture
         Assert.That(all[..2].Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
     }
 
+    /// <summary>The restore cannot see that the cluster works, but the node can.</summary>
+    [Test]
+    public void Node_WhoseMasterWorks_DoesNotFollowACopy()
+    {
+        (PageMachine[] all, PageMachine copy) = (SetUp("", ""), BootForSetup());
+        all[0].Run("keelson backup cluster.tar");
+        File.Copy(all[0].PathOf("cluster.tar"), copy.PathOf("cluster.tar"));
+        string output = copy.Run("ip route add prohibit 10.0.0.1", "keelson setup --restore cluster.tar");
+
+        Assert.That(output, Does.Contain("still have a working master: m2"));
+        all[1].Run($"test ! -e {Data}/contacts && ! grep 10.0.0.3 {Data}/node/masters");
+    }
+
     [Test]
     public void Master_ThatMissedTheRestore_IsNamed_AndAForcedOneGoesOnAlone()
     {
@@ -49,6 +62,7 @@ internal sealed class RestorePageTests : PageFixture
         old.Run("keelson backup cluster.tar");
         File.Copy(old.PathOf("cluster.tar"), restored.PathOf("cluster.tar"));
         const string Command = "keelson setup --restore cluster.tar";
+        Assert.That(restored.Try($"{Command} --backup-dir .").Errors, Does.Contain("give another --backup-dir"));
         for (int drill = 1; drill <= 2; drill++)
         {
             Assert.That(restored.Run(Command), Does.Contain("m1 goes on with its cluster").And.Contain("--rejoin"));
@@ -90,7 +104,6 @@ internal sealed class RestorePageTests : PageFixture
     {
         List<PageMachine> all = [BootForSetup()];
         all[0].Run($"keelson setup {flags}");
-        all[0].Await(flags.Contains(VirtualIP) ? $"ip address | grep {VirtualIP}" : "true");
         foreach (string role in others)
         {
             all.Add(BootForSetup());

@@ -32,7 +32,8 @@ internal sealed class UpgradePageTests : PageFixture
         var writer = new ConfigMapWriter(all[1], "10.0.0.1", "10.0.0.2");
         away.Run("systemctl stop keelson");
 
-        Pack(first, "2.0.0");
+        // apt makes systemd run itself anew like this when it upgrades libc.
+        Pack(first, "2.0.0", "[ $(hostname) != m4 ] || for i in 1 2 3; do systemctl daemon-reexec; done");
         string command = ManualPage.Read(Page).Section("Upgrade a cluster").Commands.Single();
         first.Replacements["keelson_*_arm64.deb"] = "";
         Assert.That(first.Start(command, "upgrading").Output, Does.Contain("m5: no response").And.Contain("a backup"));

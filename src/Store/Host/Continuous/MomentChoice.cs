@@ -53,7 +53,8 @@ internal sealed class MomentChoice
         {
             throw new IOException(
                 "the timelines may disagree: they are of several stores, or of one that went back or was started empty "
-                + $"before its restore. Name the one to restore:{Describe(_timelines)}");
+                + "before its restore, or of a copy that ran beside its original. Name the one to restore:"
+                + Describe(_timelines));
         }
 
         // A history that a restore has abandoned has other writes at the same revisions, and can replace no piece.
@@ -147,8 +148,19 @@ internal sealed class MomentChoice
                 && _timelines.Any(earlier => earlier != other && Needed(earlier).Time < other.Name.Begun);
         }
 
-        return HasGoneBack(other, best)
+        return HasGoneBack(other, best) || RanBeside(other, best)
             || (Before(other).Revision < RevisionMin && Before(other).Time - Needed(best).Time > SkewMax);
+    }
+
+    /// <summary>
+    /// A restored copy has the higher revisions, but its original may be the store that counts. A later entry with an
+    /// earlier revision proves that the two have different logs, which a member that is only behind has not.
+    /// </summary>
+    private bool RanBeside(TimelineListing original, TimelineListing copy)
+    {
+        (PieceName last, PieceName first) = (Before(original), copy.Moments[0]);
+        return last.Revision < first.Revision && last.Index > first.Index
+            && last.Time - copy.Name.Begun > SkewMax && Before(copy).Time - last.Time < SkewMax;
     }
 
     private string DescribeMissing(TimelineListing timeline)
