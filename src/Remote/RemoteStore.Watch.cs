@@ -31,7 +31,7 @@ public sealed partial class RemoteStore
         }
 
         Revision first = from is { Value: not 0 } given ? given : await FindNextRevisionAsync(keys, cancellation);
-        using var watch = new RemoteWatch(_servers, keys, first, options?.ReturnPrevious ?? false);
+        using var watch = new RemoteWatch(_servers, keys, first, options);
         while (true)
         {
             // Needed for each batch, because the consumer continues the enumeration on its own thread.

@@ -3,15 +3,15 @@ using System.Runtime.CompilerServices;
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Store.Indexes;
 
 namespace Keelson.Store;
 
 /// <summary>Lists a collection, applies its changes, and lists it again when some were compacted.</summary>
-internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection<T> collection)
+internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection<T> collection, QueryRange range)
 {
     private readonly ImmutableSortedDictionary<Bytes, T>.Builder _items =
-        ImmutableSortedDictionary.CreateBuilder<Bytes, T>(
-            Comparer<Bytes>.Create(static (left, right) => left.Span.SequenceCompareTo(right.Span)));
+        ImmutableSortedDictionary.CreateBuilder<Bytes, T>(range.Order);
 
     private readonly ImmutableDictionary<Bytes, Exception>.Builder _unreadable =
         ImmutableDictionary.CreateBuilder<Bytes, Exception>();
@@ -22,10 +22,13 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     private HashSet<Bytes> _changed = [];
 
     public static async IAsyncEnumerable<CollectionState<T>> FollowAsync(
-        IKeelsonStore store, StoreCollection<T> collection, [EnumeratorCancellation] CancellationToken cancellation)
+        IKeelsonStore store,
+        StoreCollection<T> collection,
+        QueryRange range,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
         CallerContext.Leave();
-        var follower = new CollectionFollower<T>(store, collection);
+        var follower = new CollectionFollower<T>(store, collection, range);
         for (bool isFirst = true; ; isFirst = false)
         {
             Revision listed = await follower.ListAsync(isFirst, cancellation);
@@ -33,8 +36,14 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
 
             // After each yield this runs in the caller's synchronization context again.
             CallerContext.Leave();
+            if (range.IsEmpty)
+            {
+                // Nothing can change there, and etcd refuses to watch it.
+                await Task.Delay(Timeout.Infinite, cancellation);
+            }
+
             await using IAsyncEnumerator<WatchBatch> batches = store
-                .WatchAsync(collection.Keys, listed.Next(), cancellation: cancellation)
+                .WatchAsync(range.Keys, listed.Next(), cancellation: cancellation)
                 .GetAsyncEnumerator(cancellation);
             while (await TryMoveAsync(batches, cancellation))
             {
@@ -91,7 +100,7 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     {
         HashSet<Bytes> gone = [.. _versions.Keys];
         Revision? listed = null;
-        var pages = new RangePages(store, collection.Keys);
+        var pages = new RangePages(store, range.Keys);
         while (await pages.ReadAsync(cancellation) is { } page)
         {
             listed ??= page.Revision;

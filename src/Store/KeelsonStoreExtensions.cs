@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Base.Identity;
+using Keelson.Store.Indexes;
 
 namespace Keelson.Store;
 
@@ -7,7 +8,7 @@ namespace Keelson.Store;
 public static partial class KeelsonStoreExtensions
 {
     /// <summary>
-    /// Reads keys in ascending order, however many there are: all at one revision, and with little memory, because they
+    /// Reads keys in their order, however many there are: all at one revision, and with little memory, because they
     /// are read in pages. The read is linearizable.
     /// </summary>
     /// <param name="store">The store.</param>
@@ -112,8 +113,7 @@ public static partial class KeelsonStoreExtensions
         RangeQuery rest = query;
         if (continuationToken is not null && !PageToken.TryContinue(query, continuationToken, out rest))
         {
-            throw new StoreException(
-                StoreError.Malformed, new FormatException("the continuation token is not one of this query"));
+            throw QueryPlace.Refuse();
         }
 
         return rest;
@@ -121,8 +121,9 @@ public static partial class KeelsonStoreExtensions
 
     private static RangePage PageOf(RangeQuery query, RangeResult result)
     {
+        RangePages.RequireOrder(query, result);
         Revision revision = query.Revision ?? result.Revision;
-        string? next = result.More ? PageToken.Create(revision, result.KeyValues[^1].Key) : null;
+        string? next = result.More ? PageToken.Create(query, revision, result.KeyValues[^1].Key) : null;
         return new RangePage(revision, result.KeyValues, next);
     }
 }

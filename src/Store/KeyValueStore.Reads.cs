@@ -25,7 +25,7 @@ public sealed partial class KeyValueStore
         ReadLatestAsync(nameof(Range), key, static (store, key) => store.ReadKey(key), cancellationToken);
 
     /// <summary>
-    /// Reads keys in ascending order, at the current or an older revision. The read is linearizable, like
+    /// Reads keys in their order, at the current or an older revision. The read is linearizable, like
     /// <see cref="GetAsync"/>.
     /// </summary>
     /// <param name="query">What to read.</param>
@@ -90,7 +90,7 @@ public sealed partial class KeyValueStore
     }
 
     /// <summary>
-    /// Reads keys in ascending order, at the current or an older revision. The read is local, like <see cref="Get"/>.
+    /// Reads keys in their order, at the current or an older revision. The read is local, like <see cref="Get"/>.
     /// </summary>
     /// <exception cref="StoreException">EmptyKey, Compacted, FutureRevision.</exception>
     /// <exception cref="StoreDamageException">The bytes on the disk are not the ones that were written.</exception>

@@ -57,6 +57,7 @@ public sealed partial class KeyValueStore
                 // Without progress, an idle watch would resume at a revision that was compacted long ago.
                 ProgressNotify = IsReplicated,
             });
+            options?.Progress?.Attach(subscription.RequestProgress);
             await CallerThread.LeaveAsync();
             while (await subscription.WaitAsync(cancellation))
             {
@@ -72,6 +73,11 @@ public sealed partial class KeyValueStore
                             throw new StoreException(StoreError.Compacted);
                         case WatchItem.Progress when item.HeaderRevision >= next:
                             next = item.HeaderRevision.Next();
+                            if (options?.Progress is not null)
+                            {
+                                yield return new WatchBatch([], item.HeaderRevision);
+                            }
+
                             break;
                         case WatchItem.Events events:
                             next = events.Covered.Next();

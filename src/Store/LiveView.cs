@@ -3,8 +3,8 @@ using System.Runtime.ExceptionServices;
 namespace Keelson.Store;
 
 /// <summary>
-/// A collection in memory, which follows the store a moment behind. While the store is unavailable, the view keeps what
-/// it has. It is thread-safe.
+/// A collection or a query's result in memory, which follows the store a moment behind. While the store is unavailable,
+/// the view keeps what it has. It is thread-safe.
 /// </summary>
 public sealed class LiveView<T> : IAsyncDisposable
 {
@@ -13,9 +13,9 @@ public sealed class LiveView<T> : IAsyncDisposable
     private volatile CollectionState<T>? _current;
     private volatile ExceptionDispatchInfo? _failure;
 
-    private LiveView(StoreCollection<T> collection)
+    private LiveView(Func<CancellationToken, IAsyncEnumerable<CollectionState<T>>> watch)
     {
-        _ = FollowAsync(collection);
+        _ = FollowAsync(watch(_stopping.Token));
     }
 
     /// <summary>The newest state that has arrived.</summary>
@@ -40,10 +40,10 @@ public sealed class LiveView<T> : IAsyncDisposable
     }
 
     internal static async ValueTask<LiveView<T>> OpenAsync(
-        StoreCollection<T> collection, CancellationToken cancellation)
+        Func<CancellationToken, IAsyncEnumerable<CollectionState<T>>> watch, CancellationToken cancellation)
     {
         CallerContext.Leave();
-        var view = new LiveView<T>(collection);
+        var view = new LiveView<T>(watch);
         try
         {
             await view._opened.Task.WaitAsync(cancellation);
@@ -57,11 +57,11 @@ public sealed class LiveView<T> : IAsyncDisposable
         }
     }
 
-    private async Task FollowAsync(StoreCollection<T> collection)
+    private async Task FollowAsync(IAsyncEnumerable<CollectionState<T>> states)
     {
         try
         {
-            await foreach (CollectionState<T> state in collection.WatchAsync(_stopping.Token))
+            await foreach (CollectionState<T> state in states)
             {
                 _current = state;
                 _opened.TrySetResult();

@@ -4,16 +4,17 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-/// <summary>A continuation token: a version, the revision of the list and the last key, in base64url.</summary>
+/// <summary>A continuation token: the direction, the revision of the list and the last key, in base64url.</summary>
 internal static class PageToken
 {
-    private const byte Version = 1;
+    private const byte Ascending = 1;
+    private const byte Descending = 2;
     private const int KeyOffset = 1 + sizeof(long);
 
-    public static string Create(Revision revision, Bytes lastKey)
+    public static string Create(RangeQuery query, Revision revision, Bytes lastKey)
     {
         byte[] token = new byte[KeyOffset + lastKey.Length];
-        token[0] = Version;
+        token[0] = DirectionOf(query);
         BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1), revision.Value);
         lastKey.Span.CopyTo(token.AsSpan(KeyOffset));
         return Base64Url.EncodeToString(token);
@@ -29,16 +30,19 @@ internal static class PageToken
         }
 
         byte[] token = Base64Url.DecodeFromChars(text);
-        if (token.Length <= KeyOffset || token[0] != Version)
+        if (token.Length <= KeyOffset || token[0] != DirectionOf(query))
         {
             return false;
         }
 
         Bytes lastKey = token[KeyOffset..];
         long revision = BinaryPrimitives.ReadInt64BigEndian(token.AsSpan(1));
-        rest = query with { Keys = RangePages.After(query.Keys, lastKey), Revision = revision };
-        return revision > 0 && Holds(query.Keys, lastKey);
+        rest = query with { Keys = RangePages.After(query, lastKey), Revision = revision };
+        // Nothing precedes the first key, and as the end of a range a zero byte would mean all keys.
+        return revision > 0 && Holds(query.Keys, lastKey) && !(query.IsDescending && lastKey == query.Keys.Start);
     }
+
+    private static byte DirectionOf(RangeQuery query) => query.IsDescending ? Descending : Ascending;
 
     private static bool Holds(KeyRange keys, Bytes key)
     {

@@ -60,6 +60,10 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
         }
     }
 
+    /// <summary>As many keys as fit into a page of this store, if the next ones are as large as these.</summary>
+    public static int NextSize(IKeelsonStore store, IReadOnlyList<KeyValue> page) =>
+        NextSize(page, store is IServerStore ? ServerScale : 1);
+
     /// <summary>As many keys as fit into a page, if the next ones are as large as these.</summary>
     /// <param name="scale">How many times larger than usual the page may be.</param>
     public static int NextSize(IReadOnlyList<KeyValue> page, int scale = 1)
@@ -73,9 +77,27 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
         return (int)Math.Clamp(scale * PageBytes * (long)page.Count / bytes, 1, scale * SizeMax);
     }
 
-    /// <summary>The part of a range after one of its keys.</summary>
-    public static KeyRange After(KeyRange keys, Bytes key)
+    /// <summary>A program's own store, written before there were descending reads, would ignore the wish.</summary>
+    /// <exception cref="NotSupportedException">It has.</exception>
+    public static void RequireOrder(RangeQuery query, RangeResult page)
     {
+        if (query.IsDescending && page.KeyValues is [var first, .., var last]
+            && first.Key.Span.SequenceCompareTo(last.Key.Span) < 0)
+        {
+            throw new NotSupportedException(
+                "expected descending keys, found ascending ones: this IKeelsonStore must honour IsDescending");
+        }
+    }
+
+    /// <summary>The part of a query's range that follows one of its keys.</summary>
+    public static KeyRange After(RangeQuery query, Bytes key)
+    {
+        KeyRange keys = query.Keys;
+        if (query.IsDescending)
+        {
+            return KeyRange.Between(keys.Start, key);
+        }
+
         // The next key in order is the same one with a zero byte at its end.
         byte[] next = new byte[key.Length + 1];
         key.Span.CopyTo(next);
@@ -88,7 +110,7 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
         bool isEnough = query.Limit != 0 && query.Limit == page.KeyValues.Count;
         return !page.More || isEnough ? null : query with
         {
-            Keys = After(query.Keys, page.KeyValues[^1].Key),
+            Keys = After(query, page.KeyValues[^1].Key),
             Revision = query.Revision ?? page.Revision,
             Limit = query.Limit == 0 ? 0 : query.Limit - page.KeyValues.Count,
         };
@@ -101,7 +123,8 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
 
     private RangeResult Advance(RangeResult page)
     {
-        _size = Math.Min(_sizeMax, NextSize(page.KeyValues, store is IServerStore ? ServerScale : 1));
+        RequireOrder(_rest!, page);
+        _size = Math.Min(_sizeMax, NextSize(store, page.KeyValues));
         _rest = Rest(_rest!, page);
         return page;
     }

@@ -16,6 +16,11 @@ public sealed record RangeQuery
     /// <summary>The maximum number of keys; 0 for all.</summary>
     public int Limit { get; init; }
 
+    /// <summary>
+    /// Whether to begin with the last key. That costs Keelson the same as the other way; etcd reads the whole range.
+    /// </summary>
+    public bool IsDescending { get; init; }
+
     /// <summary>Whether to leave out the values, which are then not read from disk.</summary>
     public bool KeysOnly { get; init; }
 

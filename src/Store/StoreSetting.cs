@@ -67,9 +67,9 @@ internal sealed record StoreSetting(
             static options => options.ScrubInterval,
             static (options, text) => options with { ScrubInterval = TimeOrNull(text) }),
         new(
-            nameof(StoreOptions.WatchProgressInterval),
-            static options => options.WatchProgressInterval,
-            static (options, text) => options with { WatchProgressInterval = Time(text) }),
+            nameof(StoreOptions.ProgressAskerInterval),
+            static options => options.ProgressAskerInterval,
+            static (options, text) => options with { ProgressAskerInterval = Time(text) }),
         new(
             Backup + nameof(ContinuousBackupOptions.Directory),
             static options => (object?)BackupOf(options).Target ?? BackupOf(options).Directory,

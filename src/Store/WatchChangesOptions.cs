@@ -8,4 +8,7 @@ public sealed record WatchChangesOptions
     /// compacted.
     /// </summary>
     public bool ReturnPrevious { get; init; }
+
+    /// <summary>Null for a watch that returns only changes.</summary>
+    internal ProgressAsker? Progress { get; init; }
 }

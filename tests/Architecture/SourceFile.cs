@@ -57,7 +57,9 @@ internal sealed class SourceFile
             or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "LockWatch"
             or "StoreSection" or "CallerContext"
             or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
-            or "CollectionFollower" or "LiveView" or "IServerStore";
+            or "CollectionFollower" or "LiveView" or "IServerStore" or "ChangedKeys" or "PointReads"
+            or "IQuerySource" or "CollectionQuery" or "CollectionReader" or "StoreIndex" or "IndexFollower"
+            or "IndexKeeper" or "IndexMonitor" or "IndexReader" or "IndexRepair" or "IndexWriter";
 
     public IEnumerable<MemberDeclarationSyntax> TopLevelTypes =>
         Root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)

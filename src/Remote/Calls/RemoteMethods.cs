@@ -33,6 +33,8 @@ internal static class RemoteMethods
 
     public static RemoteMethod LeaseLeases { get; } = Create("Lease", nameof(LeaseLeases));
 
+    public static RemoteMethod Status { get; } = Create("Maintenance", nameof(Status));
+
     public static RemoteMethod Authenticate { get; } = Create("Auth", nameof(Authenticate));
 
     /// <summary>Not a unary call: etcd's grpc-proxy drops the response once the requests have ended.</summary>

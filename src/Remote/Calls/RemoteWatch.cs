@@ -13,7 +13,8 @@ namespace Keelson.Remote.Calls;
 /// One watch, which goes on at another server after the last whole revision that it has returned. It has a stream of
 /// its own, so HTTP/2's flow control holds back the changes of a slow consumer, and of no other.
 /// </summary>
-internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision from, bool wantsPrevious) : IDisposable
+internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision from, WatchChangesOptions? options)
+    : IDisposable
 {
     private const int CreatedField = 3;
     private const int CanceledField = 4;
@@ -108,8 +109,16 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
         }
         while (headers is null);
 
-        return await _server.OpenAsync(
-            RemoteMethods.Watch, EncodeRequest(), new CallOptions(headers, cancellationToken: cancellation));
+        var settings = new CallOptions(headers, cancellationToken: cancellation);
+        bool asksForProgress = options?.Progress is not null && await ProgressRequests.AreSafeAsync(_server, settings);
+        AsyncDuplexStreamingCall<byte[], byte[]> call =
+            await _server.OpenAsync(RemoteMethods.Watch, EncodeRequest(), settings);
+        if (asksForProgress)
+        {
+            options!.Progress!.Attach(new ProgressRequests(call.RequestStream).Send);
+        }
+
+        return call;
     }
 
     private byte[] EncodeRequest()
@@ -121,7 +130,7 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
         request.Int64(StartRevision, _next);
         // Without progress, an idle watch would resume at a revision that was compacted long ago.
         request.Bool(ProgressNotify, true);
-        request.Bool(Previous, wantsPrevious);
+        request.Bool(Previous, options?.ReturnPrevious ?? false);
         // etcd puts up to a thousand revisions into one response, whatever their size (mvcc/watcher_group.go).
         request.Bool(Fragment, true);
         request.EndMessage(mark);
@@ -141,12 +150,13 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
 
         if (_unfinished.Count == 0)
         {
-            if (ResponseDecoder.Number(response, CreatedField) == 0)
+            if (ResponseDecoder.Number(response, CreatedField) != 0 || header < _next)
             {
-                _next = Math.Max(_next, header.Next());
+                return null;
             }
 
-            return null;
+            _next = header.Next();
+            return options?.Progress is null ? null : new WatchBatch([], header);
         }
 
         Revision last = _unfinished[^1].KeyValue.ModRevision;

@@ -103,7 +103,7 @@ internal sealed class RangeReader(
         long bytes = 0;
         long bytesMax = limitsFirst && request.BytesMax > 0 ? request.BytesMax : long.MaxValue;
         long largest = 0;
-        _versions.Begin(view.At(revision), interval, revision);
+        _versions.Begin(view.At(revision), interval, revision, request.IsDescending);
         for (long left = limitsFirst ? request.Limit : long.MaxValue; left > 0; left--)
         {
             if (bytes >= bytesMax || !_versions.MoveNext(interval, out VersionEntry entry))
@@ -208,7 +208,7 @@ internal sealed class RangeReader(
 
         long limit = request.Limit > 0 ? request.Limit : long.MaxValue;
         long written = 0;
-        _versions.Begin(view, interval, revision);
+        _versions.Begin(view, interval, revision, request.IsDescending);
         long bytesMax = request.BytesMax > 0 ? request.BytesMax : long.MaxValue;
         bool hasSpace = true;
         while (hasSpace && _versions.MoveNext(interval, out VersionEntry entry))
@@ -255,7 +255,11 @@ internal sealed class RangeReader(
             count = written + CountRest(interval);
         }
 
-        if (count > written)
+        if (count > written && request.IsDescending)
+        {
+            counts?.KeepBefore(revision, request.Key, _key.Written, count - written);
+        }
+        else if (count > written)
         {
             counts?.Keep(revision, request.RangeEnd, _key.Written, count - written);
         }
@@ -299,7 +303,7 @@ internal sealed class RangeReader(
         bool limitsFirst = !request.NeedsSorting || request is { SortOrder: SortOrder.None, HasRevisionFilter: false };
         int needed = request.Limit is > 0 and < int.MaxValue ? (int)request.Limit + 1 : int.MaxValue;
         long count = 0;
-        _versions.Begin(view, interval, revision);
+        _versions.Begin(view, interval, revision, request.IsDescending);
         while (!output.IsOverflown && _versions.MoveNext(interval, out VersionEntry entry))
         {
             count++;

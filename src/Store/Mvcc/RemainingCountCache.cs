@@ -31,7 +31,40 @@ internal sealed class RemainingCountCache
     /// <param name="rangeEnd">The range_end of the request.</param>
     /// <param name="lastKey">The last key of the page.</param>
     /// <param name="left">The number of keys of the list after it.</param>
-    public void Keep(Revision revision, ReadOnlySpan<byte> rangeEnd, ReadOnlySpan<byte> lastKey, long left)
+    public void Keep(Revision revision, ReadOnlySpan<byte> rangeEnd, ReadOnlySpan<byte> lastKey, long left) =>
+        Add(new CountSlot { Revision = revision, Left = left }, rangeEnd, lastKey);
+
+    /// <summary>Remembers how many keys of a descending list, from its start on, precede a page's last key.</summary>
+    public void KeepBefore(Revision revision, ReadOnlySpan<byte> start, ReadOnlySpan<byte> lastKey, long left) =>
+        Add(new CountSlot { Revision = revision, Left = left, IsFromKey = true }, rangeEnd: lastKey, start);
+
+    /// <summary>The number of keys in a list from <paramref name="start"/> on; false if it is not known.</summary>
+    public bool TryFind(Revision revision, ReadOnlySpan<byte> rangeEnd, ReadOnlySpan<byte> start, out long count)
+    {
+        lock (_lock)
+        {
+            foreach (ref readonly CountSlot slot in _slots.AsSpan())
+            {
+                if (slot.Revision == revision && slot.Bytes is not null && slot.End.SequenceEqual(rangeEnd))
+                {
+                    ReadOnlySpan<byte> last = slot.LastKey;
+                    bool isSame = start.SequenceEqual(last);
+                    // No other key is between a key and the same key with a zero byte appended.
+                    bool isNext = start.Length == last.Length + 1 && start[^1] == 0 && start.StartsWith(last);
+                    if (isSame || (isNext && !slot.IsFromKey))
+                    {
+                        count = slot.Left + (isSame && !slot.IsFromKey ? 1 : 0);
+                        return true;
+                    }
+                }
+            }
+        }
+
+        count = 0;
+        return false;
+    }
+
+    private void Add(CountSlot next, ReadOnlySpan<byte> rangeEnd, ReadOnlySpan<byte> lastKey)
     {
         int length = rangeEnd.Length + lastKey.Length;
         if (length > KeyBytesMax)
@@ -50,33 +83,8 @@ internal sealed class RemainingCountCache
 
             rangeEnd.CopyTo(slot.Bytes);
             lastKey.CopyTo(slot.Bytes.AsSpan(rangeEnd.Length));
-            slot = slot with { Revision = revision, EndLength = rangeEnd.Length, Length = length, Left = left };
+            slot = next with { Bytes = slot.Bytes, EndLength = rangeEnd.Length, Length = length };
         }
-    }
-
-    /// <summary>The number of keys in a list from <paramref name="start"/> on; false if it is not known.</summary>
-    public bool TryFind(Revision revision, ReadOnlySpan<byte> rangeEnd, ReadOnlySpan<byte> start, out long count)
-    {
-        lock (_lock)
-        {
-            foreach (ref readonly CountSlot slot in _slots.AsSpan())
-            {
-                if (slot.Revision == revision && slot.Bytes is not null && slot.End.SequenceEqual(rangeEnd))
-                {
-                    ReadOnlySpan<byte> last = slot.LastKey;
-                    bool isSame = start.SequenceEqual(last);
-                    // No other key is between a key and the same key with a zero byte appended.
-                    if (isSame || (start.Length == last.Length + 1 && start[^1] == 0 && start.StartsWith(last)))
-                    {
-                        count = slot.Left + (isSame ? 1 : 0);
-                        return true;
-                    }
-                }
-            }
-        }
-
-        count = 0;
-        return false;
     }
 
     private record struct CountSlot
@@ -86,6 +94,9 @@ internal sealed class RemainingCountCache
         public int EndLength;
         public int Length;
         public long Left;
+
+        /// <summary>Whether the count begins at the key, which need not exist, and not after it.</summary>
+        public bool IsFromKey;
 
         public readonly ReadOnlySpan<byte> End => Bytes.AsSpan(0, EndLength);
 

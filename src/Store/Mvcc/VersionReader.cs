@@ -11,9 +11,14 @@ namespace Keelson.Store.Mvcc;
 internal sealed class VersionReader(PageStore pages, ReadScope? scope = null)
 {
     private readonly TreeCursor _cursor = new(pages);
+
+    /// <summary>An older version lies ahead of a walk that goes backwards, so this cursor fetches it.</summary>
+    private readonly TreeCursor _older = new(pages);
+
     private ChangeRevision _atMost;
     private EndedLeases? _ended;
     private bool _isNewest;
+    private bool _isDescending;
     private bool _started;
     private long _renewals;
 
@@ -32,14 +37,22 @@ internal sealed class VersionReader(PageStore pages, ReadScope? scope = null)
     public bool TryGet(TreeRoot keys, ReadOnlySpan<byte> key, Revision revision, out VersionEntry entry) =>
         TryGet(keys, key, ChangeRevision.LastOf(revision), out entry);
 
-    /// <summary>Starts a walk over the keys that exist at <paramref name="revision"/>, ascending.</summary>
-    public void Begin(in ReadView view, scoped KeyInterval interval, Revision revision)
+    /// <summary>Starts a walk over the keys that exist at <paramref name="revision"/>.</summary>
+    public void Begin(in ReadView view, scoped KeyInterval interval, Revision revision, bool isDescending = false)
     {
         _atMost = ChangeRevision.LastOf(revision);
         _isNewest = revision == view.Current;
         _ended = view.Ended;
-        _cursor.Seek(view.Keys, interval.Start, ChangeRevision.Last);
+        _isDescending = isDescending && !interval.IsSingleKey;
         _started = false;
+        if (_isDescending)
+        {
+            _cursor.SeekEnd(view.Keys, interval.End, interval.ToEnd);
+        }
+        else
+        {
+            _cursor.Seek(view.Keys, interval.Start, ChangeRevision.Last);
+        }
     }
 
     /// <summary>
@@ -47,6 +60,11 @@ internal sealed class VersionReader(PageStore pages, ReadScope? scope = null)
     /// </summary>
     public bool MoveNext(scoped KeyInterval interval, out VersionEntry entry)
     {
+        if (_isDescending)
+        {
+            return MoveBack(interval.Start, out entry);
+        }
+
         Step();
         if (_started)
         {
@@ -83,6 +101,37 @@ internal sealed class VersionReader(PageStore pages, ReadScope? scope = null)
     }
 
     public void CopyKey(Span<byte> destination) => _cursor.CopyKey(destination);
+
+    private bool MoveBack(scoped ReadOnlySpan<byte> start, out VersionEntry entry)
+    {
+        for (Step(); _isNewest ? _cursor.PreviousLive() : _cursor.PreviousKey(); Step())
+        {
+            if (_cursor.CompareKey(start) < 0)
+            {
+                break;
+            }
+
+            TreeCursor version = _cursor;
+            if (_cursor.Revision > _atMost)
+            {
+                version = _older;
+                version.MoveTo(_cursor);
+                if (!version.SeekVersion(_atMost))
+                {
+                    continue;
+                }
+            }
+
+            entry = VersionEntry.Read(version.Revision, version.Payload);
+            if (!entry.Tombstone && _ended?.Have(entry) != true)
+            {
+                return true;
+            }
+        }
+
+        entry = default;
+        return false;
+    }
 
     private void Step()
     {

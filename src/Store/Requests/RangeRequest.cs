@@ -40,11 +40,13 @@ internal ref struct RangeRequest
         (ModRevisionMin | ModRevisionMax | CreateRevisionMin | CreateRevisionMax) != 0;
 
     /// <summary>
-    /// Whether results must be sorted. Any target but the key is sorted ascending if no order is given. Ascending by
-    /// key is the order of the tree (etcd 3.5, apply: executeRange).
+    /// Whether results must be sorted. Any target but the key is sorted ascending if no order is given (etcd 3.5,
+    /// apply: executeRange).
     /// </summary>
-    public readonly bool NeedsSorting =>
-        SortTarget != SortTarget.Key || SortOrder == SortOrder.Descend;
+    public readonly bool NeedsSorting => SortTarget != SortTarget.Key;
+
+    /// <summary>Whether the tree is walked backwards.</summary>
+    public readonly bool IsDescending => SortTarget == SortTarget.Key && SortOrder == SortOrder.Descend;
 
     /// <summary>Reads a message that was validated before.</summary>
     public static RangeRequest Parse(ReadOnlySpan<byte> message)

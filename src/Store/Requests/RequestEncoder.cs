@@ -40,6 +40,7 @@ internal static class RequestEncoder
         target.Bytes(2, query.Keys.End.Span);
         target.Int64(3, query.Limit);
         target.Int64(4, query.Revision?.Value ?? 0);
+        target.Int64(5, (long)(query.IsDescending ? SortOrder.Descend : SortOrder.None));
         target.Bool(8, query.KeysOnly);
         target.Bool(9, query.CountOnly);
     }

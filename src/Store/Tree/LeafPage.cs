@@ -154,6 +154,34 @@ internal readonly ref struct LeafPage
         return low;
     }
 
+    /// <summary>The first slot of the key at <paramref name="slot"/>.</summary>
+    public int RunStart(int slot)
+    {
+        int offset = KeyOffset(slot);
+        if (slot == 0 || KeyOffset(slot - 1) != offset)
+        {
+            // Most keys have one version.
+            return slot;
+        }
+
+        int low = 0;
+        int high = slot;
+        while (low < high)
+        {
+            int middle = (low + high) >> 1;
+            if (KeyOffset(middle) == offset)
+            {
+                high = middle;
+            }
+            else
+            {
+                low = middle + 1;
+            }
+        }
+
+        return low;
+    }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int SlotAt(int slot) => _bytes.Length - ((slot + 1) * PageLayout.LeafSlotBytes);
 

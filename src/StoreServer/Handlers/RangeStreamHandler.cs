@@ -37,7 +37,7 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
             return status;
         }
 
-        if (Store.Requests.RangeRequest.Parse(request).NeedsSorting)
+        if (Store.Requests.RangeRequest.Parse(request) is { NeedsSorting: true } or { IsDescending: true })
         {
             return await SendSortedAsync(call, request, responses);
         }
@@ -121,7 +121,8 @@ internal sealed class RangeStreamHandler(ServedStore store, StoreMetrics metrics
         }
 
         // etcd 3.7, etcdserver/txn/range.go: IsDefaultOrdering.
-        bool isOrdered = request.SortOrder != Store.Requests.SortOrder.None && request.NeedsSorting;
+        bool isOrdered =
+            request.IsDescending || (request.SortOrder != Store.Requests.SortOrder.None && request.NeedsSorting);
         return isOrdered || request.HasRevisionFilter ? OrderNotServed : RpcStatus.OK;
     }
 }

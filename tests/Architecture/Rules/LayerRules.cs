@@ -114,7 +114,7 @@ internal static class LayerRules
             ["Log", "Tree"], ["History"],
             ["KeyValue.cs", "OperationResult.cs", "PutOptions.cs", "RangeQuery.cs", "RangeResult.cs", "StoreAlarm.cs",
                 "TransactionResult.cs"],
-            ["Backup", "Requests"], ["Watch"], ["Mvcc"], ["Checkpoint"], ["CatchUp"],
+            ["Backup", "Indexes", "Requests"], ["Watch"], ["Mvcc"], ["Checkpoint"], ["CatchUp"],
             ["EngineTuning.cs", "HistoryHash.cs", "IStoreObserver.cs", "RestoreOptions.cs", "RestoreResult.cs",
                 "StoreOptions.cs", "BackupSpan.cs", "ContinuousBackupOptions.cs", "ContinuousBackupStatus.cs"],
             ["Host"], [Layers.Top]),

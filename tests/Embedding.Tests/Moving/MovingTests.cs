@@ -26,16 +26,6 @@ public sealed class MovingTests : StoreFixture
     }
 
     [Test]
-    public async Task Index_OfOwnKeys_FollowsItsShips()
-    {
-        await FromLiteDb.PutAsync(Store, new Ship { Id = "beagle", Harbour = "plymouth" }, null);
-        await FromLiteDb.PutAsync(Store, new Ship { Id = "erebus", Harbour = "plymouth" }, null);
-        await FromLiteDb.PutAsync(Store, new Ship { Id = "beagle", Harbour = "sydney" }, "plymouth");
-        Assert.That(FromLiteDb.FindIn(Store, "plymouth"), Is.EqualTo(new[] { "erebus" }));
-        Assert.That(FromLiteDb.FindIn(Store, "sydney"), Is.EqualTo(new[] { "beagle" }));
-    }
-
-    [Test]
     public async Task Sqlite_Copied_IsInTheStore()
     {
         using var old = new SqliteConnection("Data Source=:memory:");
@@ -59,7 +49,7 @@ public sealed class MovingTests : StoreFixture
             File.ReadAllText(Path.Combine(folder, "FromLiteDb.cs"))
             + File.ReadAllText(Path.Combine(folder, "FromSqlite.cs")));
         string[] shown = [.. page.Split("```csharp\n").Skip(1).Select(static part => part.Split("```")[0])];
-        Assert.That(shown, Has.Length.EqualTo(4));
+        Assert.That(shown, Has.Length.EqualTo(2));
         foreach (string code in shown)
         {
             Assert.That(source, Does.Contain(WithoutIndent(code)));

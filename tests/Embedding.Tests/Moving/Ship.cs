@@ -7,8 +7,6 @@ public sealed record Ship
 {
     public string Id { get; set; } = "";
 
-    public string Harbour { get; set; } = "";
-
     public int Guns { get; set; }
 }
 

@@ -18,6 +18,9 @@ public sealed class LongReadTests : IDisposable
 
     private static readonly string Value = new('v', 1000);
     private static readonly Model.Operation.Range All = new("0", "1");
+    private static readonly Model.Operation.Range Sorted =
+        All with { Order = Model.RangeOrder.Descend, Target = Model.RangeTarget.Create };
+
     private static readonly Model.Operation DeleteAll = new Model.Operation.DeleteRange("0", "1");
     private static readonly Model.Comparison HaveValue =
         new(Model.ComparisonResult.Equal, Model.ComparisonTarget.Value, "0")
@@ -146,7 +149,7 @@ public sealed class LongReadTests : IDisposable
     public void SortedRange_WithALimit_GathersFewKeys()
     {
         _response.GiveUpAbove(4 << 10);
-        RangeResult result = Read(All with { Order = Model.RangeOrder.Descend, Limit = 2 });
+        RangeResult result = Read(Sorted with { Limit = 2 });
         Assert.That(
             result.KeyValues.Select(static each => $"{each.Key}"), Is.EqualTo([KeyOf(Keys - 1), KeyOf(Keys - 2)]));
     }
@@ -155,7 +158,7 @@ public sealed class LongReadTests : IDisposable
     public void SortedRange_AboveTheResponseLimit_StopsEarly()
     {
         _response.GiveUpAbove(4 << 10);
-        byte[] request = ModelRequests.Encode(All with { Order = Model.RangeOrder.Descend });
+        byte[] request = ModelRequests.Encode(Sorted);
         _store.Engine.Range(RangeRequest.Parse(request), _response, out _);
         Assert.That(_response.IsOverflown, Is.True);
         Assert.That(_reads, Is.LessThan(20));

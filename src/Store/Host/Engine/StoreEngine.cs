@@ -429,7 +429,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     }
 
     private WatchService CreateWatches(IClock clock) =>
-        new(CreateWatchHub, _parts.State, clock, _options.WatchProgressInterval)
+        new(CreateWatchHub, _parts.State, clock, _options.ProgressAskerInterval)
         {
             BeginRead = () => Snapshots.BeginHistoryRead(),
             WholeRevisions = new WholeRevisions(_options.WatchRevisionBytesMax, Fail),

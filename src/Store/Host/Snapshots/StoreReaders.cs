@@ -13,7 +13,7 @@ namespace Keelson.Store.Host.Snapshots;
 /// Lock-free reads of the published state, from any thread: a reader enters an epoch, loads the state and reads it. The
 /// reading objects are pooled, since they contain cursors.
 /// </summary>
-internal sealed class StoreReaders(
+internal sealed partial class StoreReaders(
     PageStore pages, HistoryStore history, EpochGate epochs, Func<StoreState> published)
 {
     private const int KeptMax = 64;
@@ -344,7 +344,7 @@ internal sealed class StoreReaders(
             Compares = new EarlyCompares(pages, history, Scope) { KeysMin = comparedKeysMin };
             Leases = new LeaseReader(pages);
             Cursor = new TreeCursor(pages);
-            Versions = new VersionReader(pages);
+            Versions = new VersionReader(pages, Scope);
         }
 
         public bool IsReusable { get; set; }

@@ -1,0 +1,89 @@
+using Keelson.Base;
+using Keelson.Base.Identity;
+using Keelson.Store.History;
+using Keelson.Store.Mvcc;
+using Keelson.Store.Requests;
+
+namespace Keelson.Store.Host.Snapshots;
+
+/// <summary>Reads for the indexes of the program that owns the store.</summary>
+internal sealed partial class StoreReaders
+{
+    /// <summary>A walk over this many changes takes a few milliseconds.</summary>
+    private const int RecentChangesMax = 1 << 16;
+
+    /// <summary>Null for each key that did not exist at the revision.</summary>
+    /// <exception cref="StoreException">Compacted, FutureRevision.</exception>
+    public KeyValue?[] Get(Bytes[] keys, Revision revision, bool keysOnly)
+    {
+        using StateRead read = Begin();
+        ReadView view = ViewAt(read.View, revision);
+        var found = new KeyValue?[keys.Length];
+        for (int at = 0; at < keys.Length; at++)
+        {
+            read.Tools.Scope.Step();
+            ReadOnlySpan<byte> key = keys[at].Span;
+            if (read.Tools.Versions.TryGet(view, key, revision, out VersionEntry entry))
+            {
+                found[at] = entry.Copy(key, keysOnly ? [] : entry.ValueIn(history.Read(entry.Modified), key.Length));
+            }
+        }
+
+        return read.Complete(found);
+    }
+
+    /// <param name="query">With a revision and a limit.</param>
+    /// <exception cref="StoreException">Compacted, FutureRevision.</exception>
+    public (List<Bytes> Keys, bool HasMore) ListKeys(RangeQuery query)
+    {
+        using StateRead read = Begin();
+        Revision revision = query.Revision!.Value;
+        var interval = new KeyInterval(query.Keys.Start.Span, query.Keys.End.Span);
+        VersionReader versions = read.Tools.Versions;
+        versions.Begin(ViewAt(read.View, revision), interval, revision, query.IsDescending);
+        List<Bytes> keys = [];
+        while (versions.MoveNext(interval, out _))
+        {
+            if (keys.Count == query.Limit)
+            {
+                return read.Complete((keys, true));
+            }
+
+            byte[] key = new byte[versions.KeyLength];
+            versions.CopyKey(key);
+            keys.Add(key);
+        }
+
+        return read.Complete((keys, false));
+    }
+
+    /// <summary>The keys that have changed between two revisions; null unless the changes are few and recent.</summary>
+    public HashSet<Bytes>? FindRecentChanges(scoped KeyInterval interval, Revision after, Revision through)
+    {
+        using StateRead read = Begin();
+        // The changes of a large deletion reach the history only after its revision is visible.
+        if (read.State.Whole.Revision < through || !RecentChanges.TryFind(history, after, out RecentChanges changes)
+            || changes.Count > RecentChangesMax)
+        {
+            return read.Complete<HashSet<Bytes>?>(null);
+        }
+
+        HashSet<Bytes> keys = [];
+        while (changes.TryNext(through, out HistoryFrame change))
+        {
+            bool isRead = KeyValueView.TryRead(change.KeyValue, out KeyValueView changed);
+            Invariant.Require(isRead);
+            if (interval.Contains(changed.Key))
+            {
+                keys.Add(changed.Key.ToArray());
+            }
+        }
+
+        return read.Complete(keys);
+    }
+
+    private static ReadView ViewAt(ReadView view, Revision revision) =>
+        view.Resolve(revision, out _) is var error and not StoreError.None
+            ? throw new StoreException(error)
+            : view.At(revision);
+}

@@ -1,0 +1,185 @@
+using Keelson.Base.Identity;
+using Keelson.Embedding.Tests.Plugins;
+using Keelson.Store;
+
+namespace Keelson.Embedding.Tests.Queries;
+
+/// <summary>Goal: whatever happens to a collection or its index, a query is right, or it fails and says why.</summary>
+public sealed class IndexTests : StoreFixture
+{
+    private static readonly SampleOrder Ada = new("ada", 1, Number: 7);
+
+    [Test]
+    public async Task Collection_CreatesUpdatesAndFinds_WithOrWithoutAnIndex([Values] bool isIndexed)
+    {
+        StoreCollection<int> counts = Store.GetCollection<int>("counts/");
+        CollectionQuery<int, int>? byCount = isIndexed ? counts.AddIndex("count", static count => count) : null;
+        Assert.That(await counts.FindAsync("a"), Is.Null);
+        Revision created = (await counts.CreateAsync("a", 0)).Revision;
+
+        Assert.That(await counts.FindAsync("a"), Is.EqualTo(new CollectionItem<int>("a", 0, created)));
+        Assert.That(await counts.CreateAsync("a", 1) is { Succeeded: false, Existing: { } old } && old.Value == "0");
+        Assert.That((await counts.UpdateAsync("a", 2, created)).Succeeded);
+        Assert.That((await counts.UpdateAsync("a", 3, created)).Succeeded, Is.False);
+        Assert.That((await counts.PutAsync("a", 4, new() { ReturnPrevious = true })).Previous?.Version, Is.EqualTo(2));
+        Assert.That(await counts.GetOrCreateAsync("b", static _ => new(5)), Is.EqualTo(5));
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => counts.ChangeAsync("b", count => count + 1).AsTask()));
+        Assert.That((await counts.DeleteAsync("a"), await counts.DeleteAsync("a")), Is.EqualTo((true, false)));
+        Assert.That(await OrderBook.NamesAsync(counts.ByKey.StartingWith("").Descending()), Is.EqualTo("b"));
+        Assert.That(byCount is null ? "b" : await OrderBook.NamesAsync(byCount.EqualTo(55)), Is.EqualTo("b"));
+    }
+
+    [Test]
+    public async Task Lease_TakesAnItemsEntriesAlong_AlsoAfterAChange()
+    {
+        var book = new OrderBook(Store);
+        LeaseId lease = (await Store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
+        await book.Orders.PutAsync("1", Ada, new PutOptions { Lease = lease });
+        await book.Orders.ChangeAsync("1", static order => order! with { Tags = "x" });
+        await Store.RevokeLeaseAsync(lease);
+
+        Assert.That(Store.Range(KeyRange.All).KeyValues.Select(static each => $"{each.Key}"), Has.All.EndWith("/s"));
+    }
+
+    [Test]
+    public async Task UniqueIndex_KnowsItemsThatWereWrittenWithoutIt_AndNamesTwins()
+    {
+        var book = new OrderBook(Store);
+        await OrderBook.Plain(Store).PutAsync("old", Ada);
+        UniqueIndexException? refusal =
+            await Assert.ThrowsAsync<UniqueIndexException>(async () => await book.Orders.PutAsync("new", Ada));
+        Assert.That((refusal!.Existing, Store.Get("orders/new")), Is.EqualTo(((Bytes)"old", (KeyValue?)null)));
+
+        await Store.DeleteAsync("orders/old");
+        await book.Orders.PutAsync("new", Ada);
+        await OrderBook.Plain(Store).PutAsync("twin", Ada);
+        await book.Orders.PutAsync("twin", Ada with { Day = 2 });
+        Assert.That(async () => await book.ByNumber.FindAsync(7), Throws.Exception.Message.Contains("and \"twin\""));
+    }
+
+    [Test]
+    public async Task Build_ThatIsCutShort_DoesOnlyWhatIsLeft()
+    {
+        await ImportAsync(Store, 3000);
+        using var stop = new CancellationTokenSource();
+        var first = new Reports(stop.Cancel);
+        await Assert.CatchAsync<OperationCanceledException>(
+            async () => await new OrderBook(Store).ByNumber.BuildAsync(first, stop.Token));
+        var second = new Reports(static () => { });
+        var book = new OrderBook(Store);
+        await book.ByNumber.BuildAsync(second);
+
+        Assert.That(first.Last, Is.InRange(1, 1000));
+        Assert.That(second.Last, Is.InRange(2000, 3000 - first.Last));
+        Assert.That(await book.ByNumber.CountAsync(), Is.EqualTo(3000));
+    }
+
+    [Test]
+    public async Task Changes_WhoseHistoryIsCompacted_AreFound([Values] bool isWrapped)
+    {
+        IKeelsonStore store = isWrapped ? HookedStore.Create(Store, static _ => { }) : Store;
+        await ImportAsync(store, 5);
+        await new OrderBook(store).ByNumber.BuildAsync();
+        await Store.DeleteAsync("orders/1");
+        await OrderBook.Plain(Store).PutAsync("2", Ada);
+        await Store.CompactAsync((await Store.PutAsync("other", "")).Revision, physical: true);
+
+        Assert.That(await OrderBook.NamesAsync(new OrderBook(store).ByNumber), Is.EqualTo("0 3 4 2"));
+    }
+
+    [Test]
+    public async Task Queries_ThroughAWrapper_ReadNoMoreKeysThanTheirResults()
+    {
+        await ImportAsync(Store, 5000);
+        int reads = 0;
+        var book = new OrderBook(HookedStore.Create(Store, method => reads += method == nameof(Store.Range) ? 1 : 0));
+        await book.ByNumber.BuildAsync();
+        await book.ByNumber.FindAsync(1);
+        await OrderBook.Plain(Store).PutAsync("new", Ada with { Number = -1 });
+        await Store.PutAsync("other", "");
+        reads = 0;
+
+        Assert.That((await book.ByNumber.FindAsync(-1))?.Key, Is.EqualTo((Bytes)"new"));
+        Assert.That(reads, Is.EqualTo(7), "the state, the changed item and its receipt twice, the entries, the item");
+    }
+
+    [Test]
+    public async Task Keys_CopiedIntoAnotherStore_AreIndexedAnew()
+    {
+        StoreCollection<int> numbers = Store.GetCollection<int>("a/");
+        StoreIndex<int, int> index = numbers.AddIndex("value", static value => value);
+        await numbers.PutAsync("1", 1);
+        await index.BuildAsync();
+        await Store.PutAsync("a/1", "2");
+        await using var copy = KeyValueStore.OpenInMemory();
+        await copy.ImportAsync(Store.Enumerate(KeyRange.All).Select(each => KeyValuePair.Create(each.Key, each.Value)));
+
+        Assert.That(await copy.GetCollection<int>("a/").AddIndex("value", value => value).FindAsync(2), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task Index_DeclaredDifferently_IsRefused_UntilItIsDropped()
+    {
+        var book = new OrderBook(Store);
+        await book.Orders.PutAsync("1", Ada);
+        StoreIndex<SampleOrder, string> retyped = OrderBook.Plain(Store).AddIndex("number", order => order.Customer);
+        StoreIndex<SampleOrder, int> changed = OrderBook.Plain(Store).AddIndex("number", order => order.Day);
+
+        Assert.That(async () => await retyped.CountAsync(), Throws.Exception.Message.Contains("text in the index"));
+        Assert.That(async () => await changed.FindAsync(1), Throws.Exception.Message.Contains("needs a new name"));
+        Assert.That(await book.Orders.DropIndexAsync("number"));
+        Assert.That(await changed.FindAsync(1), Is.Not.Null);
+        Assert.That(async () => await book.ByNumber.CountAsync(), Throws.Exception.Message.Contains("other keys"));
+    }
+
+    [Test]
+    public async Task Values_ThatCannotBeRead_AreListed_AndLocksAreNot()
+    {
+        var book = new OrderBook(Store);
+        await book.Orders.PutAsync("1", Ada);
+        await Store.PutAsync("orders/1", "{");
+        await using StoreLock held = await Store.AcquireLockAsync("orders/2");
+
+        Assert.That(await book.ByCustomer.CountAsync(), Is.Zero);
+        Assert.That(await book.ByCustomer.ListUnreadableAsync().ToArrayAsync(), Is.EqualTo(new Bytes[] { "1" }));
+        await book.Orders.PutAsync("1", Ada);
+        Assert.That(await book.ByCustomer.ListUnreadableAsync().ToArrayAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Mistakes_AreRefusedAtOnce()
+    {
+        var book = new OrderBook(Store);
+        await book.Orders.PutAsync("1", Ada);
+        await book.Orders.PutAsync("2", Ada with { Number = 8 });
+        string? token = (await book.ByNumber.GetPageAsync(1)).ContinuationToken;
+
+        Assert.Throws<NotSupportedException>(() => book.Orders.AddIndex("tags", order => order.ListTags()));
+        Assert.Throws<ArgumentException>(() => book.Orders.AddIndex("number", order => order.Day));
+        Assert.Throws<ArgumentException>(() => book.Orders.AddIndex("a/b", order => order.Day));
+        Assert.Throws<InvalidOperationException>(() => Store.GetCollection<int>("").AddIndex("all", value => value));
+        Assert.Throws<ArgumentNullException>(() => book.ByNumber.EqualTo(null));
+        Assert.Throws<ArgumentException>(() => book.ByNumber.StartingWith(1));
+        await Assert.ThrowsAsync<StoreException>(async () => await book.ByNumber.From(8).GetPageAsync(1, token));
+        await Assert.ThrowsAsync<StoreException>(async () => await book.ByNumber.Descending().GetPageAsync(1, token));
+    }
+
+    internal static Task<long> ImportAsync(IKeelsonStore store, int count)
+    {
+        StoreCollection<SampleOrder> orders = OrderBook.Plain(store);
+        return store.ImportAsync(Enumerable.Range(0, count).Select(
+            number => KeyValuePair.Create(orders.KeyOf($"{number}"), orders.ValueOf(Ada with { Number = number }))));
+    }
+
+    /// <summary>Unlike <see cref="Progress{T}"/>, it acts before the work goes on.</summary>
+    private sealed class Reports(Action act) : IProgress<long>
+    {
+        public long Last { get; private set; }
+
+        public void Report(long value)
+        {
+            Last = value;
+            act();
+        }
+    }
+}
