@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Bench.Embedded.Cases;
+using Keelson.Bench.Embedded.Documents;
 using Keelson.Bench.Embedded.Reports;
 using Keelson.Bench.Embedded.Stores;
 using Keelson.Bench.Load.Reports;
@@ -7,6 +8,11 @@ using Keelson.Bench.Load.Reports;
 if (args is [CaseProcess.Command, var name, var measured, var folder])
 {
     return await CaseProcess.MeasureAsync(name, measured, folder);
+}
+
+if (args is [OrderComparison.Command, var store, var count, var place])
+{
+    return await OrderComparison.MeasureAsync(store, count, place);
 }
 
 Screen.Adapt();
@@ -58,4 +64,23 @@ remote.SetAction((line, _) => RemoteClients.CompareAsync(
     Path.GetFullPath(line.GetRequiredValue(dataRoot)),
     line.GetRequiredValue(results)));
 root.Add(remote);
+Option<int> orders = new("--orders")
+{
+    Description = "how many documents",
+    DefaultValueFactory = static _ => 1_000_000,
+};
+Option<string[]> kinds = new("--store")
+{
+    Description = "only these stores",
+    DefaultValueFactory = static _ => [.. OrderComparison.Stores.Keys],
+};
+kinds.AcceptOnlyFromAmong([.. OrderComparison.Stores.Keys]);
+Command documents = new("documents", "indexes beside SQLite and LiteDB") { orders, kinds, rounds, dataRoot, results };
+documents.SetAction(line => OrderComparison.Run(
+    line.GetRequiredValue(kinds),
+    line.GetValue(orders),
+    line.GetValue(rounds),
+    Path.GetFullPath(line.GetRequiredValue(dataRoot)),
+    line.GetRequiredValue(results)));
+root.Add(documents);
 return await root.Parse(args).InvokeAsync();

@@ -13,9 +13,14 @@ internal static class CaseProcess
     /// <summary>The first argument of such a process; the case, the store and the folder follow.</summary>
     public const string Command = "measure";
 
-    public static Dictionary<Figure, double> Run(string name, StoreKind kind, string folder)
+    public static Dictionary<Figure, double> Run(string name, StoreKind kind, string folder) =>
+        Run<Figure>(Command, name, kind.Name, folder);
+
+    /// <summary>Runs this program with other arguments, and reads the values that it prints.</summary>
+    public static Dictionary<TName, double> Run<TName>(params string[] words)
+        where TName : notnull
     {
-        string[] arguments = [typeof(CaseProcess).Assembly.Location, Command, name, kind.Name, folder];
+        string[] arguments = [typeof(CaseProcess).Assembly.Location, .. words];
         using Process process = Process.Start(new ProcessStartInfo(Environment.ProcessPath!, arguments)
         {
             RedirectStandardOutput = true,
@@ -23,8 +28,8 @@ internal static class CaseProcess
         string output = process.StandardOutput.ReadToEnd();
         process.WaitForExit();
         return process.ExitCode == 0
-            ? JsonSerializer.Deserialize<Dictionary<Figure, double>>(output)!
-            : throw new IOException($"{name} with {kind.Name} ended with {process.ExitCode}");
+            ? JsonSerializer.Deserialize<Dictionary<TName, double>>(output)!
+            : throw new IOException($"{string.Join(' ', words)} ended with {process.ExitCode}");
     }
 
     /// <summary>In the new process: measures, and writes the values to the standard output.</summary>

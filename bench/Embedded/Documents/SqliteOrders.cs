@@ -1,0 +1,134 @@
+using System.Text.Json;
+using Microsoft.Data.Sqlite;
+
+namespace Keelson.Bench.Embedded.Documents;
+
+/// <summary>A table with the JSON and a column for each indexed part. Statements are prepared once.</summary>
+/// <remarks>A connection serves one thread at a time; several would only wait for the file's lock instead.</remarks>
+internal sealed class SqliteOrders : IOrderStore
+{
+    private const int LoadBatch = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly SqliteConnection _connection;
+    private readonly SqliteCommand _insert;
+    private readonly SqliteCommand _find;
+    private readonly SqliteCommand _newest;
+
+    /// <param name="isTuned">Whether it has a large cache and maps its file, as sqlite.org/mmap.html advises.</param>
+    public SqliteOrders(string folder, bool isTuned)
+    {
+        Directory.CreateDirectory(folder);
+        _connection = new SqliteConnection($"Data Source={Path.Combine(folder, "store.db")};Pooling=False");
+        _connection.Open();
+        using SqliteCommand schema = _connection.CreateCommand();
+        schema.CommandText = """
+            PRAGMA journal_mode = WAL;
+            PRAGMA synchronous = FULL;
+            CREATE TABLE IF NOT EXISTS orders (id TEXT UNIQUE, number TEXT, customer TEXT, placed INTEGER, json BLOB);
+            """;
+        schema.ExecuteNonQuery();
+        if (isTuned)
+        {
+            schema.CommandText = "PRAGMA cache_size = -262144; PRAGMA mmap_size = 2000000000";
+            schema.ExecuteNonQuery();
+        }
+
+        _insert = _connection.CreateCommand();
+        _find = _connection.CreateCommand();
+        _newest = _connection.CreateCommand();
+        _insert.CommandText = "INSERT INTO orders VALUES ($0, $1, $2, $3, $4)";
+        _find.CommandText = "SELECT json FROM orders WHERE number = $0";
+        _newest.CommandText = "SELECT json FROM orders WHERE customer = $0 ORDER BY placed DESC LIMIT $1";
+    }
+
+    public Task LoadAsync(IEnumerable<BenchOrder> orders)
+    {
+        foreach (BenchOrder[] batch in orders.Chunk(LoadBatch))
+        {
+            Insert(batch);
+        }
+
+        CreateIndexes();
+        return Task.CompletedTask;
+    }
+
+    public Task InsertAsync(BenchOrder order)
+    {
+        lock (_lock)
+        {
+            Insert(order);
+        }
+
+        return Task.CompletedTask;
+    }
+
+    public ValueTask<BenchOrder> FindAsync(string number) => new(Find(number));
+
+    public ValueTask<BenchOrder[]> ReadNewestAsync(string customer, int count) => new(ReadNewest(customer, count));
+
+    public void Dispose()
+    {
+        _insert.Dispose();
+        _find.Dispose();
+        _newest.Dispose();
+        _connection.Dispose();
+    }
+
+    private static BenchOrder Parse(byte[] json) =>
+        JsonSerializer.Deserialize(json, BenchOrderJson.Default.BenchOrder)!;
+
+    private static SqliteCommand Bind(SqliteCommand command, params ReadOnlySpan<object> values)
+    {
+        for (int at = 0; at < values.Length; at++)
+        {
+            if (command.Parameters.Count == at)
+            {
+                command.Parameters.AddWithValue($"${at}", values[at]);
+            }
+
+            command.Parameters[at].Value = values[at];
+        }
+
+        return command;
+    }
+
+    private BenchOrder Find(string number) => Parse((byte[])Bind(_find, number).ExecuteScalar()!);
+
+    private BenchOrder[] ReadNewest(string customer, int count)
+    {
+        using SqliteDataReader rows = Bind(_newest, customer, count).ExecuteReader();
+        List<BenchOrder> orders = new(count);
+        while (rows.Read())
+        {
+            orders.Add(Parse(rows.GetFieldValue<byte[]>(0)));
+        }
+
+        return [.. orders];
+    }
+
+    private void CreateIndexes()
+    {
+        using SqliteCommand indexes = _connection.CreateCommand();
+        indexes.CommandText = """
+            CREATE UNIQUE INDEX by_number ON orders (number);
+            CREATE INDEX by_customer ON orders (customer, placed);
+            """;
+        indexes.ExecuteNonQuery();
+    }
+
+    private void Insert(BenchOrder[] batch)
+    {
+        using SqliteTransaction transaction = _connection.BeginTransaction();
+        _insert.Transaction = transaction;
+        Array.ForEach(batch, Insert);
+        transaction.Commit();
+        _insert.Transaction = null;
+    }
+
+    private void Insert(BenchOrder order)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(order, BenchOrderJson.Default.BenchOrder);
+        Bind(_insert, order.Id, order.Number, order.Customer, order.Placed, json).ExecuteNonQuery();
+    }
+}
