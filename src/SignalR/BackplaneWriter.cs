@@ -1,0 +1,161 @@
+using Keelson.Base;
+using Keelson.Store;
+
+namespace Keelson.SignalR;
+
+/// <summary>
+/// Writes this instance's messages to the store in the order of their calls. All that come during one write go into the
+/// next.
+/// </summary>
+/// <param name="mayBegin">Completes when this instance reads, since it is asked questions once it has a key.</param>
+internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key, Task mayBegin)
+{
+    /// <summary>Well below a server's limit for a request. A larger message is a batch of its own.</summary>
+    private const int BatchBytesMax = 256 << 10;
+
+    private readonly Lock _gate = new();
+    private readonly Queue<WaitingBatch> _waiting = [];
+
+    /// <summary>The newest batch, while it takes more messages.</summary>
+    private WaitingBatch? _open;
+
+    private Task _last = Task.CompletedTask;
+    private long _bytes;
+    private long _batches;
+    private bool _isWriting;
+
+    /// <summary>Completes when all that was sent so far is written, or has failed.</summary>
+    public Task Flushed => Volatile.Read(ref _last);
+
+    /// <summary>Queues a message before it returns.</summary>
+    /// <param name="message">Null only to write the instance's key.</param>
+    /// <returns>Completes when the store has the message.</returns>
+    /// <exception cref="StoreException">TooManyRequests: the queue is full.</exception>
+    public Task Enqueue(BackplaneMessage? message)
+    {
+        byte[] bytes = message is null ? [] : BackplaneCodec.Encode(message);
+        lock (_gate)
+        {
+            if (_bytes > 0 && _bytes + bytes.Length > context.Options.QueueBytesMax)
+            {
+                throw new StoreException(StoreError.TooManyRequests, new IOException(
+                    $"expected at most {context.Options.QueueBytesMax} bytes of messages that wait for the store, "
+                    + $"found {_bytes + bytes.Length}: await the sends, or raise QueueBytesMax"));
+            }
+
+            if (_open is null || _open.Bytes + bytes.Length > BatchBytesMax)
+            {
+                _waiting.Enqueue(_open = new WaitingBatch());
+                _last = _open.Written.Task;
+            }
+
+            _open.Messages.Add(bytes);
+            _open.Bytes += bytes.Length;
+            _bytes += bytes.Length;
+            if (!_isWriting)
+            {
+                _isWriting = true;
+                BackplaneContext.Start(WriteAllAsync);
+            }
+
+            return _last;
+        }
+    }
+
+    /// <summary>Sends a message that has no caller to report a failure to, until the store has it.</summary>
+    /// <param name="message">It does no harm if it arrives twice.</param>
+    /// <param name="instead">Sent in its place if the store refuses it for good.</param>
+    public async Task InsistAsync(BackplaneMessage? message, BackplaneMessage? instead = null)
+    {
+        while (!context.Stopping.IsCancellationRequested)
+        {
+            try
+            {
+                await Enqueue(message);
+                return;
+            }
+            catch (StoreException exception) when (!exception.IsTransient && instead is not null)
+            {
+                (message, instead) = (instead, null);
+            }
+            catch (Exception)
+            {
+                // A failed write has been logged, and a full queue passes.
+                await Task.WhenAny(Task.Delay(RetryDelays.AfterFailure, context.Time, context.Stopping));
+            }
+        }
+    }
+
+    private async Task WriteAllAsync()
+    {
+        while (Take(keepsWriting: false) is { } batch)
+        {
+            using var timeout = new CancellationTokenSource(BackplaneContext.Patience, context.Time);
+            using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.Stopping);
+            try
+            {
+                await mayBegin.WaitAsync(ending.Token);
+                await key.WriteAsync(BackplaneCodec.EncodeBatch(++_batches, batch.Messages), ending.Token);
+                Finish(batch, failure: null);
+            }
+            catch (Exception) when (ending.IsCancellationRequested)
+            {
+                // The batches behind it fail too. Otherwise each would wait as long again.
+                StoreError error = timeout.IsCancellationRequested ? StoreError.TimedOut : StoreError.Stopped;
+                for (WaitingBatch? next = batch; next is not null; next = Take(keepsWriting: true))
+                {
+                    Finish(next, new StoreException(error));
+                }
+            }
+            catch (Exception exception)
+            {
+                Finish(batch, exception);
+            }
+        }
+    }
+
+    /// <param name="keepsWriting">Whether the loop goes on even if nothing waits.</param>
+    private WaitingBatch? Take(bool keepsWriting)
+    {
+        lock (_gate)
+        {
+            _isWriting = _waiting.TryDequeue(out WaitingBatch? batch) || keepsWriting;
+            if (batch == _open)
+            {
+                _open = null;
+            }
+
+            return batch;
+        }
+    }
+
+    private void Finish(WaitingBatch batch, Exception? failure)
+    {
+        lock (_gate)
+        {
+            _bytes -= batch.Bytes;
+        }
+
+        if (failure is null)
+        {
+            batch.Written.SetResult();
+            return;
+        }
+
+        if (batch.Bytes > 0 || !context.Stopping.IsCancellationRequested)
+        {
+            context.Logger.BatchNotWritten(failure, batch.Messages.Count(static each => each.Length > 0), context.Hub);
+        }
+
+        batch.Written.SetException(failure);
+    }
+
+    private sealed class WaitingBatch
+    {
+        public List<byte[]> Messages { get; } = [];
+
+        public long Bytes { get; set; }
+
+        public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}
