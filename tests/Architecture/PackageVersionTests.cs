@@ -11,6 +11,8 @@ public sealed class PackageVersionTests
     [TestCase("Store", "Microsoft.Extensions.Logging.Abstractions", ExpectedResult = "10.0.0")]
     [TestCase("Client", "Microsoft.Extensions.Logging.Abstractions", ExpectedResult = "10.0.0")]
     [TestCase("Operators", "Microsoft.Extensions.Hosting.Abstractions", ExpectedResult = "10.0.0")]
+    [TestCase("Caching", "Microsoft.Extensions.Caching.Hybrid", ExpectedResult = "10.0.0")]
+    [TestCase("Caching", "Microsoft.Extensions.Caching.Memory", ExpectedResult = "10.0.0")]
     [TestCase("Extensions", "Microsoft.AspNetCore.DataProtection", ExpectedResult = "10.0.10")]
     [TestCase("Extensions", "System.Security.Cryptography.Xml", ExpectedResult = "10.0.10")]
     public string? Library_Resolves(string library, string package)

@@ -24,6 +24,8 @@ public sealed class PublicFaceTests
     [TestCase(typeof(KeyValueStore))]
     [TestCase(typeof(KeelsonExtensions))]
     [TestCase(typeof(Keelson.Remote.RemoteStore))]
+    [TestCase(typeof(Caching.KeelsonCacheOptions))]
+    [TestCase(typeof(SignalR.KeelsonBackplaneOptions))]
     public void Members_OfThePackage_AllHaveASummary(Type one)
     {
         HashSet<string> documented = ReadDocumented(one.Assembly);

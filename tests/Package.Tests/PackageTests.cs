@@ -31,6 +31,7 @@ public sealed class PackageTests
     public void Delete() => Directory.Delete(_directory, recursive: true);
 
     [TestCase("Keelson.Base", "lib/net10.0/Keelson.Base.dll")]
+    [TestCase("Keelson.Caching", "lib/net10.0/Keelson.Caching.dll")]
     [TestCase("Keelson.Client", "lib/net10.0/Keelson.Client.dll")]
     [TestCase("Keelson.Cluster", "lib/net10.0/Keelson.StoreServer.dll")]
     [TestCase("Keelson.Extensions", "lib/net10.0/Keelson.Extensions.dll")]
@@ -39,6 +40,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Operators", "lib/net10.0/Keelson.Operators.dll")]
     [TestCase("Keelson.Remote", "lib/net10.0/Keelson.Remote.dll")]
     [TestCase("Keelson.S3", "lib/net10.0/Keelson.S3.dll")]
+    [TestCase("Keelson.SignalR", "lib/net10.0/Keelson.SignalR.dll")]
     [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
     [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
     [TestCase("keelson-verify", "tools/net10.0/any/Keelson.Chaos.dll")]
@@ -62,6 +64,7 @@ public sealed class PackageTests
 
     /// <summary>Without them a program's traces have no lines: NuGet copies no files of symbols beside it.</summary>
     [TestCase("Keelson.Base", 1)]
+    [TestCase("Keelson.Caching", 1)]
     [TestCase("Keelson.Client", 1)]
     [TestCase("Keelson.Cluster", 5)]
     [TestCase("Keelson.Extensions", 1)]
@@ -70,6 +73,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Operators", 1)]
     [TestCase("Keelson.Remote", 1)]
     [TestCase("Keelson.S3", 1)]
+    [TestCase("Keelson.SignalR", 1)]
     [TestCase("Keelson.Testing", 7)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
@@ -87,6 +91,7 @@ public sealed class PackageTests
     }
 
     [TestCase("Keelson.Base")]
+    [TestCase("Keelson.Caching")]
     [TestCase("Keelson.Client")]
     [TestCase("Keelson.Cluster")]
     [TestCase("Keelson.Extensions")]
@@ -95,6 +100,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Operators")]
     [TestCase("Keelson.Remote")]
     [TestCase("Keelson.S3")]
+    [TestCase("Keelson.SignalR")]
     [TestCase("Keelson.Testing", "ref/net10.0")]
     public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net10.0")
     {
@@ -140,12 +146,14 @@ public sealed class PackageTests
 
     /// <summary>With --source no other place is asked, and the cache is empty.</summary>
     [TestCase("Keelson.Store")]
+    [TestCase("Keelson.Caching")]
     [TestCase("Keelson.Client")]
     [TestCase("Keelson.Cluster")]
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Operators")]
     [TestCase("Keelson.Remote")]
     [TestCase("Keelson.S3")]
+    [TestCase("Keelson.SignalR")]
     [TestCase("Keelson.Testing")]
     public async Task Package_WithTheFolderAsItsOnlySource_IsAdded(string name)
     {

@@ -9,6 +9,8 @@ internal static class ReferenceRules
         ["Raft"] = ["Base"],
         ["Store"] = ["Base"],
         ["Extensions"] = ["Base", "Store"],
+        ["Caching"] = ["Store"],
+        ["SignalR"] = ["Store"],
         ["Remote"] = ["Store"],
         ["S3"] = ["Store"],
         ["Rpc"] = ["Base"],
@@ -41,6 +43,7 @@ internal static class ReferenceRules
         [
             "Keelson.Base", "Keelson.Store", "Keelson.Extensions", "Keelson.Cluster", "Keelson.Client",
             "Keelson.Objects", "Keelson.Operators", "Keelson.Remote", "Keelson.S3", "Keelson.Testing",
+            "Keelson.Caching", "Keelson.SignalR",
         ];
 
     // Abstractions only: the program that embeds the store chooses the implementations.

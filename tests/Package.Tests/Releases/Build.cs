@@ -4,7 +4,8 @@ namespace Keelson.Package.Tests.Releases;
 /// <param name="folder">Has all their files; null for what was built beside the tests.</param>
 internal sealed class Build(string? folder)
 {
-    private static readonly string[] Projects = ["Cli", "Cluster", "Extensions", "Operators", "Testing"];
+    private static readonly string[] Projects =
+        ["Cli", "Cluster", "Extensions", "Operators", "Testing", "Caching", "SignalR"];
 
     private readonly string[] _folders = folder is null ? [.. Projects.Select(OutputOf)] : [folder];
 

@@ -17,7 +17,7 @@ public sealed class PublicApiTests
     private static readonly string[] Libraries =
     [
         "Base", "Client", "Cluster", "Extensions", "Objects", "Operators", "Remote", "S3", "Store", "Testing",
-        "Validation",
+        "Validation", "Caching", "SignalR",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("keelson-test-").FullName;
