@@ -111,7 +111,7 @@ public sealed class ClusterStore : IAsyncDisposable
             }
 
             WarnOfUnknownMembers(node, options);
-            var started = new ClusterStore(node, options);
+            ClusterStore started = await AdoptAsync(node, options);
             // If this fails, refused writes name the alarm, and the next start tries again.
             await started.EndQuotaAlarmAsync(cancellationToken).IgnoreFailure();
             return started;
@@ -191,6 +191,21 @@ public sealed class ClusterStore : IAsyncDisposable
         await _store.DisposeAsync();
         await _node.StopAsync(reason: "");
         await _node.DisposeAsync();
+    }
+
+    /// <summary>A member must not stay behind when its store cannot listen for the tool.</summary>
+    private static async Task<ClusterStore> AdoptAsync(StoreNode node, ClusterStoreOptions options)
+    {
+        try
+        {
+            return new ClusterStore(node, options);
+        }
+        catch (IOException)
+        {
+            await node.StopAsync(reason: "");
+            await node.DisposeAsync();
+            throw;
+        }
     }
 
     /// <summary>Replicas of earlier releases raised it at 2 GiB. The quota and the disk's reserve need none.</summary>

@@ -130,9 +130,19 @@ public static class KeelsonExtensions
         StoreOptions inner = options.Store.LoggerFactory is null
             ? options.Store with { LoggerFactory = provider.GetService<ILoggerFactory>() }
             : options.Store;
-        return options.InMemory
-            ? KeyValueStore.OpenInMemory(inner)
-            : KeyValueStore.Open(options.Directory, inner.SurvivingFailure());
+        if (!options.InMemory)
+        {
+            return KeyValueStore.Open(options.Directory, inner.SurvivingFailure());
+        }
+
+        // Tests put a store in memory under their program's section. The host warns of the setting that it lacks.
+        if (inner.LocalAccess != LocalAccessMode.None
+            && new StoreSection(provider).Options.LocalAccess != LocalAccessMode.None)
+        {
+            inner = inner with { LocalAccess = LocalAccessMode.None };
+        }
+
+        return KeyValueStore.OpenInMemory(inner);
     }
 
     private static TimeProvider TimeOf(IServiceProvider provider) =>

@@ -63,8 +63,19 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
     private PrefixWarning? _prefixWarning;
     private volatile bool _isDisposed;
 
-    private KeyValueStore(string directory, StoreOptions options, Func<StoreOptions, StoreEngine> open)
+    /// <param name="isReadOnly">Such a store does not listen for the tool, which can read its directory too.</param>
+    private KeyValueStore(
+        string directory, StoreOptions options, Func<StoreOptions, StoreEngine> open, bool isReadOnly = false)
     {
+        if (options.LocalAccess != LocalAccessMode.None && directory.Length == 0)
+        {
+            throw new ArgumentException(
+                $"expected a directory for {nameof(StoreOptions.LocalAccess)}, by which the tool finds a store, found "
+                + "a store in memory: turn the option off",
+                nameof(options));
+        }
+
+        IsReadOnly = isReadOnly;
         _directory = directory;
         _options = options;
         _logger = StoreLogger.Of(options.UntypedLoggerFactory);
@@ -87,6 +98,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
             ? RetentionLoop.Start(this, retention, _logger)
             : null;
         _logger?.Opened(Location, Revision.Value);
+        if (options.LocalAccess != LocalAccessMode.None && !isReadOnly)
+        {
+            ListenLocally();
+        }
     }
 
     /// <summary>The store of a cluster member.</summary>
@@ -103,6 +118,10 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         _requestBytesMax = options.OwnRequestBytesMax;
         _timeoutMilliseconds = member.TimeoutMilliseconds;
         _overflow = new OverflowQueue(_timeoutMilliseconds);
+        if (options.LocalAccess != LocalAccessMode.None)
+        {
+            ListenLocally();
+        }
     }
 
     /// <summary>The newest revision. A member of a cluster may be behind the others.</summary>
@@ -120,6 +139,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
     /// <exception cref="StoreDamageException">Durable data is damaged. Nothing was changed.</exception>
     /// <exception cref="StoreVersionException">A newer program wrote the store. Nothing was changed.</exception>
     /// <exception cref="ArgumentException">Some sizes do not fit together.</exception>
+    /// <exception cref="IOException">The directory cannot serve <see cref="StoreOptions.LocalAccess"/>.</exception>
     /// <exception cref="PlatformNotSupportedException">This is not Linux, Windows or macOS.</exception>
     public static KeyValueStore Open(string directory, StoreOptions? options = null)
     {
@@ -160,13 +180,13 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
     internal static KeyValueStore OpenReadOnly(string directory, StoreOptions options)
     {
         options = options with { ContinuousBackup = null, HistoryRetention = null };
-        return new(directory, options, opened => ReadOnlyStore.Open(directory, opened)) { IsReadOnly = true };
+        return new(directory, options, opened => ReadOnlyStore.Open(directory, opened), isReadOnly: true);
     }
 
     /// <summary>Whether other members take writes too, so that reads may be behind.</summary>
     internal bool IsReplicated => _member is not null;
 
-    private bool IsReadOnly { get; init; }
+    private bool IsReadOnly { get; }
 
     /// <summary>Where the store is, for its logs.</summary>
     internal bool IsDisposed => _isDisposed;
@@ -371,6 +391,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         _isDisposed = true;
         using CancellationTokenSource? retention = Interlocked.Exchange(ref _retention, null);
         retention?.Cancel();
+        Interlocked.Exchange(ref _listener, null)?.Dispose();
         _meter.Dispose();
         return isFirst;
     }

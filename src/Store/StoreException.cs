@@ -16,7 +16,7 @@ public sealed class StoreException : Exception
         Error = error;
     }
 
-    private StoreException(string message, StoreError error)
+    internal StoreException(string message, StoreError error)
         : base(message)
     {
         Error = error;

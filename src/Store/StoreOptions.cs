@@ -93,6 +93,12 @@ public sealed record StoreOptions
     /// <summary>Null for none. See <see cref="KeyValueStore.BackupStatus"/>.</summary>
     public ContinuousBackupOptions? ContinuousBackup { get; init; }
 
+    /// <summary>
+    /// Lets <c>keelson keys</c> reach the store while this program has it open: only from this machine, and only as
+    /// this program's user. The tool finds it by its directory, so a store in memory refuses the option.
+    /// </summary>
+    public LocalAccessMode LocalAccess { get; init; }
+
     internal IBatchObserver? Batches { get; init; }
 
     /// <summary>
@@ -221,6 +227,11 @@ public sealed record StoreOptions
         if (ScrubInterval is { Ticks: <= 0 })
         {
             errors.Add($"{nameof(ScrubInterval)} is above zero, or null for never");
+        }
+
+        if (LocalAccess is < LocalAccessMode.None or > LocalAccessMode.ReadWrite)
+        {
+            errors.Add($"{nameof(LocalAccess)} is None, Read or ReadWrite");
         }
 
         if (ContinuousBackup is { Directory: null or "" } or { Retention.Ticks: <= 0 })

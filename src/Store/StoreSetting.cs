@@ -71,6 +71,10 @@ internal sealed record StoreSetting(
             static options => options.WatchProgressInterval,
             static (options, text) => options with { WatchProgressInterval = Time(text) }),
         new(
+            nameof(StoreOptions.LocalAccess),
+            static options => options.LocalAccess,
+            static (options, text) => options with { LocalAccess = Access(text) }),
+        new(
             Backup + nameof(ContinuousBackupOptions.Directory),
             static options => (object?)BackupOf(options).Target ?? BackupOf(options).Directory,
             static (options, text) =>
@@ -114,6 +118,15 @@ internal sealed record StoreSetting(
 
     private static long Memory(string text) =>
         Size(text) is >= 1 << 20 and var size ? size : throw new FormatException("expected a size such as 512MiB");
+
+    /// <summary>Enum.Parse would also take numbers and lists.</summary>
+    private static LocalAccessMode Access(string text) => text.ToUpperInvariant() switch
+    {
+        "NONE" => LocalAccessMode.None,
+        "READ" => LocalAccessMode.Read,
+        "READWRITE" => LocalAccessMode.ReadWrite,
+        _ => throw new FormatException("expected None, Read or ReadWrite"),
+    };
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

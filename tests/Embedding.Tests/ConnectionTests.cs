@@ -44,6 +44,7 @@ public sealed class ConnectionTests : IDisposable
     [TestCase("Endpoints=http://a.invalid;User ID=a", "both User and Password")]
     [TestCase("Directory=d;MemoryBytes=512", "such as 512MiB")]
     [TestCase("Directory=d;ContinuousBackup:Directory=b;ContinuousBackup:KeyFile=", "KeyFile: expected a value")]
+    [TestCase("Directory=d;LocalAccess=true", "LocalAccess: expected None, Read or ReadWrite")]
     [TestCase("Directory=d;Replica=3", "found replica")]
     [TestCase("Directory=d;HistoryRetention=60", "a duration such as")]
     [TestCase("Directory=d;Replicas=3;Address=http://web.invalid:2380", "such as http://web-{n}")]

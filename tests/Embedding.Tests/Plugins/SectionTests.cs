@@ -6,6 +6,7 @@ using Keelson.Wire;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Embedding.Tests.Plugins;
 
@@ -66,6 +67,46 @@ public sealed class SectionTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
+    public async Task LocalAccess_InTheSection_Listens([Values("path", "section", "line", "replica")] string way)
+    {
+        using IHost host = Build($"Store:LocalAccess=read|Directory={_root}/store", services => way switch
+        {
+            "path" => services.AddKeelsonStore($"{_root}/store"),
+            "section" => services.AddKeelsonStore(),
+            "line" => services.AddKeelson(Embedded),
+            _ => services.AddKeelson(Replica),
+        });
+        await host.StartAsync();
+        await host.Services.GetRequiredService<IKeelsonStore>().PutAsync("key", "value");
+        Assert.That(Directory.GetFiles($"{_root}/store/local-access"), Has.Length.EqualTo(1));
+        await host.StopAsync();
+    }
+
+    [Test]
+    public async Task LocalAccess_ThatCannotApply_IsRefused([Values] bool isRemote)
+    {
+        await using KeelsonConnection opened = await KeelsonConnection.OpenAsync(Embedded);
+        using IHost host = Build(
+            "Store:LocalAccess=Read",
+            services => isRemote ? services.AddKeelson(Servers) : services.AddKeelson(opened));
+        await Assert.ThatAsync(
+            () => host.StartAsync(), Throws.InvalidOperationException.With.Message.Contains("LocalAccess to apply"));
+    }
+
+    [Test]
+    public async Task LocalAccess_InTheSectionOfAStoreInMemory_IsWarnedOf()
+    {
+        using var logs = new RecordingLoggers();
+        using IHost host = Build(
+            "Store:LocalAccess=Read|InMemory=true",
+            services => services.AddKeelsonStore().AddLogging(logging => logging.AddProvider(logs)));
+        await host.StartAsync();
+        await host.StopAsync();
+        Assert.That(logs.Lines, Has.One.Contains("chosen otherwise: LocalAccess"));
+    }
+
+    [Test]
     public async Task MisspeltSetting_IsRefused()
     {
         using IHost host = Build("Store:Backup:Directory=x", services => services.AddKeelson(Replica));
@@ -100,10 +141,10 @@ public sealed class SectionTests : IDisposable
         Assert.That(() => client.Store.Put("a", "1"), Throws.Nothing.After(60_000, 50));
     }
 
-    private static IHost Build(string setting, Func<IServiceCollection, IServiceCollection> add)
+    private static IHost Build(string settings, Func<IServiceCollection, IServiceCollection> add)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddCommandLine([$"--Keelson:{setting}"]);
+        builder.Configuration.AddCommandLine([.. settings.Split('|').Select(static each => $"--Keelson:{each}")]);
         add(builder.Services);
         return builder.Build();
     }
