@@ -9,6 +9,8 @@ namespace Keelson.Cli;
 /// <summary>The entry point; each command has its own file.</summary>
 internal static class Program
 {
+    private const string Description = "Keelson runs a Kubernetes cluster and an etcd-compatible key-value store";
+
     /// <summary>
     /// By default System.CommandLine ends the process two seconds after a signal. Commands need longer to stop in
     /// order.
@@ -26,6 +28,11 @@ internal static class Program
         // A failure to write progress or errors to stderr must not end the command.
         Console.SetError(
             new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });
+        if (!OperatingSystem.IsLinux())
+        {
+            return await RunOutsideLinuxAsync(args);
+        }
+
         (string program, args) = StoreCommand.SkipEntrypoint(StoreCommand.ReadProgramPath(), args);
         if (HealthCommand.IsEtcdctl(program))
         {
@@ -42,6 +49,11 @@ internal static class Program
             }
 
             return exitCode;
+        }
+
+        if (args is [KeysCommand.Name, ..])
+        {
+            return await RunKeysAsync(args);
         }
 
         bool isUpstream = Path.GetFileName(program) == KubeApiServerLine.ProgramName;
@@ -63,7 +75,7 @@ internal static class Program
 
     public static RootCommand CreateCommands()
     {
-        var root = new RootCommand("Keelson runs a Kubernetes cluster and an etcd-compatible key-value store")
+        var root = new RootCommand(Description)
         {
             SetupCommand.Create().InGroup(HelpGroup.Cluster),
             UpCommand.Create().InGroup(HelpGroup.Cluster),
@@ -84,6 +96,7 @@ internal static class Program
             LeaveCommand.Create().InGroup(HelpGroup.Machines),
             ReconnectCommand.Create().InGroup(HelpGroup.Machines),
             StoreCommand.Create().InGroup(HelpGroup.Store),
+            KeysCommand.Create().InGroup(HelpGroup.Store),
             GatewayCommand.Create().InGroup(HelpGroup.Store),
             GrpcProxyCommand.Create().InGroup(HelpGroup.Store),
             ImportCommand.Create().InGroup(HelpGroup.Store),
@@ -96,6 +109,27 @@ internal static class Program
         };
         root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
         return root;
+    }
+
+    private static async Task<int> RunOutsideLinuxAsync(string[] args)
+    {
+        if (args is [not (KeysCommand.Name or ['-', ..]), ..])
+        {
+            await Console.Error.WriteLineAsync(
+                $"expected `keelson {KeysCommand.Name}`, found `keelson {args[0]}`: the other commands need Linux");
+            return ExitCode.Usage;
+        }
+
+        return await RunKeysAsync(args);
+    }
+
+    /// <summary>Without the other commands, whose defaults are Linux's.</summary>
+    private static Task<int> RunKeysAsync(string[] args)
+    {
+        var root = new RootCommand(Description) { KeysCommand.Create().InGroup(HelpGroup.Store) };
+        root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
+        // A key may begin with @, which would name a file of further arguments.
+        return RunAsync(root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null }));
     }
 
     /// <param name="isUpstream">Whether the program was started by kube-apiserver's name.</param>

@@ -46,7 +46,7 @@ public sealed class GuideTests
         new[]
         {
             "docs/embedding.md", "src/Cluster/README.md", "src/Extensions/README.md", "src/Store/README.md",
-            "docs/sharing.md", "src/Remote/README.md",
+            "docs/sharing.md", "src/Remote/README.md", "docs/inspecting.md",
         }.SelectMany(static page =>
             File.ReadAllText(Path.Combine(Root(), page)).Split("```csharp\n").Skip(1).Select((part, index) =>
                 new TestCaseData(part.Split("```")[0]).SetArgDisplayNames($"{page}, {index + 1}")));

@@ -29,6 +29,17 @@ internal sealed class MomentFlags
         _s3.AddTo(command, HelpGroup.Store);
     }
 
+    /// <summary>For a command that only reads a moment.</summary>
+    public void AddChoiceTo(Command command)
+    {
+        command.AddFlags(HelpGroup.Backup, At);
+        _s3.AddTo(command, HelpGroup.Backup);
+    }
+
+    /// <summary>The name of one of those flags that was given; null for none.</summary>
+    public string? FindChoice(ParseResult flags) =>
+        _s3.Options.Prepend(At).FirstOrDefault(option => flags.GetResult(option) is { Implicit: false })?.Name;
+
     /// <param name="find">Returns the value of an option for S3 or the key; null for none.</param>
     public RestoreInput Read(ParseResult flags, string source, Func<Option, string?> find) => new(
         source,

@@ -23,4 +23,5 @@ internal enum HelpGroup
     Serving,
     Connection,
     Destination,
+    Backup,
 }

@@ -40,6 +40,7 @@ internal static class HelpMetadata
         HelpGroup.RequestHeaders => "Authenticating proxy",
         HelpGroup.ServiceAccounts => "Service account",
         HelpGroup.Destination => "Destination connection",
+        HelpGroup.Backup => "Continuous backup",
         HelpGroup.Machines => "Machine",
         HelpGroup.Components => "Component",
         _ => $"{group}",

@@ -10,4 +10,9 @@ internal static class ExitCode
 
     /// <summary>The command line, environment or configuration file is invalid; nothing was started.</summary>
     public const int Usage = 2;
+
+    public const int NoSuchKey = 3;
+
+    /// <summary>The store no longer has a revision that was asked for.</summary>
+    public const int Compacted = 4;
 }

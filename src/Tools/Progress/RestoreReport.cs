@@ -18,13 +18,15 @@ internal static class RestoreReport
         }
     }
 
-    public static void Write(RestoredMoment moment)
+    public static void Write(RestoredMoment moment) => Write(moment, Console.Out);
+
+    public static void Write(RestoredMoment moment, TextWriter output)
     {
         foreach (string fault in moment.Faults)
         {
             Console.Error.WriteLine($"{fault}; other files took its place");
         }
 
-        Console.WriteLine($"read revision {moment.Revision} of {moment.Time:u} from {moment.Timeline}");
+        output.WriteLine($"read revision {moment.Revision} of {moment.Time:u} from {moment.Timeline}");
     }
 }

@@ -14,7 +14,7 @@ namespace Keelson.Tools.Stores;
 /// <summary>Examines the data directory of a store that does not run, and never changes it.</summary>
 internal static class StoppedStore
 {
-    private static StoreOptions Options => new StoreOptions().WithinProcess().SurvivingFailure();
+    public static StoreOptions Options => new StoreOptions().WithinProcess().SurvivingFailure();
 
     /// <summary>The full path of a store, which in a machine's data directory is one level deeper.</summary>
     public static string Locate(string directory)
@@ -107,7 +107,7 @@ internal static class StoppedStore
     }
 
     /// <summary>Only a checkpoint proves that a member's entries were committed.</summary>
-    private static async Task WarnOfTailAsync(string directory, Revision shown)
+    public static async Task WarnOfTailAsync(string directory, Revision shown)
     {
         using IOwnedDisk disk = OpenDirectory(directory);
         Revision proven = (RootSlots.Read(disk) is [var root, ..] ? root.State : StoreState.Empty).Revision;

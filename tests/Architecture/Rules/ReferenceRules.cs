@@ -32,7 +32,7 @@ internal static class ReferenceRules
         ["Operators"] = ["Client"],
         ["Testing"] = ["Client", "Cluster", "Hosting"],
         ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
-        ["Tools"] = ["Hosting", "S3"],
+        ["Tools"] = ["Cluster", "Hosting", "S3"],
         ["Cli"] = ["Dashboard", "Hosting", "Tools"],
     };
 

@@ -13,10 +13,17 @@ internal static class VisitingProgram
     private const int KeysPerVisit = 200;
 
     /// <param name="arguments">
-    /// The system, the visit's number, "kill" or "close", and for a cluster the addresses of its members.
+    /// The system, the visit's number, "kill" or "close", and for a cluster the addresses of its members. Or only a
+    /// connection string, whose store it keeps open until it is killed.
     /// </param>
     private static async Task Main(string[] arguments)
     {
+        if (arguments is [var connectionString])
+        {
+            await HoldAsync(connectionString);
+            return;
+        }
+
         AppContext.SetSwitch("Keelson.AvoidLinuxCalls", arguments[0] == "portable");
         int visit = int.Parse(arguments[1], CultureInfo.InvariantCulture);
         bool isKilled = arguments[2] == "kill";
@@ -28,6 +35,14 @@ internal static class VisitingProgram
         {
             await VisitStoreAsync(visit, isKilled);
         }
+    }
+
+    private static async Task HoldAsync(string connectionString)
+    {
+        await using KeelsonConnection connection = await KeelsonConnection.OpenAsync(connectionString);
+        await connection.Store.PutAsync("held", "yes");
+        await Console.Out.WriteLineAsync("written");
+        await Task.Delay(Timeout.Infinite);
     }
 
     private static async Task VisitStoreAsync(int visit, bool isKilled)
