@@ -95,6 +95,19 @@ public sealed class SectionTests : IDisposable
     }
 
     [Test]
+    [RetryOnTakenPort]
+    public async Task LocalAccess_OfAReplicaThatCannotListen_IsRefused_AndLeavesNoMember()
+    {
+        string replica = Replica;
+        await (await KeelsonConnection.OpenAsync(replica)).DisposeAsync();
+        await File.WriteAllTextAsync($"{_root}/store/local-access", "somebody's");
+        await Assert.ThatAsync(
+            () => KeelsonConnection.OpenAsync($"{replica};LocalAccess=Read"),
+            Throws.TypeOf<IOException>().With.Message.Contains("for LocalAccess"));
+        await using KeelsonConnection again = await KeelsonConnection.OpenAsync(replica);
+    }
+
+    [Test]
     public async Task LocalAccess_InTheSectionOfAStoreInMemory_IsWarnedOf()
     {
         using var logs = new RecordingLoggers();

@@ -89,9 +89,16 @@ internal sealed class KeysOnLinuxTests : KeysFixture
             .. CommandOf(PathOf($"tool/{Path.GetFileName(Program)}")),
         ];
 
-        ProcessResult refused = await Subprocess.RunAsync(PrepareAs(asOther, "get", "s", "k"));
-        Assert.That((refused.ExitCode, refused.Output), Is.EqualTo((1, "")), refused.Errors);
-        Assert.That(refused.Errors, Does.Contain("expected the user of the program"));
+        async Task RequireRefusalAsync()
+        {
+            ProcessResult refused = await Subprocess.RunAsync(PrepareAs(asOther, "get", "s", "k"));
+            Assert.That((refused.ExitCode, refused.Output), Is.EqualTo((1, "")), refused.Errors);
+            Assert.That(refused.Errors, Does.Contain("expected the user of the program"));
+        }
+
+        await RequireRefusalAsync();
+        (await Subprocess.RunAsync("chmod", "a+rx", PathOf("s/local-access"))).RequireSuccess();
+        await RequireRefusalAsync();
         Assert.That(await RunAsync("get", "s", "k"), Is.EqualTo("secret\n"));
     }
 }

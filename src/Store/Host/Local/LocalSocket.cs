@@ -1,9 +1,11 @@
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Keelson.Base.Net;
 
 namespace Keelson.Store.Host.Local;
 
 /// <summary>The endpoint on Linux and macOS: a Unix socket, in a folder that only its owner can enter.</summary>
+[UnsupportedOSPlatform("windows")]
 internal sealed class LocalSocket : ILocalEndpoint
 {
     private readonly Socket _socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -14,6 +16,8 @@ internal sealed class LocalSocket : ILocalEndpoint
         {
             using var address = new ShortSocketPath(path);
             _socket.Bind(new OpaqueEndPoint(new UnixDomainSocketEndPoint(address.Text)));
+            // This still protects it if somebody opens all folders of the store for reading.
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             _socket.Listen();
         }
         catch
@@ -32,6 +36,10 @@ internal sealed class LocalSocket : ILocalEndpoint
             _ = File.GetAttributes(path);
             using var address = new ShortSocketPath(path);
             return await UnixDialer.ConnectAsync(address.Text, path, cancellation);
+        }
+        catch (IOException exception) when ((SocketError)exception.HResult == SocketError.AccessDenied)
+        {
+            throw new UnauthorizedAccessException(exception.Message, exception);
         }
         catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException
             || (SocketError)exception.HResult
