@@ -1,3 +1,4 @@
+using System.Net.ServerSentEvents;
 using Keelson.Processes;
 using Keelson.Wire;
 
@@ -42,6 +43,27 @@ public sealed class SampleTests : IDisposable
             Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 1}"));
             Assert.That(await browser.GetStringAsync(address), Is.EqualTo($"visit {(run * 2) + 2}"));
         }
+    }
+
+    [Test]
+    public async Task Orders_PlacedAndShipped_ShowOnTheLivePage()
+    {
+        using var sample = KeelsonProcess.StartSample(
+            "Orders", $"--ConnectionStrings:Keelson=Directory={_directory}", "--urls=http://127.0.0.1:0");
+        using var client = new HttpClient { BaseAddress = new Uri(await ReadAddressAsync(sample)) };
+        async Task<int> PostAsync(string path) => (int)(await client.PostAsync(path, content: null)).StatusCode;
+        await using Stream live = await client.GetStreamAsync("/customers/ada/open");
+        await using IAsyncEnumerator<SseItem<string>> states =
+            SseParser.Create(live).EnumerateAsync().GetAsyncEnumerator();
+        async Task<string> NextAsync() => await states.MoveNextAsync() ? states.Current.Data : "the end";
+        Assert.That((await NextAsync(), await client.GetStringAsync("/customers/ada/count")), Is.EqualTo(("[]", "0")));
+
+        Assert.That(await PostAsync("/orders/7?customer=ada&item=sextant"), Is.EqualTo(200));
+        Assert.That(await PostAsync("/orders/7?customer=bob&item=rope"), Is.EqualTo(409));
+        Assert.That(await NextAsync(), Does.Contain("sextant"));
+        Assert.That(await PostAsync("/orders/7/ship"), Is.EqualTo(200));
+        Assert.That((await NextAsync(), await client.GetStringAsync("/customers/ada/count")), Is.EqualTo(("[]", "1")));
+        Assert.That(await client.GetStringAsync("/customers/ada/orders"), Does.Contain("\"isOpen\":false"));
     }
 
     [Test]

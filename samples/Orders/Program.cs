@@ -1,0 +1,75 @@
+// An order service with the store as its only database. Open http://127.0.0.1:5000/?ada, and watch the page:
+//   dotnet run -- --urls http://127.0.0.1:5000
+//   curl -X POST 'http://127.0.0.1:5000/orders/1001?customer=ada&item=sextant'
+//   curl -X POST http://127.0.0.1:5000/orders/1001/ship
+//   keelson keys list ./data --prefix orders/
+// With the connection string of the sample WebChat, three instances share all of it.
+using Keelson.Caching;
+using Keelson.Cluster;
+using Keelson.Samples.Orders;
+using Keelson.SignalR;
+using Keelson.Store;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Caching.Hybrid;
+
+var builder = WebApplication.CreateBuilder(args);
+builder.Services.AddKeelson(
+    builder.Configuration.GetConnectionString("Keelson") ?? "Directory=./data;LocalAccess=Read");
+builder.Services.AddKeelsonHybridCache();
+builder.Services.AddSignalR().AddKeelsonBackplane();
+
+var app = builder.Build();
+HybridCache cache = app.Services.GetRequiredService<HybridCache>();
+StoreCollection<Order> orders = app.Services.GetRequiredService<IKeelsonStore>().GetCollection<Order>("orders/");
+var byNumber = orders.AddIndex("number", order => order.Number, isUnique: true);
+var byCustomer = orders.AddIndex("customer", order => (order.Customer, order.Placed));
+var open = orders.AddIndex("open", order => order.IsOpen ? order.Customer : null);
+
+app.MapPost("/orders/{number:int}", async (int number, string customer, string item, IHubContext<WarehouseHub> hub) =>
+{
+    var order = new Order(number, customer, item, DateTimeOffset.UtcNow, IsOpen: true);
+    try
+    {
+        await orders.CreateAsync($"{Guid.CreateVersion7()}", order);
+    }
+    catch (UniqueIndexException)
+    {
+        return Results.Conflict($"there is an order {number} already");
+    }
+
+    await cache.RemoveAsync($"count/{customer}");
+    await hub.Clients.All.SendAsync("Placed", order);
+    return Results.Ok(order);
+});
+
+app.MapPost("/orders/{number:int}/ship", async (int number) => await byNumber.FindAsync(number) is { } found
+    ? Results.Ok(await orders.ChangeAsync(found.Key, order => order! with { IsOpen = false }))
+    : Results.NotFound());
+
+// The newest twenty. The token of one page leads to the next, also on another instance.
+app.MapGet("/customers/{customer}/orders", (string customer, string? token) =>
+    byCustomer.WithFirst(customer).Descending().GetPageAsync(20, token));
+
+app.MapGet("/customers/{customer}/count", (string customer) =>
+    cache.GetOrCreateAsync($"count/{customer}", stop => byCustomer.WithFirst(customer).CountAsync(stop)));
+
+// Each browser has a query that stays current, and costs only what happens to its customer's orders.
+app.MapGet("/customers/{customer}/open", (string customer, CancellationToken stop) =>
+    TypedResults.ServerSentEvents(open.EqualTo(customer).WatchAsync(stop).Select(state => state.Items.Values)));
+
+app.MapGet("/", () => Results.Content(
+    """
+    <!doctype html>
+    <title>Open orders</title>
+    <h1>Open orders</h1>
+    <ul></ul>
+    <script>
+      new EventSource(`/customers/${location.search.slice(1) || 'ada'}/open`).onmessage = event =>
+        document.querySelector('ul').replaceChildren(...JSON.parse(event.data).map(order =>
+          Object.assign(document.createElement('li'), { textContent: `${order.number}: ${order.item}` })));
+    </script>
+    """,
+    "text/html"));
+
+app.MapHub<WarehouseHub>("/warehouse");
+app.Run();
