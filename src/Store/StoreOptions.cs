@@ -82,7 +82,7 @@ public sealed record StoreOptions
     /// <summary>
     /// The interval at which idle watches that requested it are told the current revision (etcd: 10 min, kubeadm: 5 s).
     /// </summary>
-    public TimeSpan ProgressAskerInterval { get; init; } = TimeSpan.FromMinutes(10);
+    public TimeSpan WatchProgressInterval { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// How often the store reads and checks all its files in the background, to find damage while a good backup still

@@ -67,9 +67,9 @@ internal sealed record StoreSetting(
             static options => options.ScrubInterval,
             static (options, text) => options with { ScrubInterval = TimeOrNull(text) }),
         new(
-            nameof(StoreOptions.ProgressAskerInterval),
-            static options => options.ProgressAskerInterval,
-            static (options, text) => options with { ProgressAskerInterval = Time(text) }),
+            nameof(StoreOptions.WatchProgressInterval),
+            static options => options.WatchProgressInterval,
+            static (options, text) => options with { WatchProgressInterval = Time(text) }),
         new(
             nameof(StoreOptions.LocalAccess),
             static options => options.LocalAccess,

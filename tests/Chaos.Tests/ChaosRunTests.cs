@@ -163,8 +163,9 @@ public sealed class ChaosRunTests
     public async Task ClockJump_OfOneProcess_ShowsInItsResponses_AndEnds()
     {
         Assume.That(ShiftedClock.IsSupported, "this machine cannot cause all of these faults");
-        using Cluster cluster =
-            await Cluster.StartAsync(ServerKind.Parse(Server), Options with { Members = 1, Faults = [] }, default);
+        using Servers.Cluster cluster =
+            await Servers.Cluster.StartAsync(
+                ServerKind.Parse(Server), Options with { Members = 1, Faults = [] }, default);
         using var http = new HttpClient { BaseAddress = cluster.Members[0].Calls.Url };
 
         await ShiftedClock.RunAsync(cluster.Members[0].Process, 3600, () => AwaitOffsetAsync(hours: 1));
@@ -222,7 +223,8 @@ public sealed class ChaosRunTests
         File.WriteAllText(Path.Combine(_folder, "m2"), "in the way");
         ChaosOptions options = Options with { HasDisks = true, Faults = [] };
 
-        Assert.That(() => Cluster.StartAsync(ServerKind.Parse(Server), options, default), Throws.TypeOf<IOException>());
+        Assert.That(
+            () => Servers.Cluster.StartAsync(ServerKind.Parse(Server), options, default), Throws.TypeOf<IOException>());
         Assert.That(Tool.TryRun("umount", Path.Combine(_folder, "m1")), Is.False);
     }
 

@@ -429,7 +429,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     }
 
     private WatchService CreateWatches(IClock clock) =>
-        new(CreateWatchHub, _parts.State, clock, _options.ProgressAskerInterval)
+        new(CreateWatchHub, _parts.State, clock, _options.WatchProgressInterval)
         {
             BeginRead = () => Snapshots.BeginHistoryRead(),
             WholeRevisions = new WholeRevisions(_options.WatchRevisionBytesMax, Fail),
