@@ -22,13 +22,14 @@ internal sealed class IndexMonitor(IndexRepair repair, string keyType)
     private readonly IKeelsonStore _store = repair.Store;
     private readonly IndexLayout _layout = repair.Layout;
     private readonly ChangedKeys _changes = new(repair.Store, KeyRange.Prefix(repair.Layout.Items));
-    private readonly FifoLock _checking = new();
+    private readonly TurnLock _checking = new();
     private volatile IndexCheck? _latest;
 
     /// <summary>The check for the later pages of a query whose first one had stale items.</summary>
     private volatile PastCheck? _past;
 
     private volatile bool _hasScanned;
+    private volatile bool _isRefused;
     private bool _isTidying;
     private int _writes;
 
@@ -97,7 +98,7 @@ internal sealed class IndexMonitor(IndexRepair repair, string keyType)
     /// <summary>A program that only writes checks now and then, so that no query finds a long backlog.</summary>
     public void NoteWrite()
     {
-        if (Interlocked.Increment(ref _writes) % RevisionsUnrecorded == 0 && _checking.IsEmpty)
+        if (Interlocked.Increment(ref _writes) % RevisionsUnrecorded == 0 && !_checking.IsHeld)
         {
             // The next query repeats what fails here, and reports it.
             _ = Task.Run(async () => await CheckAndTidyAsync(CancellationToken.None).AsTask().IgnoreFailure());
@@ -130,22 +131,28 @@ internal sealed class IndexMonitor(IndexRepair repair, string keyType)
             return known;
         }
 
-        using FifoLock.LockTicket ticket = _checking.Join();
-        bool hasWaited = !ticket.Turn.IsCompleted;
-        await ticket.Turn.WaitAsync(cancellation);
-        if (lost is not null && ReferenceEquals(_latest, lost))
+        bool waits = _checking.IsHeld;
+        await _checking.EnterAsync(cancellation);
+        try
         {
-            _changes.Stop();
-            _latest = null;
-        }
+            if (lost is not null && ReferenceEquals(_latest, lost))
+            {
+                _changes.Stop();
+                _latest = null;
+            }
 
-        if (_latest is { } other && other.Revision >= read.Revision)
+            if (_latest is { } other && other.Revision >= read.Revision)
+            {
+                return other;
+            }
+
+            // A check of the newest revision also serves those who wait behind this caller.
+            return await CheckAloneAsync(waits ? await ReadStateAsync(null, cancellation) : read, count, cancellation);
+        }
+        finally
         {
-            return other;
+            _checking.Exit();
         }
-
-        // A check of the newest revision also serves those who wait behind this caller.
-        return await CheckAloneAsync(hasWaited ? await ReadStateAsync(null, cancellation) : read, count, cancellation);
     }
 
     private async ValueTask<IndexCheck> CheckAloneAsync(
@@ -265,7 +272,7 @@ internal sealed class IndexMonitor(IndexRepair repair, string keyType)
     private async ValueTask TidyAsync(IndexCheck check, CancellationToken cancellation)
     {
         bool isDue = _hasScanned || check.Revision - check.State.Through >= RevisionsUnrecorded;
-        if ((check.Stale.Count == 0 && !isDue) || Interlocked.Exchange(ref _isTidying, true))
+        if ((check.Stale.Count == 0 && !isDue) || _isRefused || Interlocked.Exchange(ref _isTidying, true))
         {
             return;
         }
@@ -282,7 +289,8 @@ internal sealed class IndexMonitor(IndexRepair repair, string keyType)
         catch (StoreException exception) when (exception.IsTransient
             || exception.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace)
         {
-            // A program that cannot write may still query.
+            // A program that cannot write may still query, and one that may not need not try again.
+            _isRefused = exception.Error is StoreError.PermissionDenied or StoreError.ReadOnly;
         }
         finally
         {

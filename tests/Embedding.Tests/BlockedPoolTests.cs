@@ -1,4 +1,6 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
+using Keelson.Embedding.Tests.Queries;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests;
@@ -13,7 +15,12 @@ public sealed class BlockedPoolTests : StoreFixture
     private const int FurtherThreads = 200;
 
     private static readonly Type[] Faces =
-        [typeof(KeyValueStore), typeof(KeelsonStoreExtensions), typeof(StoreCollection<int>), typeof(RenewedLease)];
+    [
+        typeof(KeyValueStore), typeof(KeelsonStoreExtensions), typeof(StoreCollection<int>), typeof(RenewedLease),
+        typeof(CollectionQuery<int, int>), typeof(StoreIndex<int, int>),
+    ];
+
+    private static readonly ConditionalWeakTable<KeyValueStore, OrderBook> Books = [];
 
     /// <summary>Each is called by many; the number tells them apart.</summary>
     private static readonly Dictionary<string, Func<KeyValueStore, int, Task>> Calls = new()
@@ -75,6 +82,19 @@ public sealed class BlockedPoolTests : StoreFixture
         ["ListLeasesAsync"] = static (store, _) => store.ListLeasesAsync().AsTask(),
         ["OpenViewAsync"] = static async (store, _) =>
             await (await store.GetCollection<int>("c/").OpenViewAsync()).DisposeAsync(),
+        ["FindAsync"] = static async (store, caller) =>
+        {
+            await BookOf(store).Orders.PutAsync($"{caller}", new SampleOrder("ada", 1, caller));
+            await BookOf(store).ByNumber.FindAsync(caller);
+        },
+        ["CountAsync"] = static async (store, caller) =>
+        {
+            await OrderBook.Plain(store).PutAsync($"{caller}", new SampleOrder("ada", 1));
+            await BookOf(store).ByCustomer.CountAsync();
+        },
+        ["BuildAsync"] = static (store, _) => new OrderBook(store).ByTag.BuildAsync().AsTask(),
+        ["ListUnreadableAsync"] = static (store, _) => BookOf(store).ByTag.ListUnreadableAsync().CountAsync().AsTask(),
+        ["DropIndexAsync"] = static (store, _) => BookOf(store).Orders.DropIndexAsync("tag").AsTask(),
         ["ImportAsync"] = static (store, caller) =>
             store.ImportAsync([new KeyValuePair<Bytes, Bytes>($"{caller}", "1")]),
         ["SnapshotAsync"] = static (store, _) => store.SnapshotAsync(Stream.Null).AsTask(),
@@ -117,4 +137,6 @@ public sealed class BlockedPoolTests : StoreFixture
             .Distinct().Except(Names),
         // It needs a file of its own, and reads that.
         Is.EqualTo(new[] { "RestoreAsync" }));
+
+    private static OrderBook BookOf(KeyValueStore store) => Books.GetValue(store, static own => new OrderBook(own));
 }

@@ -10,6 +10,7 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
 {
     private static readonly PooledSteps Next = new();
     private static readonly ConcurrentQueue<OnDemandLoop> Due = new();
+    private static readonly ConcurrentQueue<Action> Turns = new();
     private static int _waiting;
 
     private PooledSteps()
@@ -42,6 +43,21 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
         ThreadPool.UnsafeQueueUserWorkItem(Next, preferLocal: false);
     }
 
+    /// <summary>Like <see cref="Add"/>, for a caller whose turn at a lock has come.</summary>
+    public static void AddTurn(Action resume)
+    {
+        Turns.Enqueue(resume);
+        Interlocked.MemoryBarrier();
+        if (Volatile.Read(ref _waiting) > 0)
+        {
+            TakeOver();
+            return;
+        }
+
+        StarvationMonitor.Begin();
+        ThreadPool.UnsafeQueueUserWorkItem(static _ => RunTurn(), state: null);
+    }
+
     /// <summary>One step on a thread of the pool, and then the code that waited for it.</summary>
     public void Execute()
     {
@@ -53,8 +69,21 @@ internal sealed class PooledSteps : IThreadPoolWorkItem
         }
     }
 
+    private static void RunTurn()
+    {
+        if (Turns.TryDequeue(out Action? resume))
+        {
+            resume();
+        }
+    }
+
     private static void TakeOver()
     {
+        while (Turns.TryDequeue(out Action? resume))
+        {
+            LoopWorkers.Run(resume);
+        }
+
         while (Due.TryDequeue(out OnDemandLoop? loop))
         {
             LoopWorkers.Run(loop.RunOnce);
