@@ -9,7 +9,7 @@ internal static class BalancerRangeFlag
     /// <summary>Reserved for documentation (RFC 5737, RFC 3849), so no real network has them.</summary>
     public const string ForOneMachine = "203.0.113.0/24,2001:db8:113::/120";
 
-    private const string Name = "--load-balancer-range";
+    private const string Name = FlagNames.BalancerRange;
 
     /// <summary>The option's value is null if the flag is not given.</summary>
     /// <param name="otherwise">A sentence on what happens then.</param>

@@ -27,5 +27,6 @@ internal static class FlagNames
     public const string StoreUrls = "--store-endpoints";
     public const string TakeOver = "--take-over-runtime";
     public const string Validation = "--validation";
+    public const string BalancerRange = "--load-balancer-range";
     public const string VirtualIP = "--api-virtual-ip";
 }

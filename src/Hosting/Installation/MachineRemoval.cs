@@ -69,6 +69,12 @@ internal sealed class MachineRemoval(HostContext context)
             await context.Output.WriteLineAsync(
                 "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.");
         }
+        else if (!master.HasMember && (isOwn || wasInStore))
+        {
+            await context.Output.WriteLineAsync(
+                "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
+                + "`keelson leave --force` there removes the cluster's keys.");
+        }
         else if (isOwn || wasInStore)
         {
             await context.Output.WriteLineAsync(

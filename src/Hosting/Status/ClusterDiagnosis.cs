@@ -1,3 +1,4 @@
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Status;
@@ -57,6 +58,14 @@ internal static class ClusterDiagnosis
     public static IEnumerable<Finding> OfRivals(MachineFacts facts)
     {
         const string Second = "two clusters";
+        if (facts is { IsVirtualAddressTaken: true, IsLockedOut: false })
+        {
+            yield return Finding.Error(
+                Second,
+                "a cluster with other keys responds at this one's virtual IP",
+                $"stop that cluster, or give one of the two another {FlagNames.VirtualIP} on all its masters");
+        }
+
         long began = facts.Machines.FirstOrDefault(facts.IsOwn)?.Report?.ClusterBegan ?? 0;
         foreach ((string address, MachineReport rival) in facts.Rivals)
         {

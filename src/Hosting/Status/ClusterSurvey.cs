@@ -29,13 +29,22 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
         ClusterMachine[] members = facts is { Machine: not null, Store: { IsExternal: false } store }
             ? [.. store.Members.Select(MachineOf)]
             : await AskMastersAsync(links);
-        Task<(string, MachineReport)[]> rivals = FindRivalsAsync(links, members);
+        Task<MachineResponse>? shared = cluster.VirtualAddress is not null && facts.Machine is { } own
+            ? AskAsync(end => links.AskMasterAsync(cluster.ServerFor(own.Servers[0]), MachineReport.Path, end))
+            : null;
+        Task<(string, MachineReport)[]> rivals = FindRivalsAsync(links, members, shared);
         NodeFacts[] nodes =
         [
             .. facts.Nodes.Where(
                 node => !node.IsSimulated && AsksNode(node.Name) && !members.Any(member => Runs(member, node))),
         ];
-        return facts with { Machines = [.. members, .. await AskNodesAsync(links, nodes)], Rivals = await rivals };
+        return facts with
+        {
+            Machines = [.. members, .. await AskNodesAsync(links, nodes)],
+            Rivals = await rivals,
+            IsVirtualAddressTaken = shared is not null
+                && (await shared).Error?.Contains("unknown authority", StringComparison.Ordinal) == true,
+        };
     }
 
     /// <summary>A master whose own store is down knows the other members only by their addresses.</summary>
@@ -106,7 +115,9 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     /// <summary>
     /// Looks where this cluster's members are, where masters were that are no members now, and at the virtual IP.
     /// </summary>
-    private async Task<(string, MachineReport)[]> FindRivalsAsync(MachineLinks links, ClusterMachine[] members)
+    /// <param name="shared">The response at the virtual IP; null if there is none.</param>
+    private async Task<(string, MachineReport)[]> FindRivalsAsync(
+        MachineLinks links, ClusterMachine[] members, Task<MachineResponse>? shared)
     {
         if (facts.Store is not { IsExternal: false } store
             || Array.Find(members, facts.IsOwn)?.Report?.Cluster is not { } own)
@@ -135,10 +146,9 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
             places.Add((new Uri(url).IdnHost, AskAsync(end => former.AskAsync(url, MachineReport.Path, end))));
         }
 
-        if (cluster.VirtualAddress is { } address)
+        if (shared is not null)
         {
-            string server = cluster.ServerFor(facts.Machine!.Servers[0]);
-            places.Add(($"{address}", AskAsync(end => links.AskMasterAsync(server, MachineReport.Path, end))));
+            places.Add(($"{cluster.VirtualAddress}", shared));
         }
 
         MachineResponse[] responses = await Task.WhenAll(places.Select(static place => place.Asking));

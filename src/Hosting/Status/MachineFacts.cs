@@ -59,6 +59,9 @@ internal sealed record MachineFacts
     /// <summary>Machines of other clusters that have this one's keys, by the address at which they respond.</summary>
     public IReadOnlyList<(string Address, MachineReport Report)> Rivals { get; init; } = [];
 
+    /// <summary>Whether a cluster with other keys responds at this one's virtual IP.</summary>
+    public bool IsVirtualAddressTaken { get; init; }
+
     /// <summary>This machine's; null if it has no directory volumes.</summary>
     public VolumeFolder? VolumeFolder { get; init; }
 

@@ -90,9 +90,13 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     /// <summary>A copy must not take the working cluster's writes, nor pass for it in its backups.</summary>
     private string? FindObstacleToCopy(BackupManifest manifest)
     {
-        if (FlagSet.Parse(manifest.Flags).Find(FlagNames.VirtualIP) is not null)
+        FlagSet flags = FlagSet.Parse(manifest.Flags);
+        // The other values of that flag are words, which claim no address.
+        if (flags.Find(FlagNames.VirtualIP) is not null
+            || flags.Find(FlagNames.BalancerRange)?.Any(char.IsAsciiDigit) == true)
         {
-            return "a copy would take its virtual IP, but `keelson restore` tries a backup and starts nothing";
+            return "a copy would take its virtual IP or its load balancers' addresses, but `keelson restore` tries a "
+                + "backup and starts nothing";
         }
 
         return SharedPlace is null ? null : $"for a copy, give another {SharedPlace} than the one that is restored";

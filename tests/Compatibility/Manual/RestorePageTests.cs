@@ -42,6 +42,22 @@ internal sealed class RestorePageTests : PageFixture
         Assert.That(all[..2].Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
     }
 
+    [TestCase($"--api-virtual-ip {VirtualIP}")]
+    [TestCase("--load-balancer-range 10.0.0.200/29")]
+    public void Copy_ThatWouldTakeTheClustersAddresses_IsRefused_AndAStrangerThereIsReported(string flag)
+    {
+        (PageMachine real, PageMachine other) = (SetUp(flag)[0], BootForSetup());
+        real.Run("keelson backup cluster.tar");
+        File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
+        Assert.That(other.Try("keelson setup --restore cluster.tar").Errors, Does.Contain("a copy would take"));
+
+        if (flag.Contains(VirtualIP))
+        {
+            other.Run($"keelson setup {flag}");
+            Assert.That(other.Try("keelson status").Output, Does.Contain("a cluster with other keys responds"));
+        }
+    }
+
     /// <summary>The restore cannot see that the cluster works, but the node can.</summary>
     [Test]
     public void Node_WhoseMasterWorks_DoesNotFollowACopy()
