@@ -47,15 +47,24 @@ app.MapPost("/orders/{number:int}/ship", async (int number) => await byNumber.Fi
     : Results.NotFound());
 
 // The newest twenty. The token of one page leads to the next, also on another instance.
-app.MapGet("/customers/{customer}/orders", (string customer, string? token) =>
-    byCustomer.WithFirst(customer).Descending().GetPageAsync(20, token));
+app.MapGet("/customers/{customer}/orders", async (string customer, string? token) =>
+{
+    try
+    {
+        return Results.Ok(await byCustomer.WithFirst(customer).Descending().GetPageAsync(20, token));
+    }
+    catch (StoreException refusal) when (refusal.Error is StoreError.Malformed or StoreError.Compacted)
+    {
+        return Results.BadRequest("this token leads nowhere: begin at the first page");
+    }
+});
 
 app.MapGet("/customers/{customer}/count", (string customer) =>
     cache.GetOrCreateAsync($"count/{customer}", stop => byCustomer.WithFirst(customer).CountAsync(stop)));
 
 // Each browser has a query that stays current, and costs only what happens to its customer's orders.
-app.MapGet("/customers/{customer}/open", (string customer, CancellationToken stop) =>
-    TypedResults.ServerSentEvents(open.EqualTo(customer).WatchAsync(stop).Select(state => state.Items.Values)));
+app.MapGet("/customers/{customer}/open", (string customer) => TypedResults.ServerSentEvents(
+    open.EqualTo(customer).WatchAsync(app.Lifetime.ApplicationStopping).Select(state => state.Items.Values)));
 
 app.MapGet("/", () => Results.Content(
     """

@@ -21,11 +21,23 @@ internal sealed class ChangedKeys(IKeelsonStore store, KeyRange keys)
 
     private Recording? _recording;
 
+    /// <summary>
+    /// Whether the store's history is known to go on from a revision that the caller has seen. Servers may have been
+    /// restored whenever no watch was connected to them.
+    /// </summary>
+    public bool GoesOnFrom(Revision seen) => store is KeyValueStore || _recording?.TryResume(seen) == true;
+
     /// <summary>It may name keys that have changed later, too.</summary>
     /// <returns>Null if the store does not say: its history is compacted, or the keys are too many.</returns>
     public async ValueTask<IReadOnlyCollection<Bytes>?> ListAsync(
         Revision after, Revision through, CancellationToken cancellation)
     {
+        if (after.Value == 0)
+        {
+            // All keys are quicker to read than all history.
+            return null;
+        }
+
         if (after >= through)
         {
             return [];
@@ -38,7 +50,7 @@ internal sealed class ChangedKeys(IKeelsonStore store, KeyRange keys)
 
         if (_recording?.TryResume(after) != true)
         {
-            Stop();
+            _recording?.Stop();
             _recording = new Recording(after);
             _ = _recording.RunAsync(store, keys);
         }

@@ -10,7 +10,7 @@ internal sealed class CollectionReader<T>(IKeelsonStore store, StoreCollection<T
 {
     public Bytes Prefix => prefix;
 
-    public QueryRange RangeOf(object key) => QueryRange.OfKey(collection.KeyOf((Bytes)key));
+    public QueryRange RangeOf(object key) => QueryRange.OfKey(IndexLayout.Concat(prefix, (Bytes)key));
 
     public QueryRange RangeOfPrefix(object prefix) => QueryRange.OfPrefix(IndexLayout.Concat(Prefix, (Bytes)prefix));
 

@@ -17,7 +17,8 @@ internal sealed class DeclaredIndex<T>
     {
         (Collection, _select) = (collection, select);
         Layout = new IndexLayout(collection.Prefix, name);
-        Monitor = new IndexMonitor(new IndexRepair(Store, Layout, KeysOfStored), IndexKeys.Describe(keyType));
+        Monitor = new IndexMonitor(
+            new IndexRepair(Store, Layout, KeysOfStored), new IndexSeal(Store, Layout, IndexKeys.Describe(keyType)));
     }
 
     public StoreCollection<T> Collection { get; }

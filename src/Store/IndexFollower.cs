@@ -30,7 +30,7 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
     private HashSet<Bytes> _changed = [];
     private IAsyncEnumerator<WatchBatch>? _batches;
     private bool _hasListed;
-    private long _epoch;
+    private Revision _epoch;
 
     public static async IAsyncEnumerable<CollectionState<T>> FollowAsync(
         DeclaredIndex<T> index,
@@ -108,15 +108,15 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
 
     private async ValueTask<Revision> ListAsync(CancellationToken stop)
     {
-        Revision revision;
-        KeyValue? state;
+        IndexState state;
         do
         {
-            _epoch = (await index.Monitor.SettleAsync(progress: null, stop)).State.Epoch;
-            (state, revision) = await index.Monitor.ReadStateAsync(revision: null, stop);
+            _epoch = (await index.Monitor.SettleAsync(progress: null, stop)).Epoch;
+            state = await index.Monitor.Seal.ReadAsync(revision: null, stop);
         }
-        while (IndexState.Read(state)?.Epoch != _epoch);
+        while (state.Epoch != _epoch);
 
+        Revision revision = state.Revision;
         _entries.Clear();
         var query = new RangeQuery { Keys = range.Keys, Revision = revision, KeysOnly = true };
         await foreach (KeyValue entry in index.Store.EnumerateAsync(query, stop))
@@ -135,7 +135,7 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
     /// <returns>False if the index is being built anew, so that its entries say nothing.</returns>
     private async ValueTask<bool> TryApplyAsync(WatchBatch batch, CancellationToken stop)
     {
-        if (IndexState.Read((await index.Monitor.ReadStateAsync(batch.Revision, stop)).State)?.Epoch != _epoch)
+        if ((await index.Monitor.Seal.ReadAsync(batch.Revision, stop)).Epoch != _epoch)
         {
             return false;
         }

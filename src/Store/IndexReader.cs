@@ -28,7 +28,7 @@ internal sealed class IndexReader<T>(DeclaredIndex<T> index) : IQuerySource<T>
         if (place is not null)
         {
             IEnumerable<StaleItem> stale =
-                place.Through == place.Revision ? [] : (await index.Monitor.RecallAsync(place, cancellation)).Values;
+                place.Through == place.Revision ? [] : await index.Monitor.RecallAsync(place, cancellation);
             return await ReadAtAsync(range, size, place, Correct(range, stale), cancellation);
         }
 

@@ -13,6 +13,7 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
     public const int ItemsMax = 64;
 
     private const int ScannedKeysMax = 2000;
+    private const int WritesMax = 512;
     private const int SampleSize = 16;
 
     public IKeelsonStore Store => store;
@@ -80,8 +81,13 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
     }
 
     /// <summary>Afterwards each item has its entries, or has changed again.</summary>
-    public Task RepairAsync(IEnumerable<StaleItem> items, CancellationToken cancellation) =>
-        Task.WhenAll(items.Select(item => RepairAsync(item, cancellation)));
+    public async Task RepairAsync(IEnumerable<StaleItem> items, CancellationToken cancellation)
+    {
+        foreach (StaleItem[] part in items.Chunk(WritesMax))
+        {
+            await Task.WhenAll(part.Select(item => RepairAsync(item, cancellation)));
+        }
+    }
 
     /// <summary>A selector cannot be compared, but its results for a few items can.</summary>
     /// <exception cref="InvalidOperationException">They are not the stored ones.</exception>
@@ -152,7 +158,7 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
             change.Replace(layout, receipt, item.Keys);
             change.When.Add(Condition.Unchanged(key, item.Modified));
             change.Otherwise.Add(Operation.Get(new RangeQuery { Keys = KeyRange.Single(key), KeysOnly = true }));
-            TransactionResult result = await store.TransactAsync(change.Finish(), cancellation);
+            TransactionResult result = await WriteAsync(change.Finish(), item, cancellation);
             if (result.Succeeded)
             {
                 return;
@@ -165,6 +171,22 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
             {
                 return;
             }
+        }
+    }
+
+    private async ValueTask<TransactionResult> WriteAsync(
+        Transaction change, StaleItem item, CancellationToken cancellation)
+    {
+        try
+        {
+            return await store.TransactAsync(change, cancellation);
+        }
+        catch (StoreException refusal)
+            when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)
+        {
+            throw new StoreException(refusal.Error, new InvalidOperationException(
+                $"the {item.Keys.Length} keys of \"{item.Name}\" in {layout} do not fit into one: raise the store's "
+                + "limit, or change that item"));
         }
     }
 }

@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes;
 
 namespace Keelson.Store;
@@ -7,12 +8,16 @@ namespace Keelson.Store;
 /// <summary>Writes the items of a collection that has indexes: each in one transaction with its entries.</summary>
 internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredIndex<T>[] indexes)
 {
+    /// <summary>Each claim is a condition, and a transaction's conditions cannot be spread over nested ones.</summary>
+    private const int ClaimsMax = 50;
+
     private readonly IKeelsonStore _store = collection.Store;
 
     public DeclaredIndex<T>[] Indexes => indexes;
 
     public async ValueTask<PutResult> PutAsync(Bytes name, T value, PutOptions? options, CancellationToken cancellation)
     {
+        await CallerThread.LeaveAsync();
         ConditionalPutResult result = await PutWhenAsync(name, value, expected: null, options, cancellation);
         return new PutResult(result.Revision, result.Existing);
     }
@@ -21,7 +26,7 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
     public async ValueTask<ConditionalPutResult> PutWhenAsync(
         Bytes name, T value, Revision? expected, PutOptions? options, CancellationToken cancellation)
     {
-        CallerContext.Leave();
+        await CallerThread.LeaveAsync();
         ItemWrite write = Prepare(name, value, options) with { Expected = expected };
         return ResultOf(await QueueAsync(write, cancellation));
     }
@@ -62,11 +67,16 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
     private static ConditionalPutResult ResultOf(TransactionResult result) =>
         new(result.Succeeded, result.Revision, OnlyOf(result.Results[0]));
 
-    private static UniqueIndexException Refuse(
-        List<(IndexLayout Layout, Bytes Key)> claims, IEnumerable<OperationResult> holders)
+    /// <exception cref="UniqueIndexException">One of the claimed keys has a holder.</exception>
+    private static void RequireFree(List<Claim> claims, IEnumerable<OperationResult> holders)
     {
-        ((IndexLayout layout, _), OperationResult holder) = claims.Zip(holders).First(each => each.Second.Count > 0);
-        return new UniqueIndexException(layout.Name, layout.Split(holder.KeyValues[0].Key).Name);
+        foreach ((Claim claim, OperationResult holder) in claims.Zip(holders))
+        {
+            if (OnlyOf(holder) is { } entry)
+            {
+                throw new UniqueIndexException(claim.Layout.Name, claim.Layout.Split(entry.Key).Name);
+            }
+        }
     }
 
     /// <summary>The keys are those of the value as it will be read, since a serializer may round or omit.</summary>
@@ -96,10 +106,12 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
     private async ValueTask<TransactionResult> WriteAsync(ItemWrite write, CancellationToken cancellation)
     {
         KeyValue?[] receipts = await GuessReceiptsAsync(write, cancellation);
-        while (true)
+        for (bool isUnsure = false; ;)
         {
-            List<(IndexLayout Layout, Bytes Key)> claims = await FindClaimsAsync(write, receipts, cancellation);
-            TransactionResult result = await _store.TransactAsync(Compose(write, receipts, claims), cancellation);
+            List<Claim> claims = FindClaims(write, receipts);
+            Revision[] epochs = await OpenAsync(claims, isUnsure, cancellation);
+            Transaction change = Compose(write, receipts, epochs, claims);
+            TransactionResult result = await _store.TransactAsync(change, cancellation);
             if (result.Succeeded)
             {
                 Array.ForEach(indexes, static index => index.Monitor.NoteWrite());
@@ -114,9 +126,11 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
             // With other receipts, the item may hold a claimed key itself, and may then keep it.
             KeyValue?[] guessed = receipts;
             receipts = [.. result.Results.Skip(1).Take(indexes.Length).Select(OnlyOf)];
-            if (receipts.SequenceEqual(guessed))
+            isUnsure = receipts.SequenceEqual(guessed);
+            if (isUnsure)
             {
-                throw Refuse(claims, result.Results.Skip(1 + indexes.Length));
+                // Without a holder, an index has begun anew, or the item is stale in a unique one.
+                RequireFree(claims, result.Results.Skip(1 + indexes.Length));
             }
         }
     }
@@ -141,33 +155,52 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
         }
     }
 
-    /// <summary>The keys that are new to the item in unique indexes, whose entries must be complete for that.</summary>
-    private async ValueTask<List<(IndexLayout, Bytes)>> FindClaimsAsync(
-        ItemWrite write, KeyValue?[] receipts, CancellationToken cancellation)
+    /// <summary>The keys that are new to the item in unique indexes.</summary>
+    /// <exception cref="ArgumentException">They are too many.</exception>
+    private List<Claim> FindClaims(ItemWrite write, KeyValue?[] receipts)
     {
-        List<(IndexLayout, Bytes)> claims = [];
+        List<Claim> claims = [];
         for (int at = 0; at < indexes.Length; at++)
         {
-            int before = claims.Count;
             Bytes[] held = indexes[at].IsUnique ? StaleItem.KeysIn(receipts[at]) : write.Keys[at];
             foreach (Bytes key in write.Keys[at])
             {
                 if (!held.Contains(key))
                 {
-                    claims.Add((indexes[at].Layout, key));
+                    claims.Add(new Claim(indexes[at].Layout, key));
                 }
-            }
-
-            if (claims.Count > before)
-            {
-                await indexes[at].Monitor.SettleAsync(progress: null, cancellation);
             }
         }
 
-        return claims;
+        return claims.Count <= ClaimsMax
+            ? claims
+            : throw new ArgumentException(
+                $"expected at most {ClaimsMax} new keys in unique indexes for one write, found {claims.Count}");
     }
 
-    private Transaction Compose(ItemWrite write, KeyValue?[] receipts, List<(IndexLayout Layout, Bytes Key)> claims)
+    /// <summary>The epoch of each index. One in which a key is claimed has all its entries in that epoch.</summary>
+    /// <param name="isUnsure">Whether what this program knows of the indexes has failed a condition.</param>
+    private async ValueTask<Revision[]> OpenAsync(List<Claim> claims, bool isUnsure, CancellationToken cancellation)
+    {
+        var epochs = new Revision[indexes.Length];
+        for (int at = 0; at < epochs.Length; at++)
+        {
+            DeclaredIndex<T> index = indexes[at];
+            epochs[at] = index.Monitor.Seal.Epoch;
+            if (index.IsUnique && (isUnsure || claims.Exists(claim => claim.Layout == index.Layout)))
+            {
+                epochs[at] = (await index.Monitor.SettleAsync(progress: null, cancellation)).Epoch;
+            }
+            else if (isUnsure || epochs[at].Value == 0)
+            {
+                epochs[at] = (await index.Monitor.Seal.OpenAsync(cancellation)).Epoch;
+            }
+        }
+
+        return epochs;
+    }
+
+    private Transaction Compose(ItemWrite write, KeyValue?[] receipts, Revision[] epochs, List<Claim> claims)
     {
         var change = new IndexTransaction(write.Name, write.Lease);
         change.Then.Add(write.Operation);
@@ -181,6 +214,13 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
         for (int at = 0; at < indexes.Length; at++)
         {
             change.Replace(indexes[at].Layout, receipts[at], write.Keys[at]);
+            change.When.Add(Condition.Unchanged(indexes[at].Layout.Seal, epochs[at]));
+            if (indexes[at].IsUnique && receipts[at] is { } receipt && write.Keys[at].Length > 0)
+            {
+                // The item holds the receipt's keys only if it has not been written without the index since.
+                change.When.Add(Condition.Exists(write.Key));
+                change.When.Add(Condition.Mod(write.Key, Comparison.Less, receipt.ModRevision.Next()));
+            }
         }
 
         foreach ((IndexLayout layout, Bytes key) in claims)
@@ -192,6 +232,9 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
 
         return change.Finish();
     }
+
+    /// <summary>A key that the item wants in a unique index.</summary>
+    private readonly record struct Claim(IndexLayout Layout, Bytes Key);
 
     /// <param name="Key">The item's key in the store.</param>
     /// <param name="Keys">Its keys afterwards, for each index.</param>

@@ -59,7 +59,7 @@ internal sealed class SourceFile
             or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
             or "CollectionFollower" or "LiveView" or "IServerStore" or "ChangedKeys" or "PointReads"
             or "IQuerySource" or "CollectionQuery" or "CollectionReader" or "StoreIndex" or "IndexFollower"
-            or "IndexKeeper" or "IndexMonitor" or "IndexReader" or "IndexRepair" or "IndexWriter";
+            or "IndexKeeper" or "IndexMonitor" or "IndexReader" or "IndexRepair" or "IndexSeal" or "IndexWriter";
 
     public IEnumerable<MemberDeclarationSyntax> TopLevelTypes =>
         Root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)

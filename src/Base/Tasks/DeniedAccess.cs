@@ -28,7 +28,7 @@ internal static class DeniedAccess
     }
 
     /// <summary>The store's own system calls report EACCES by its number.</summary>
-    private static bool IsDenial(Exception? exception) => exception is not null
+    public static bool IsDenial(Exception? exception) => exception is not null
         && (exception is UnauthorizedAccessException || IsDenial(exception.InnerException)
             || exception.Message.EndsWith("(errno 13)", StringComparison.Ordinal));
 

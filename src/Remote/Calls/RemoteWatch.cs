@@ -64,6 +64,11 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
                 // No server responds, which the log says. A watch waits for as long as that lasts.
             }
 
+            if (options?.Progress is not null)
+            {
+                throw new StoreException(StoreError.Compacted, new IOException("the connection has ended"));
+            }
+
             Dispose();
             await Task.Delay(RetryDelays.UntilReady, cancellation);
         }

@@ -40,8 +40,12 @@ internal sealed class IndexLayout
         root.Write(Encoding.ASCII.GetBytes($"\0{name}/"));
         Name = name;
         (Items, Root) = (items, new Bytes(root.WrittenMemory));
-        (Entries, Receipts, State) = (Concat(Root, "e"), Concat(Root, "r"), Concat(Root, "s"));
+        (Entries, Receipts) = (Concat(Root, "e"), Concat(Root, "r"));
+        (Seal, Mark) = (Concat(Root, "s"), Concat(Root, "t"));
     }
+
+    /// <summary>What the keys of all indexes begin with.</summary>
+    public static ReadOnlySpan<byte> Folder => "keelson/index/"u8;
 
     public string Name { get; }
 
@@ -54,10 +58,11 @@ internal sealed class IndexLayout
 
     public Bytes Receipts { get; }
 
-    /// <summary>The key of the <see cref="IndexState"/>. It sorts last, so an import brings it last.</summary>
-    public Bytes State { get; }
+    /// <summary>The first key of the <see cref="IndexState"/>, which is written when the index begins.</summary>
+    public Bytes Seal { get; }
 
-    private static ReadOnlySpan<byte> Folder => "keelson/index/"u8;
+    /// <summary>The second, which moves on with its checks. Both sort last, so an import brings them last.</summary>
+    public Bytes Mark { get; }
 
     public static Bytes Concat(Bytes first, Bytes second) => (byte[])[.. first.Span, .. second.Span];
 

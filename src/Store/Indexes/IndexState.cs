@@ -2,41 +2,48 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store.Indexes;
 
-/// <summary>What the store says of an index as a whole (docs/formats/index.md).</summary>
-/// <param name="Epoch">Differs each time that the index is built anew.</param>
-/// <param name="Through">
-/// The index is right for every item that has not changed since this revision; 0 until it is built.
-/// </param>
-/// <param name="KeyType">See <see cref="IndexKeys.Describe"/>.</param>
-internal sealed record IndexState(long Epoch, Revision Through, string KeyType)
+/// <summary>What the store says of an index as a whole, in its seal and its mark (docs/formats/index.md).</summary>
+/// <param name="Revision">At which the two were read.</param>
+/// <param name="Seal">Null if it is missing, like the mark.</param>
+internal sealed record IndexState(Revision Revision, KeyValue? Seal, KeyValue? Mark)
 {
     private const string Format = "1";
 
-    /// <summary>The key from which this was read.</summary>
-    public KeyValue Stored { get; private init; } = null!;
+    /// <summary>Differs each time that the index is built anew; 0 if there is none.</summary>
+    public Revision Epoch => Seal?.ModRevision ?? default;
 
     /// <summary>
-    /// Null if the index has to be built anew. The value repeats its key's version, which is at least 2. A copy from
-    /// another store, whose revisions mean nothing here, has another version.
+    /// The index is right for every item that has not changed since this revision; 0 until it is built. Null if the
+    /// mark does not name this seal, as after an import from a store whose revisions mean nothing here.
     /// </summary>
-    /// <exception cref="NotSupportedException">A newer release has written it.</exception>
-    public static IndexState? Read(KeyValue? stored)
+    public Revision? Through { get; } = ReadMark(Seal, Mark);
+
+    /// <param name="keyType">See <see cref="IndexKeys.Describe"/>.</param>
+    public static Bytes EncodeSeal(string keyType) => $"{Format} {keyType}";
+
+    public Bytes EncodeMark(Revision through) => $"{Epoch} {through}";
+
+    /// <exception cref="NotSupportedException">A newer release has written the seal.</exception>
+    public string ReadKeyType() => Seal!.Value.ToString().Split(' ', 2) is [Format, var type]
+        ? type
+        : throw new NotSupportedException(
+            $"expected an index of format {Format}, found \"{Seal.Value}\": upgrade Keelson, or call DropIndexAsync");
+
+    private static Revision? ReadMark(KeyValue? seal, KeyValue? mark)
     {
-        string[] words = stored?.Value.ToString().Split(' ', 5) ?? [];
-        if (words is [not Format and var format, ..] && int.TryParse(format, out _))
+        if (seal is null || mark is null || mark.ModRevision <= seal.ModRevision)
         {
-            throw new NotSupportedException(
-                $"expected an index of format {Format}, found {format}: upgrade Keelson, or call DropIndexAsync");
+            return null;
         }
 
-        bool isRead = words is [Format, _, _, _, _] && stored!.Version > 1 && NumberIn(words[1]) == stored.Version;
-        return isRead ? new(NumberIn(words[2]), NumberIn(words[3]), words[4]) { Stored = stored! } : null;
+        ReadOnlySpan<byte> text = mark.Value.Span;
+        int space = text.IndexOf((byte)' ');
+        return space > 0 && NumberIn(text[..space]) == seal.ModRevision.Value
+            && NumberIn(text[(space + 1)..]) is >= 0 and var through && through < mark.ModRevision.Value
+            ? new Revision(through)
+            : null;
     }
 
-    /// <param name="replaced">The key as it is before this value is put.</param>
-    public Bytes Encode(KeyValue? replaced) => string.Create(
-        CultureInfo.InvariantCulture, $"{Format} {(replaced?.Version ?? 0) + 1} {Epoch} {Through.Value} {KeyType}");
-
-    private static long NumberIn(string word) =>
-        long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : 0;
+    private static long NumberIn(ReadOnlySpan<byte> word) =>
+        long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : -1;
 }

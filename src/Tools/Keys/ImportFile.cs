@@ -36,7 +36,8 @@ internal static class ImportFile
 
         await Console.Error.WriteLineAsync(
             $"imported {KeyProgress.Count(import.Written)}"
-            + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had ended"));
+            + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had ended")
+            + (import.OfIndexes == 0 ? "" : $"; left out {import.OfIndexes} of indexes, which their programs build"));
     }
 
     private static FileStream Open(string path) => File.Exists(path)

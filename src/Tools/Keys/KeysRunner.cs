@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.Tools.Keys.Lines;
 using Keelson.Tools.Keys.Sources;
@@ -16,7 +17,7 @@ internal static class KeysRunner
         Encoding? former = OperatingSystem.IsWindows() ? TrySetEncoding(new UTF8Encoding(false)) : null;
         try
         {
-            return await ToolRunner.RunWithUsageAsync(() => command(new StopSignals().Token));
+            return await ToolRunner.RunWithUsageAsync(() => ExplainDenialAsync(command));
         }
         catch (OutputClosedException)
         {
@@ -45,6 +46,19 @@ internal static class KeysRunner
                 await Console.Error.WriteLineAsync($"Error: {exception.Message}{DescribeHistory(source.Store)}");
                 return ExitCode.Compacted;
             }
+        }
+    }
+
+    /// <summary>The usual advice is to take the files over, but these belong to a program that needs them.</summary>
+    private static async Task<int> ExplainDenialAsync(Func<CancellationToken, Task<int>> command)
+    {
+        try
+        {
+            return await command(new StopSignals().Token);
+        }
+        catch (Exception exception) when (DeniedAccess.IsDenial(exception))
+        {
+            throw new IOException($"{exception.Message.TrimEnd('.')}: run this command as the user who owns that");
         }
     }
 

@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
+using Keelson.Store.Indexes;
 using Keelson.Tools.Keys.Lines;
 
 namespace Keelson.Tools.Keys;
@@ -26,6 +27,12 @@ internal sealed class RecordImport(IKeelsonStore store, RecordReader records, Ke
     /// <summary>Keys that were left out, because their lease had ended when they were exported.</summary>
     public long Expired { get; private set; }
 
+    /// <summary>
+    /// Keys of indexes, which were left out. Beside other items than they were made for they would be wrong, and the
+    /// next query brings the imported items into the target's own indexes.
+    /// </summary>
+    public long OfIndexes { get; private set; }
+
     /// <exception cref="IOException">A line is no record, or the store refuses it.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
@@ -34,6 +41,13 @@ internal sealed class RecordImport(IKeelsonStore store, RecordReader records, Ke
             if (record.HasExpired)
             {
                 Expired++;
+                progress.Add(1);
+                continue;
+            }
+
+            if (record.Key.Span.StartsWith(IndexLayout.Folder))
+            {
+                OfIndexes++;
                 progress.Add(1);
                 continue;
             }

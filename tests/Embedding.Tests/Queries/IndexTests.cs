@@ -38,7 +38,7 @@ public sealed class IndexTests : StoreFixture
         await book.Orders.ChangeAsync("1", static order => order! with { Tags = "x" });
         await Store.RevokeLeaseAsync(lease);
 
-        Assert.That(Store.Range(KeyRange.All).KeyValues.Select(static each => $"{each.Key}"), Has.All.EndWith("/s"));
+        Assert.That(Store.Range(KeyRange.All).KeyValues.Select(static each => $"{each.Key}"), Has.All.Match("/[st]$"));
     }
 
     [Test]
@@ -58,6 +58,49 @@ public sealed class IndexTests : StoreFixture
     }
 
     [Test]
+    public async Task UniqueKey_ThatAnItemLostWithoutTheIndex_IsNoLongerItsOwn([Values] bool isDeleted)
+    {
+        var book = new OrderBook(Store);
+        await book.Orders.PutAsync("x", Ada);
+        await OrderBook.Plain(Store).PutAsync("x", Ada with { Number = 8 });
+        await Store.DeleteAsync(isDeleted ? "orders/x" : "none");
+        await OrderBook.Plain(Store).PutAsync("y", Ada);
+
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await book.Orders.PutAsync("x", Ada));
+    }
+
+    [Test]
+    public async Task UniqueIndex_DroppedJustBeforeAWrite_StillRefusesATwin()
+    {
+        await new OrderBook(Store).Orders.PutAsync("x", Ada);
+        bool isArmed = false;
+        StoreCollection<SampleOrder> orders = OrderBook.Plain(HookedStore.Create(Store, method =>
+        {
+            if (method == nameof(Store.Range) && Interlocked.Exchange(ref isArmed, false))
+            {
+                Store.Delete(KeyRange.Prefix("keelson/"));
+            }
+        }));
+        StoreIndex<SampleOrder, int?> index = orders.AddIndex("number", order => order.Number, isUnique: true);
+        await index.BuildAsync();
+        await index.BuildAsync();
+        isArmed = true;
+
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await orders.CreateAsync("y", Ada));
+    }
+
+    [Test]
+    public async Task Item_WhoseKeysExceedTheStoresLimit_StopsNoQuery_AndIsNamed()
+    {
+        await using var store = KeyValueStore.OpenInMemory(new StoreOptions { TransactionOperationsMax = 16 });
+        await OrderBook.Plain(store).PutAsync("big", Ada with { Tags = string.Join(' ', Enumerable.Range(0, 20)) });
+        var book = new OrderBook(store);
+
+        Assert.That(await OrderBook.NamesAsync(book.ByTag.EqualTo("7")), Is.EqualTo("big"));
+        Assert.That(async () => await book.ByTag.BuildAsync(), Throws.Exception.Message.Contains("keys of \"big\""));
+    }
+
+    [Test]
     public async Task Build_ThatIsCutShort_DoesOnlyWhatIsLeft()
     {
         await ImportAsync(Store, 3000);
@@ -72,6 +115,27 @@ public sealed class IndexTests : StoreFixture
         Assert.That(first.Last, Is.InRange(1, 1000));
         Assert.That(second.Last, Is.InRange(2000, 3000 - first.Last));
         Assert.That(await book.ByNumber.CountAsync(), Is.EqualTo(3000));
+    }
+
+    [Test]
+    public async Task Query_WhileWritesWithoutTheIndexOutrunEachRepair_Ends()
+    {
+        await ImportAsync(Store, 300);
+        int rounds = 0;
+        StoreIndex<SampleOrder, int?> index = OrderBook.Plain(Store).AddIndex("number", order =>
+        {
+            if (order.Number == 0)
+            {
+                // Each look at the items is followed by new values for all of them.
+                rounds++;
+                ImportAsync(Store, 300).Wait();
+            }
+
+            return order.Number;
+        });
+
+        Assert.That(await WithTimeoutAsync(index.CountAsync().AsTask()), Is.EqualTo(300));
+        Assert.That(rounds, Is.EqualTo(2));
     }
 
     [Test]
@@ -104,7 +168,7 @@ public sealed class IndexTests : StoreFixture
     }
 
     [Test]
-    public async Task Keys_CopiedIntoAnotherStore_AreIndexedAnew()
+    public async Task Keys_CopiedIntoAnotherStore_AreIndexedAnew([Range(0, 3)] int earlierCopies)
     {
         StoreCollection<int> numbers = Store.GetCollection<int>("a/");
         StoreIndex<int, int> index = numbers.AddIndex("value", static value => value);
@@ -112,7 +176,10 @@ public sealed class IndexTests : StoreFixture
         await index.BuildAsync();
         await Store.PutAsync("a/1", "2");
         await using var copy = KeyValueStore.OpenInMemory();
-        await copy.ImportAsync(Store.Enumerate(KeyRange.All).Select(each => KeyValuePair.Create(each.Key, each.Value)));
+        for (int run = 0; run <= earlierCopies; run++)
+        {
+            await copy.ImportAsync(Store.Enumerate(KeyRange.All).Select(kv => KeyValuePair.Create(kv.Key, kv.Value)));
+        }
 
         Assert.That(await copy.GetCollection<int>("a/").AddIndex("value", value => value).FindAsync(2), Is.Not.Null);
     }
@@ -122,10 +189,12 @@ public sealed class IndexTests : StoreFixture
     {
         var book = new OrderBook(Store);
         await book.Orders.PutAsync("1", Ada);
-        StoreIndex<SampleOrder, string> retyped = OrderBook.Plain(Store).AddIndex("number", order => order.Customer);
+        StoreCollection<SampleOrder> other = OrderBook.Plain(Store);
+        StoreIndex<SampleOrder, string> retyped = other.AddIndex("number", order => order.Customer);
         StoreIndex<SampleOrder, int> changed = OrderBook.Plain(Store).AddIndex("number", order => order.Day);
 
         Assert.That(async () => await retyped.CountAsync(), Throws.Exception.Message.Contains("text in the index"));
+        Assert.That(async () => await other.PutAsync("2", Ada), Throws.Exception.Message.Contains("text in the index"));
         Assert.That(async () => await changed.FindAsync(1), Throws.Exception.Message.Contains("needs a new name"));
         Assert.That(await book.Orders.DropIndexAsync("number"));
         Assert.That(await changed.FindAsync(1), Is.Not.Null);
@@ -145,6 +214,32 @@ public sealed class IndexTests : StoreFixture
         await book.Orders.PutAsync("1", Ada);
         Assert.That(await book.ByCustomer.ListUnreadableAsync().ToArrayAsync(), Is.Empty);
     }
+
+    [Test]
+    public Task Calls_ThatAThreadWithItsOwnContextBlocksOn_Complete() => WithTimeoutAsync(Task.Factory.StartNew(
+        () =>
+        {
+            SynchronizationContext.SetSynchronizationContext(new BusyContext());
+            Func<OrderBook, Task>[] calls =
+            [
+                book => book.Orders.PutAsync("1", Ada).AsTask(),
+                book => book.Orders.CreateAsync("2", Ada with { Number = 8 }).AsTask(),
+                book => book.Orders.ChangeAsync("2", order => order! with { Day = 2 }).AsTask(),
+                book => book.Orders.DeleteAsync("2").AsTask(),
+                book => book.ByNumber.FindAsync(7).AsTask(),
+                book => book.ByTag.CountAsync().AsTask(),
+                book => book.ByTag.GetPageAsync(1).AsTask(),
+                book => book.ByTag.OpenViewAsync().AsTask(),
+            ];
+            foreach (Func<OrderBook, Task> call in calls)
+            {
+                Store.Delete(KeyRange.Prefix("keelson/"));
+                call(new OrderBook(Store)).Wait();
+            }
+        },
+        CancellationToken.None,
+        TaskCreationOptions.LongRunning,
+        TaskScheduler.Default));
 
     [Test]
     public async Task Mistakes_AreRefusedAtOnce()
@@ -169,6 +264,14 @@ public sealed class IndexTests : StoreFixture
         StoreCollection<SampleOrder> orders = OrderBook.Plain(store);
         return store.ImportAsync(Enumerable.Range(0, count).Select(
             number => KeyValuePair.Create(orders.KeyOf($"{number}"), orders.ValueOf(Ada with { Number = number }))));
+    }
+
+    /// <summary>That of a user interface whose thread is blocked: what is posted never runs.</summary>
+    private sealed class BusyContext : SynchronizationContext
+    {
+        public override void Post(SendOrPostCallback d, object? state)
+        {
+        }
     }
 
     /// <summary>Unlike <see cref="Progress{T}"/>, it acts before the work goes on.</summary>

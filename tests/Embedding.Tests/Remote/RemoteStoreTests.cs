@@ -1,6 +1,7 @@
 using Keelson.Cluster;
 using Keelson.Embedding.Tests.Cluster;
 using Keelson.Embedding.Tests.Plugins;
+using Keelson.Embedding.Tests.Queries;
 using Keelson.Extensions;
 using Keelson.Remote;
 using Keelson.Store;
@@ -186,6 +187,53 @@ public sealed class RemoteStoreTests(string program)
         await Patience.UntilAsync(() => view.Current.Items.Values.SequenceEqual([-1]));
         using var sample = KeelsonProcess.StartSample("RemoteStore", $"{servers.Options.Endpoints[0]}");
         Assert.That((await sample.WaitForEndAsync()).Output, Is.EqualTo("voyage 1\n"));
+    }
+
+    [Test]
+    public async Task Index_OfAStoreThatWentBack_AndPassedItsRevision_IsCheckedAgain()
+    {
+        using var servers = new TestServers(program, 1);
+        await servers.StartAsync();
+        await using var store = new RemoteStore(servers.Options);
+        var book = new OrderBook(store);
+        await book.ByNumber.BuildAsync();
+        await IndexTests.ImportAsync(store, 10);
+        servers[0].Kill();
+        foreach (string file in Directory.GetFiles($"{servers.Root}/0", "*", SearchOption.AllDirectories))
+        {
+            string copy = $"{servers.Root}/backup/{Path.GetRelativePath($"{servers.Root}/0", file)}";
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+
+        await servers.StartAsync();
+        await book.ByNumber.CountAsync();
+        Assert.That(await book.ByNumber.CountAsync(), Is.EqualTo(10));
+
+        servers[0].Kill();
+        Directory.Delete($"{servers.Root}/0", recursive: true);
+        Directory.Move($"{servers.Root}/backup", $"{servers.Root}/0");
+        await servers.StartAsync();
+        await using var other = new RemoteStore(servers.Options);
+        await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => other.PutAsync("other", "").AsTask()));
+
+        Assert.That(await book.ByNumber.CountAsync(), Is.EqualTo(10));
+    }
+
+    [Test]
+    public async Task Index_ForAUserWhoMayOnlyRead_HasItemsThatWereWrittenWithoutIt()
+    {
+        using var servers = new TestServers(program, 1);
+        await servers.StartAsync("--bcrypt-cost=4");
+        await using var store = new RemoteStore(servers.Options with { User = "app", Password = "secret" });
+        await new OrderBook(store).ByNumber.BuildAsync();
+        await IndexTests.ImportAsync(store, 400);
+        await servers.RunEtcdctlAsync(
+            "user add root:top", "user add app:secret", "role add app", "user grant-role app app",
+            "role grant-permission app --from-key read a", "auth enable");
+
+        CollectionQuery<SampleOrder, int?> late = new OrderBook(store).ByNumber.From(100);
+        Assert.That((await late.CountAsync(), await late.EnumerateAsync().CountAsync()), Is.EqualTo((300, 300)));
     }
 
     [Test]

@@ -87,8 +87,10 @@ internal sealed class KeysTests : KeysFixture
         await using var target = KeyValueStore.Open(PathOf("s"), Writable with { TransactionOperationsMax = 60 });
         await target.PutAsync("leased", "is replaced");
 
+        await source.PutAsync("keelson/index/a/\0b/s", "is left out");
         await RunAsync("export", deep, "all.jsonl");
         await RunAsync("import", "s", "all.jsonl");
+        await source.DeleteAsync(KeyRange.Prefix("keelson/index/"));
 
         Assert.That(Contents(target), Has.Count.EqualTo(3003).And.EqualTo(Contents(source)));
         Assert.That(target.GetLeaseTimeToLive(lease.Id)?.TotalMinutes, Is.InRange(30, 60));
