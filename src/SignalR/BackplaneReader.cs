@@ -26,7 +26,8 @@ internal sealed class BackplaneReader(
     /// <param name="announce">
     /// Called when this instance reads but has no key, as at the start and after an outage.
     /// </param>
-    public async Task RunAsync(Action announce)
+    /// <param name="deny">Called when the store's user may not read, so that sends need not wait to fail too.</param>
+    public async Task RunAsync(Action announce, Action deny)
     {
         while (!context.Stopping.IsCancellationRequested)
         {
@@ -41,6 +42,11 @@ internal sealed class BackplaneReader(
             }
             catch (Exception exception)
             {
+                if (exception is StoreException { Error: StoreError.PermissionDenied })
+                {
+                    deny();
+                }
+
                 // The warning comes last, because a host may close its store just before its backplane.
                 await Task.WhenAny(Task.Delay(RetryDelays.AfterFailure, context.Time, context.Stopping));
                 if (!context.Stopping.IsCancellationRequested)

@@ -148,7 +148,7 @@ internal sealed class HubBackplane
     {
         if (Interlocked.Exchange(ref _isStarted, 1) == 0)
         {
-            BackplaneContext.Start(() => _reader.RunAsync(() => _ = AnnounceAsync()));
+            BackplaneContext.Start(() => _reader.RunAsync(() => _ = AnnounceAsync(), () => _reading.TrySetResult()));
         }
     }
 

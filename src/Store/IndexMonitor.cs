@@ -17,6 +17,9 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     /// <summary>A program that cannot write, or that others keep ahead of, corrects this many.</summary>
     private const int UnrepairedMax = 50_000;
 
+    /// <summary>A check gives up after this many compactions in a row that have cost it all its work.</summary>
+    private const int SetbacksMax = 10;
+
     /// <summary>The store learns how far the index is checked once it is this far behind, for the next start.</summary>
     private const int RevisionsUnmarked = 1024;
 
@@ -82,6 +85,7 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, place.Revision, cancellation);
             IAsyncEnumerable<Bytes> suspects = keys?.Select(NameOf).ToAsyncEnumerable()
                 ?? repair.ScanAsync(after, place.Revision, cancellation);
+            suspects = suspects.Union(repair.ListUnreadableAsync(place.Revision, cancellation));
             await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
             {
                 stale.AddRange(await repair.ExamineAsync(names, place.Revision, cancellation));
@@ -157,8 +161,9 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     private async ValueTask<IndexCheck> CheckAloneAsync(
         IndexState state, RepairCount count, CancellationToken cancellation)
     {
-        for (int staleMax = StaleMax; ; state = await seal.OpenAsync(cancellation))
+        for (int staleMax = StaleMax, setbacks = 0; ; state = await seal.OpenAsync(cancellation))
         {
+            long repaired = count.Items;
             try
             {
                 if (_latest?.State.Epoch != state.Epoch)
@@ -176,7 +181,13 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             }
             catch (StoreException exception) when (exception.Error == StoreError.Compacted)
             {
-                // The items that were repaired need no work at the next revision.
+                // The items that were repaired need no work at the next revision, but all others do again.
+                setbacks = count.Items > repaired ? 0 : setbacks + 1;
+                if (setbacks == SetbacksMax)
+                {
+                    throw new StoreException(StoreError.Compacted, new InvalidOperationException(
+                        $"the history is compacted faster than {repair.Layout} can be checked: keep it for longer"));
+                }
             }
         }
     }
@@ -239,16 +250,19 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             _changes.Stop();
         }
 
+        // Whoever has set the mark may have failed to read items that this program can.
+        IAsyncEnumerable<Bytes> unreadable = repair.ListUnreadableAsync(state.Revision, cancellation);
         Revision after = known?.Revision ?? marked;
         if (await _changes.ListAsync(after, state.Revision, cancellation) is { } keys)
         {
+            IAsyncEnumerable<Bytes> names = keys.Select(NameOf).Union(known?.Stale.Keys ?? []).ToAsyncEnumerable();
             return (
-                keys.Select(NameOf).Union(known?.Stale.Keys ?? []).ToAsyncEnumerable(),
+                known is null ? names.Concat(unreadable) : names,
                 name => known?.Stale.GetValueOrDefault(name)?.Before ?? after);
         }
 
         _hasScanned |= _latest is null || marked.Value == 0;
-        return (repair.ScanAsync(marked, state.Revision, cancellation), _ => marked);
+        return (repair.ScanAsync(marked, state.Revision, cancellation).Concat(unreadable), _ => marked);
     }
 
     /// <summary>Spares later checks some work. The caller's result does not depend on it.</summary>
@@ -284,12 +298,12 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
 
     private sealed class RepairCount(IProgress<long>? progress)
     {
-        private long _count;
+        public long Items { get; private set; }
 
         public void Add(int items)
         {
-            _count += items;
-            progress?.Report(_count);
+            Items += items;
+            progress?.Report(Items);
         }
     }
 }

@@ -36,7 +36,9 @@ internal sealed class IndexReader<T>(DeclaredIndex<T> index) : IQuerySource<T>
         {
             IndexCheck check = await index.Monitor.CheckAsync(cancellation);
             Correction? correction = check.Stale.Count == 0 ? null : Correct(range, check.Stale.Values);
-            var start = new QueryPlace(check.Revision, correction is null ? check.Revision : check.Through, default);
+            // The later pages take a place whose two revisions are equal for one without stale items.
+            Revision through = correction is null ? check.Revision : Math.Min(check.Through, check.Revision - 1);
+            var start = new QueryPlace(check.Revision, through, default);
             try
             {
                 return await ReadAtAsync(range, size, start, correction, cancellation);

@@ -13,6 +13,7 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
     public const int ItemsMax = 64;
 
     private const int ScannedKeysMax = 2000;
+    private const int KeysOfItem = 3;
     private const int WritesMax = 512;
     private const int SampleSize = 16;
 
@@ -59,21 +60,33 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
         }
     }
 
-    /// <summary>Those of some items that are stale at a revision. Only they are read with their values.</summary>
+    /// <summary>The names of the items that some program could not read.</summary>
+    public IAsyncEnumerable<Bytes> ListUnreadableAsync(Revision? revision, CancellationToken cancellation) => store
+        .EnumerateAsync(
+            PointReads.At(revision, keysOnly: true) with { Keys = layout.EntriesOf(IndexKeys.Unreadable) },
+            cancellation)
+        .Select(entry => layout.Split(entry.Key).Name);
+
+    /// <summary>
+    /// Those of some items that are stale at a revision. Only they are read with their values, and those that a program
+    /// could not read: it may have been an earlier version than this one.
+    /// </summary>
     public async ValueTask<List<StaleItem>> ExamineAsync(
         Bytes[] names, Revision revision, CancellationToken cancellation)
     {
-        KeyValue?[] found = await ReadPairsAsync(names, PointReads.At(revision, keysOnly: true), cancellation);
-        Bytes[] unsettled = [.. names.Where((_, at) => !StaleItem.IsSettled(found[2 * at], found[(2 * at) + 1]))];
-        found = await ReadPairsAsync(unsettled, PointReads.At(revision), cancellation);
+        KeyValue?[] found = await ReadAllAsync(names, PointReads.At(revision, keysOnly: true), cancellation);
+        bool IsSettled(int at) => StaleItem.IsSettled(found[KeysOfItem * at], found[(KeysOfItem * at) + 1]);
+        Bytes[] doubtful = [.. names.Where((_, at) => !IsSettled(at) || found[(KeysOfItem * at) + 2] is not null)];
+        found = await ReadAllAsync(doubtful, PointReads.At(revision), cancellation);
         List<StaleItem> stale = [];
-        for (int at = 0; at < unsettled.Length; at++)
+        for (int at = 0; at < doubtful.Length; at++)
         {
-            (KeyValue? item, KeyValue? receipt) = (found[2 * at], found[(2 * at) + 1]);
+            (KeyValue? item, KeyValue? receipt) = (found[KeysOfItem * at], found[(KeysOfItem * at) + 1]);
             Bytes[] keys = item is null ? [] : keysOf(item);
-            if (keys.Length > 0 || receipt is not null)
+            bool isRight = IsSettled(at) ? keys.Contains(IndexKeys.Unreadable) : keys.Length == 0 && receipt is null;
+            if (!isRight)
             {
-                stale.Add(new(unsettled[at], item?.ModRevision ?? default, item?.Lease ?? default, receipt, keys));
+                stale.Add(new(doubtful[at], item?.ModRevision ?? default, item?.Lease ?? default, receipt, keys));
             }
         }
 
@@ -114,12 +127,15 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
         $"{layout} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
         + "and a changed one needs a new name; or call DropIndexAsync to build the index anew");
 
-    private ValueTask<KeyValue?[]> ReadPairsAsync(Bytes[] names, RangeQuery like, CancellationToken cancellation)
+    /// <summary>For each name the item, its receipt, and the entry that calls it unreadable.</summary>
+    private ValueTask<KeyValue?[]> ReadAllAsync(Bytes[] names, RangeQuery like, CancellationToken cancellation)
     {
-        var keys = new Bytes[2 * names.Length];
+        var keys = new Bytes[KeysOfItem * names.Length];
         for (int at = 0; at < names.Length; at++)
         {
-            (keys[2 * at], keys[(2 * at) + 1]) = (layout.ItemOf(names[at]), layout.ReceiptOf(names[at]));
+            keys[KeysOfItem * at] = layout.ItemOf(names[at]);
+            keys[(KeysOfItem * at) + 1] = layout.ReceiptOf(names[at]);
+            keys[(KeysOfItem * at) + 2] = layout.EntryOf(IndexKeys.Unreadable, names[at]);
         }
 
         return PointReads.ReadAsync(store, keys, like, cancellation);
@@ -164,10 +180,12 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
                 return;
             }
 
-            // The receipt alone may have gone, with the lease that the item had before.
+            // The receipt alone may have gone with the item's former lease, or be of a program that cannot read it.
             receipt = result.Results[0].KeyValues is [var newer] ? newer : null;
             KeyValue? now = result.Results[1].KeyValues is [var found] ? found : null;
-            if ((now?.ModRevision ?? default) != item.Modified || StaleItem.IsSettled(now, receipt))
+            if ((now?.ModRevision ?? default) != item.Modified
+                || (StaleItem.IsSettled(now, receipt)
+                    && (receipt?.Value != IndexKeys.Unreadable || item.Keys.Contains(IndexKeys.Unreadable))))
             {
                 return;
             }

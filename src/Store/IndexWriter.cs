@@ -68,9 +68,9 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
         new(result.Succeeded, result.Revision, OnlyOf(result.Results[0]));
 
     /// <exception cref="UniqueIndexException">One of the claimed keys has a holder.</exception>
-    private static void RequireFree(List<Claim> claims, IEnumerable<OperationResult> holders)
+    private static void RequireFree(List<UniqueClaim> claims, IEnumerable<OperationResult> holders)
     {
-        foreach ((Claim claim, OperationResult holder) in claims.Zip(holders))
+        foreach ((UniqueClaim claim, OperationResult holder) in claims.Zip(holders))
         {
             if (OnlyOf(holder) is { } entry)
             {
@@ -108,7 +108,7 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
         KeyValue?[] receipts = await GuessReceiptsAsync(write, cancellation);
         for (bool isUnsure = false; ;)
         {
-            List<Claim> claims = FindClaims(write, receipts);
+            List<UniqueClaim> claims = FindClaims(write, receipts);
             Revision[] epochs = await OpenAsync(claims, isUnsure, cancellation);
             Transaction change = Compose(write, receipts, epochs, claims);
             TransactionResult result = await _store.TransactAsync(change, cancellation);
@@ -157,9 +157,9 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
 
     /// <summary>The keys that are new to the item in unique indexes.</summary>
     /// <exception cref="ArgumentException">They are too many.</exception>
-    private List<Claim> FindClaims(ItemWrite write, KeyValue?[] receipts)
+    private List<UniqueClaim> FindClaims(ItemWrite write, KeyValue?[] receipts)
     {
-        List<Claim> claims = [];
+        List<UniqueClaim> claims = [];
         for (int at = 0; at < indexes.Length; at++)
         {
             Bytes[] held = indexes[at].IsUnique ? StaleItem.KeysIn(receipts[at]) : write.Keys[at];
@@ -167,7 +167,7 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
             {
                 if (!held.Contains(key))
                 {
-                    claims.Add(new Claim(indexes[at].Layout, key));
+                    claims.Add(new UniqueClaim(indexes[at].Layout, key));
                 }
             }
         }
@@ -180,7 +180,8 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
 
     /// <summary>The epoch of each index. One in which a key is claimed has all its entries in that epoch.</summary>
     /// <param name="isUnsure">Whether what this program knows of the indexes has failed a condition.</param>
-    private async ValueTask<Revision[]> OpenAsync(List<Claim> claims, bool isUnsure, CancellationToken cancellation)
+    private async ValueTask<Revision[]> OpenAsync(
+        List<UniqueClaim> claims, bool isUnsure, CancellationToken cancellation)
     {
         var epochs = new Revision[indexes.Length];
         for (int at = 0; at < epochs.Length; at++)
@@ -200,7 +201,7 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
         return epochs;
     }
 
-    private Transaction Compose(ItemWrite write, KeyValue?[] receipts, Revision[] epochs, List<Claim> claims)
+    private Transaction Compose(ItemWrite write, KeyValue?[] receipts, Revision[] epochs, List<UniqueClaim> claims)
     {
         var change = new IndexTransaction(write.Name, write.Lease);
         change.Then.Add(write.Operation);
@@ -234,7 +235,7 @@ internal sealed class IndexWriter<T>(StoreCollection<T> collection, DeclaredInde
     }
 
     /// <summary>A key that the item wants in a unique index.</summary>
-    private readonly record struct Claim(IndexLayout Layout, Bytes Key);
+    private readonly record struct UniqueClaim(IndexLayout Layout, Bytes Key);
 
     /// <param name="Key">The item's key in the store.</param>
     /// <param name="Keys">Its keys afterwards, for each index.</param>

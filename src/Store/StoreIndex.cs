@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Keelson.Store.Indexes;
 
 namespace Keelson.Store;
 
@@ -63,12 +62,10 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        IndexLayout layout = _reader.Index.Layout;
         await BuildAsync(progress: null, cancellationToken);
-        var entries = new RangeQuery { Keys = layout.EntriesOf(IndexKeys.Unreadable), KeysOnly = true };
-        await foreach (KeyValue entry in _reader.Index.Store.EnumerateAsync(entries, cancellationToken))
+        await foreach (Bytes name in _reader.Index.Monitor.Repair.ListUnreadableAsync(null, cancellationToken))
         {
-            yield return layout.Split(entry.Key).Name;
+            yield return name;
         }
     }
 }

@@ -164,7 +164,7 @@ public sealed class IndexTests : StoreFixture
         reads = 0;
 
         Assert.That((await book.ByNumber.FindAsync(-1))?.Key, Is.EqualTo((Bytes)"new"));
-        Assert.That(reads, Is.EqualTo(7), "the state, the changed item and its receipt twice, the entries, the item");
+        Assert.That(reads, Is.EqualTo(9), "the state, three keys of the changed item twice, the entries, the item");
     }
 
     [Test]
@@ -213,6 +213,36 @@ public sealed class IndexTests : StoreFixture
         Assert.That(await book.ByCustomer.ListUnreadableAsync().ToArrayAsync(), Is.EqualTo(new Bytes[] { "1" }));
         await book.Orders.PutAsync("1", Ada);
         Assert.That(await book.ByCustomer.ListUnreadableAsync().ToArrayAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Item_ThatOnlyAnEarlierVersionCannotRead_IsFoundByTheLaterOne([Values] bool runsAlready)
+    {
+        StoreIndex<int, int> earlier = Store.GetCollection<int>("a/").AddIndex("sign", Math.Sign);
+        StoreIndex<long, int> later = Store.GetCollection<long>("a/").AddIndex("sign", Math.Sign);
+        if (runsAlready)
+        {
+            await later.BuildAsync();
+        }
+
+        await Store.PutAsync("a/large", $"{long.MaxValue}");
+        await Task.WhenAll(Enumerable.Range(0, runsAlready ? 0 : 1100).Select(_ => Store.PutAsync("b", "").AsTask()));
+
+        Assert.That((await earlier.CountAsync(), await later.CountAsync()), Is.EqualTo((0, 1)));
+        Assert.That(await later.ListUnreadableAsync().ToArrayAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Check_ThatCompactionOvertakesAgainAndAgain_SaysSo()
+    {
+        await ImportAsync(Store, 100);
+        StoreIndex<SampleOrder, int?> index = OrderBook.Plain(Store).AddIndex("none", int? (_) =>
+        {
+            Store.CompactAsync(Store.Put("other", "").Revision).AsTask().Wait();
+            return null;
+        });
+
+        Assert.That(async () => await index.CountAsync(), Throws.Exception.Message.Contains("compacted faster"));
     }
 
     [Test]
