@@ -57,8 +57,7 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
         }
     }
 
-    private static bool NeedsNewList(StoreException exception) =>
-        exception.IsTransient || exception.Error == StoreError.Compacted;
+    private static bool NeedsNewList(StoreException exception) => exception.IsTransient || exception.IsOfLostRevision;
 
     /// <summary>False if the collection must be listed again.</summary>
     private static async ValueTask<bool> TryMoveAsync(

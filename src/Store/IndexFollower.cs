@@ -88,7 +88,7 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
                 }
             }
             catch (StoreException exception)
-                when (exception.Error == StoreError.Compacted || (exception.IsTransient && _hasListed))
+                when (exception.IsOfLostRevision || (exception.IsTransient && _hasListed))
             {
                 // The next list has the result of the changes that were missed. The first fails like any read.
                 await EndWatchAsync();

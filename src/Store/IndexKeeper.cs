@@ -83,7 +83,7 @@ internal sealed class IndexKeeper(IndexMonitor monitor)
             }
         }
         catch (StoreException exception)
-            when (exception.IsTransient || exception.Error is StoreError.Compacted or StoreError.NoSpace)
+            when (exception.IsTransient || exception.IsOfLostRevision || exception.Error == StoreError.NoSpace)
         {
             // The next check covers the changes that were missed.
         }

@@ -32,6 +32,9 @@ public sealed class StoreException : Exception
     public bool IsTransient => Error is StoreError.TimedOut or StoreError.TooManyRequests
         || (Error == StoreError.Stopped && InnerException is null);
 
+    /// <summary>Whether a revision that the caller has seen is gone: compacted, or undone by a restore.</summary>
+    internal bool IsOfLostRevision => Error is StoreError.Compacted or StoreError.FutureRevision;
+
     /// <param name="error">The reason.</param>
     /// <param name="limit">The option that sets the limit, and its value.</param>
     internal static StoreException OfLimit(StoreError error, string limit) =>
