@@ -228,9 +228,17 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             return new IndexCheck(state, stale);
         }
 
-        await repair.RepairAsync(stale.Values, cancellation);
-        count.Add(stale.Count);
-        await seal.MarkAsync(state, state.Revision, cancellation);
+        try
+        {
+            await repair.RepairAsync(stale.Values, cancellation);
+            count.Add(stale.Count);
+            await seal.MarkAsync(state, state.Revision, cancellation);
+        }
+        catch (StoreException exception) when (CannotWrite(exception))
+        {
+            // A full store takes the deletions of entries, but no mark. The next round finds what is left.
+        }
+
         return null;
     }
 
