@@ -52,9 +52,9 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
                 {
                     state = await follower.ReadNextAsync(stop.Token);
                 }
-                catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+                catch (OperationCanceledException) when (shift.Failure is { } failure)
                 {
-                    ExceptionDispatchInfo.Throw(shift.Failure!);
+                    ExceptionDispatchInfo.Throw(failure);
                 }
 
                 yield return state;

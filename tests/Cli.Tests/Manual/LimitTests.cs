@@ -29,7 +29,7 @@ public sealed partial class LimitTests
         .Where(static name => !name.StartsWith("Keelson.Samples.", StringComparison.Ordinal))
         .Select(Assembly.Load).Append(typeof(Program).Assembly)
         .SelectMany(static assembly => assembly.GetTypes())
-        .ToLookup(static type => type.Name);
+        .ToLookup(static type => type.Name.Split('`')[0]);
 
     [Test]
     public void Limits_InPages_AreThoseOfTheCode()
@@ -51,6 +51,8 @@ public sealed partial class LimitTests
     [TestCase("50 s<!--PeerOptions.RetryMin-->", false)]
     [TestCase("UDP 8472<!--RouteSettings.Port-->", true)]
     [TestCase("UDP 4789<!--RouteSettings.Port-->", false)]
+    [TestCase("500<!--DeclaredIndex.KeysMax-->", true)]
+    [TestCase("501<!--DeclaredIndex.KeysMax-->", false)]
     public void Limit_Sample_IsJudged(string text, bool isRight) =>
         Assert.That(Errors(text), isRight ? Is.Empty : Is.Not.Empty);
 
@@ -75,10 +77,14 @@ public sealed partial class LimitTests
 
     /// <summary>A constant, or the default of a positional record's parameter or of a property.</summary>
     private static object? Read(MemberInfo member) => member is FieldInfo field
-        ? field.GetValue(null)
+        ? ValueOf(field)
         : member.DeclaringType!.GetConstructors().SelectMany(static constructor => constructor.GetParameters())
             .FirstOrDefault(parameter => parameter.Name == member.Name && parameter.HasDefaultValue)?.DefaultValue
             ?? ((PropertyInfo)member).GetValue(Activator.CreateInstance(member.DeclaringType, nonPublic: true));
+
+    /// <summary>The constant of a generic type can only be read from the metadata.</summary>
+    private static object? ValueOf(FieldInfo field) =>
+        field.IsLiteral ? field.GetRawConstantValue() : field.GetValue(null);
 
     [GeneratedRegex(@"(?:(?<number>\d[\d,]*)(?:\s+(?<unit>\w+))?)?<!--(?<type>\w+)\.(?<member>\w+)-->")]
     private static partial Regex Limit();
