@@ -3,6 +3,7 @@ using LiteDB;
 namespace Keelson.Bench.Embedded.Documents;
 
 /// <summary>A collection of documents. LiteDB has no index over two fields, so one field joins them.</summary>
+/// <remarks>Queries have parameters, because LiteDB compiles each new text of a query.</remarks>
 internal sealed class LiteOrders : IOrderStore
 {
     private readonly LiteDatabase _database;
@@ -29,12 +30,12 @@ internal sealed class LiteOrders : IOrderStore
         return Task.CompletedTask;
     }
 
-    public ValueTask<BenchOrder> FindAsync(string number) => new(ToOrder(_orders.FindOne(Query.EQ("number", number))));
+    public ValueTask<BenchOrder> FindAsync(string number) => new(ToOrder(_orders.FindOne("$.number = @0", number)));
 
     public ValueTask<BenchOrder[]> ReadNewestAsync(string customer, int count) => new(
     [
-        .. _orders.Query().Where(Query.Between("by", $"{customer} 0", $"{customer} 9")).OrderByDescending("by")
-            .Limit(count).ToEnumerable().Select(ToOrder),
+        .. _orders.Query().Where("$.by BETWEEN @0 AND @1", $"{customer} 0", $"{customer} 9")
+            .OrderByDescending("$.by").Limit(count).ToEnumerable().Select(ToOrder),
     ]);
 
     public void Dispose() => _database.Dispose();
