@@ -43,6 +43,20 @@ compare() { verify bench "$@" --control --rounds "$rounds" --seconds "$seconds" 
 # $1: a workload; $2: its calls a second, for all servers alike. A round of 1,000 puts begins several log segments.
 paced() { seconds=12 compare "$1" --rate "$2" --warmup-seconds 1 "${@:3}"; }
 
+# $1: the flag that selects a word of ONLY; the rest: the command of bench/Embedded, if any. Ends the script.
+run_embedded() {
+    local folder word arguments=("${@:2}" --rounds "$rounds" --results "$results")
+    build_without_analyzers bench/Embedded
+    folder=$(output_folder Keelson.Bench.Embedded)
+    say "compiling the store ahead of time, as in its package"
+    eng/ready-to-run.sh "$folder"
+    for word in $only; do
+        arguments+=("$1" "$word")
+    done
+
+    exec dotnet "$folder/Keelson.Bench.Embedded.dll" "${arguments[@]}"
+}
+
 # Sets program, and work: a folder that is removed at the end, when all background jobs are stopped too.
 prepare_work() {
     find_program

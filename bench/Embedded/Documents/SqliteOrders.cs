@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Keelson.Bench.Embedded.Stores;
 using Microsoft.Data.Sqlite;
 
 namespace Keelson.Bench.Embedded.Documents;
@@ -8,6 +9,10 @@ namespace Keelson.Bench.Embedded.Documents;
 internal sealed class SqliteOrders : IOrderStore
 {
     private const int LoadBatch = 10_000;
+    private const string Tuning = "PRAGMA cache_size = -262144; PRAGMA mmap_size = 2000000000;";
+
+    private const string Schema =
+        "CREATE TABLE IF NOT EXISTS orders (id TEXT UNIQUE, number TEXT, customer TEXT, placed INTEGER, json BLOB);";
 
     private readonly Lock _lock = new();
     private readonly SqliteConnection _connection;
@@ -18,22 +23,7 @@ internal sealed class SqliteOrders : IOrderStore
     /// <param name="isTuned">Whether it has a large cache and maps its file, as sqlite.org/mmap.html advises.</param>
     public SqliteOrders(string folder, bool isTuned)
     {
-        Directory.CreateDirectory(folder);
-        _connection = new SqliteConnection($"Data Source={Path.Combine(folder, "store.db")};Pooling=False");
-        _connection.Open();
-        using SqliteCommand schema = _connection.CreateCommand();
-        schema.CommandText = """
-            PRAGMA journal_mode = WAL;
-            PRAGMA synchronous = FULL;
-            CREATE TABLE IF NOT EXISTS orders (id TEXT UNIQUE, number TEXT, customer TEXT, placed INTEGER, json BLOB);
-            """;
-        schema.ExecuteNonQuery();
-        if (isTuned)
-        {
-            schema.CommandText = "PRAGMA cache_size = -262144; PRAGMA mmap_size = 2000000000";
-            schema.ExecuteNonQuery();
-        }
-
+        _connection = SqliteFile.Open(folder, isTuned ? Schema + Tuning : Schema);
         _insert = _connection.CreateCommand();
         _find = _connection.CreateCommand();
         _newest = _connection.CreateCommand();

@@ -15,16 +15,8 @@ internal sealed class SqliteStore : IEmbeddedStore
 
     public SqliteStore(string folder)
     {
-        Directory.CreateDirectory(folder);
-        _connection = new SqliteConnection($"Data Source={Path.Combine(folder, "store.db")};Pooling=False");
-        _connection.Open();
-        using SqliteCommand schema = _connection.CreateCommand();
-        schema.CommandText = """
-            PRAGMA journal_mode = WAL;
-            PRAGMA synchronous = FULL;
-            CREATE TABLE IF NOT EXISTS items (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
-            """;
-        schema.ExecuteNonQuery();
+        _connection = SqliteFile.Open(
+            folder, "CREATE TABLE IF NOT EXISTS items (key BLOB PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID");
         _put = _connection.CreateCommand();
         _put.CommandText = "INSERT INTO items VALUES ($key, $value) ON CONFLICT DO UPDATE SET value = excluded.value";
         _put.Parameters.Add("$key", SqliteType.Blob);
