@@ -85,8 +85,9 @@ else
 endif
 
 chaos-masters: ## Do the same to masters and nodes (needs root)
-## SECONDS=300 SEED=n NODES=3
-	@eng/masters.sh masters --seconds "$(or $(SECONDS),300)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)")
+## SECONDS=300 SEED=n NODES=3 LAYOUT=flat|homes
+	@eng/masters.sh masters --seconds "$(or $(SECONDS),300)" --nodes "$(or $(NODES),3)" $(if $(SEED),--seed "$(SEED)") \
+		--layout "$(or $(LAYOUT),flat)" $(if $(filter homes,$(LAYOUT)),--flag=--pod-network=wireguard)
 
 chaos-apps: ## Run applications through a full disk, a drain and a restore (needs root)
 	@eng/applications.sh

@@ -20,4 +20,4 @@ if [ ! -f "$root.tar" ]; then
 fi
 
 eng/peers.sh
-exec eng/masters.sh applications --root "$root" --kubectl .peers/bin/kubectl "$@"
+exec eng/masters.sh applications --root "$root" "$@"

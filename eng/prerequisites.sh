@@ -58,6 +58,7 @@ find_missing() {
     want ip iproute2
     want nft nftables
     want iptables iptables
+    want conntrack conntrack
     has_part native || return 0
     # Patroni keeps its lock in the store. Its package would be content with the client of any other store.
     want patroni patroni postgresql

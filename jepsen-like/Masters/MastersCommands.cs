@@ -2,6 +2,7 @@ using System.CommandLine;
 using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Applications;
+using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
@@ -31,6 +32,20 @@ internal static class MastersCommands
         DefaultValueFactory = static _ => $".state/chaos/{DateTime.Now:yyyyMMdd-HHmmss}",
     };
 
+    private static readonly Option<string> Layout = new Option<string>("--layout")
+    {
+        Description = "homes puts each node behind a NAT of its own",
+        DefaultValueFactory = static _ => "flat",
+    }.AcceptOnlyFromAmong("flat", "homes");
+
+    private static readonly Option<string[]> Flags = new("--flag") { Description = "a further flag of keelson up" };
+
+    private static readonly Option<string> KubectlPath = new("--kubectl")
+    {
+        Description = "that program",
+        DefaultValueFactory = static _ => ".peers/bin/kubectl",
+    };
+
     private delegate Task<bool> Work(ParseResult line, Testbed testbed, RunClock clock, CancellationToken stopping);
 
     /// <param name="shared">The options shared with runs against a store.</param>
@@ -43,13 +58,14 @@ internal static class MastersCommands
             {
                 ChaosOptions options = read(line);
                 clock.Log($"seed {options.Seed}");
-                return new MastersRun(options, testbed, clock).RunAsync(RecordOf(line, options.Seed), stopping);
+                ProbePods? probes = testbed.AtHome.Count > 0 ? new(testbed, KubectlOf(line)) : null;
+                return new MastersRun(options, testbed, clock, probes).RunAsync(RecordOf(line, options.Seed), stopping);
             },
             static machines => machines with
             {
                 MasterNodes = Math.Min(machines.Nodes, 1),
                 HasDisks = MachineDisk.IsSupported,
-                Flags = [$"--quota-backend-bytes={MastersRun.QuotaBytes}"],
+                Flags = [.. machines.Flags, $"--quota-backend-bytes={MastersRun.QuotaBytes}"],
             }),
             Create("rollout", "shows a rollout while the leading master is killed", [], (_, testbed, clock, stopping) =>
                 new RolloutDemo(testbed, clock).RunAsync().WaitAsync(stopping)),
@@ -63,6 +79,12 @@ internal static class MastersCommands
                     new ArbiterBench(testbed, clock).RunAsync(line.GetValue(rounds)).WaitAsync(stopping),
                 static machines => machines with { Nodes = 0, HasArbiter = true }),
             CreateApplications(),
+            Create(
+                "idle",
+                "only starts the machines, and keeps them until Ctrl+C",
+                [],
+                static (_, testbed, clock, stopping) => IdleAsync(testbed, clock, stopping),
+                static machines => machines with { MasterNodes = Math.Min(machines.Nodes, 1) }),
         ];
     }
 
@@ -99,6 +121,15 @@ internal static class MastersCommands
         return code;
     }
 
+    private static Kubectl KubectlOf(ParseResult line) => new(Path.GetFullPath(line.GetRequiredValue(KubectlPath)));
+
+    private static async Task<bool> IdleAsync(Testbed testbed, RunClock clock, CancellationToken stopping)
+    {
+        clock.Log(string.Join(", ", testbed.Machines.Select(static machine => $"{machine.Name} is {machine.Address}")));
+        await Polling.SleepAsync(Timeout.InfiniteTimeSpan, stopping);
+        return true;
+    }
+
     private static RunRecord RecordOf(ParseResult line, int seed)
     {
         IEnumerable<string> words =
@@ -117,13 +148,12 @@ internal static class MastersCommands
     private static Command CreateApplications()
     {
         Option<string> root = new("--root") { Description = "the image's files, also as ROOT.tar", Required = true };
-        Option<string> kubectl = new("--kubectl") { Description = "that program", Required = true };
         return Create(
             "applications",
             "nginx and PostgreSQL through a full disk, a drain and a restore",
-            [root, kubectl],
+            [root],
             (line, testbed, clock, stopping) =>
-                new ApplicationTrial(testbed, clock, line.GetRequiredValue(root), line.GetRequiredValue(kubectl))
+                new ApplicationTrial(testbed, clock, line.GetRequiredValue(root), KubectlOf(line))
                     .RunAsync().WaitAsync(stopping),
             static machines => machines with { Nodes = 0, MasterNodes = Testbed.MasterCount, HasDisks = true });
     }
@@ -131,7 +161,7 @@ internal static class MastersCommands
     private static Command Create(
         string name, string description, Option[] own, Work work, Func<TestbedOptions, TestbedOptions>? equip = null)
     {
-        Command command = new(name, description) { Executable, Nodes, Folder };
+        Command command = new(name, description) { Executable, Nodes, Layout, Flags, KubectlPath, Folder };
         Array.ForEach(own, command.Options.Add);
         command.SetAction((line, stopping) =>
         {
@@ -151,6 +181,13 @@ internal static class MastersCommands
         _ = Sandbox.SetUpAsync(folder).ContinueWith(_ => stopping.Cancel(), TaskScheduler.Default);
         var clock = new RunClock(Console.WriteLine);
         int nodes = line.GetValue(Nodes);
+        bool hasHomes = line.GetValue(Layout) == "homes";
+        if (hasHomes && (nodes == 0 ? "--nodes is 0" : NodeRuntime.UnsupportedReason) is { } obstacle)
+        {
+            clock.Log($"homes need nodes that run containers, but {obstacle}");
+            return 1;
+        }
+
         if (nodes > 0 && NodeRuntime.UnsupportedReason is { } unsupported)
         {
             clock.Log($"{unsupported}: only masters run, and the first one simulates nodes");
@@ -162,7 +199,12 @@ internal static class MastersCommands
             .Select(static word => File.Exists(word) ? Path.GetFullPath(word) : word);
         try
         {
-            using var testbed = new Testbed(equip(new TestbedOptions([.. program], nodes)), clock);
+            var machines = new TestbedOptions([.. program], nodes)
+            {
+                HasHomes = hasHomes,
+                Flags = line.GetValue(Flags) ?? [],
+            };
+            using var testbed = new Testbed(equip(machines), clock);
             await testbed.StartAsync().WaitAsync(stopping.Token);
             return await work(line, testbed, clock, stopping.Token) ? 0 : 1;
         }

@@ -12,7 +12,8 @@ namespace Keelson.Chaos.Masters;
 /// <summary>
 /// Runs clients, workloads and faults against a control plane, then checks the history and writes the report.
 /// </summary>
-internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock)
+/// <param name="probes">Null if the run does not check that pods can be reached.</param>
+internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock, ProbePods? probes)
 {
     /// <summary>Small enough to be filled within a minute.</summary>
     public const long QuotaBytes = 100_000_000;
@@ -59,6 +60,10 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         if (testbed.Runtimes.Count > 0 && _unsettled.Count == 0)
         {
             await WorkloadUser.RemoveAllAsync(testbed.Masters[0].Api);
+            if (probes is not null)
+            {
+                await probes.RemoveAsync();
+            }
         }
 
         return run.Chaos is [{ Violations: [] }];
@@ -84,9 +89,14 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     {
         using var watching = new CancellationTokenSource();
         await _workloads.CreateAsync();
+        if (probes is not null)
+        {
+            await probes.CreateAsync();
+        }
+
         Task<List<LeaderSample>> leaders = new Leadership(testbed.Masters).FollowAsync(clock, watching.Token);
         Task polling = _runtimes.RunAsync(watching.Token);
-        var recovery = new RecoveryCheck(testbed, clock, FindUnsettledAsync);
+        var recovery = new RecoveryCheck(testbed, clock, FindUnsettledAsync, probes);
         TimeSpan end = clock.Now + options.Duration;
         for (int stretch = 0; stretch == 0 || (GoesOn(end, stopping) && _unsettled.Count == 0); stretch++)
         {
@@ -182,6 +192,7 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         return Task.WhenAll(
             _masterFaults.RunAsync(ofMasters, stopping),
             _nodeFaults.RunAsync(ofNodes, stopping),
+            _outages.KeepForgettingAsync(round, stopping),
             // The last fault may end early, and a short run would then get an outage.
             Polling.SleepAsync(round.Duration < FaultsPerRound ? round.Duration : default, stopping));
     }
@@ -198,6 +209,8 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     private async Task<string[]> FindUnsettledAsync(CancellationToken cancellation)
     {
         ControlPlaneState state = await WorkloadUser.ReadAsync(testbed.Masters[0].Api, cancellation);
-        return [.. (state with { Running = _runtimes.Running }).FindUnsettled()];
+        ContainerSpan[]? running = _runtimes.Running
+            ?.Where(static span => !span.Pod.StartsWith(ProbePods.NamePrefix, StringComparison.Ordinal)).ToArray();
+        return [.. (state with { Running = running }).FindUnsettled()];
     }
 }

@@ -27,7 +27,21 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
     /// <summary>Those of the wanted kinds that these machines allow, in a random order.</summary>
     public FaultKind[] Choose(IEnumerable<FaultKind> wanted) => Shuffled(FaultPlan.Outages.Intersect(wanted)
         .Where(kind => kind != FaultKind.FullDisk || testbed.Machines[0].Disk is not null)
-        .Where(kind => kind != FaultKind.DeadRuntime || testbed.Runtimes.Count > 0));
+        .Where(kind => kind != FaultKind.DeadRuntime || testbed.Runtimes.Count > 0)
+        .Where(kind => kind != FaultKind.ForgetfulNat || testbed.AtHome.Count > 0));
+
+    /// <summary>Lets routers forget now and then, while other faults happen.</summary>
+    public async Task KeepForgettingAsync(ChaosOptions round, CancellationToken stopping)
+    {
+        const int PauseSecondsMax = 30;
+        TimeSpan left = Choose(round.Faults.Intersect([FaultKind.ForgetfulNat])) is [] ? default : round.Duration;
+        while (TimeSpan.FromSeconds(_random.NextDouble() * PauseSecondsMax) is var pause && pause < left
+            && await Polling.SleepAsync(pause, stopping))
+        {
+            left -= pause;
+            await RunAsync(FaultKind.ForgetfulNat);
+        }
+    }
 
     /// <exception cref="TimeoutException">What has to work during the outage did not.</exception>
     public async Task RunAsync(FaultKind kind)
@@ -39,6 +53,7 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
             FaultKind.NewAddress => Some(testbed.Machines.Except([Shuffled(Masters)[0]])),
             FaultKind.DeadRuntime => Some(testbed.Machines.Where(static machine => machine.Runtime is not null)),
             FaultKind.FullQuota => Shuffled(Masters),
+            FaultKind.ForgetfulNat => Some(testbed.AtHome),
             _ => Shuffled(testbed.Machines),
         };
         clock.Log($"{kind} {string.Join(", ", hit.Select(static machine => machine.Name))}");
@@ -49,6 +64,7 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
             FaultKind.FullQuota => FillQuotaAsync(hit[0]),
             FaultKind.NewAddress => ChangeAddressesAsync(hit),
             FaultKind.DeadRuntime => KillRuntimesAsync(hit),
+            FaultKind.ForgetfulNat => ForgetAsync(hit),
             _ => RebootAsync(hit, hasNewAddress: false),
         });
         _spans.AddRange(hit.Select(machine => new FaultSpan(kind, machine.Name, began, clock.Now)));
@@ -121,6 +137,14 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
         await RestartAsync(machines.Intersect(Masters).FirstOrDefault(machines[0]));
         await Task.Delay(TimeSpan.FromSeconds(_random.Next(SecondsMax)));
         await Task.WhenAll(machines.Select(static machine => machine.Runtime!.StartDaemonAsync()));
+    }
+
+    private Task ForgetAsync(TestMachine[] machines)
+    {
+        bool isSilent = _random.Next(2) == 0;
+        clock.Log(isSilent ? "old connections get no answer" : "old connections are reset");
+        Array.ForEach(machines, machine => machine.Home!.Forget(isSilent));
+        return Task.CompletedTask;
     }
 
     private async Task RebootAsync(TestMachine[] machines, bool hasNewAddress)

@@ -1,4 +1,5 @@
 using Keelson.Chaos.Faults;
+using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Objects.CoreV1;
 
@@ -7,8 +8,9 @@ namespace Keelson.Chaos.Masters;
 /// <summary>A minute after a fault's cause is gone, the cluster has to be healthy with no command typed.</summary>
 /// <param name="clock">Logs how long each recovery took.</param>
 /// <param name="findUnsettled">Lists where the workloads differ from what was asked for.</param>
+/// <param name="probes">Null if the run has none.</param>
 internal sealed class RecoveryCheck(
-    Testbed testbed, RunClock clock, Func<CancellationToken, Task<string[]>> findUnsettled)
+    Testbed testbed, RunClock clock, Func<CancellationToken, Task<string[]>> findUnsettled, ProbePods? probes = null)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(15);
@@ -83,9 +85,13 @@ internal sealed class RecoveryCheck(
             .. await Polling.TryAsync(FindOldAddressesAsync) ?? ["the nodes cannot be read"],
             .. await Polling.TryAsync(findUnsettled) ?? ["the workloads cannot be read"],
         ];
-        return problems.Length > 0
-            ? string.Join("; ", problems)
-            : (await Task.WhenAll(testbed.Machines.Select(FindInStatusAsync))).OfType<string>().FirstOrDefault();
+        if (problems.Length > 0)
+        {
+            return string.Join("; ", problems);
+        }
+
+        return (probes is null ? null : await probes.FindProblemAsync())
+            ?? (await Task.WhenAll(testbed.Machines.Select(FindInStatusAsync))).OfType<string>().FirstOrDefault();
     }
 
     private async Task<string[]> FindOldAddressesAsync(CancellationToken cancellation) =>

@@ -2,7 +2,6 @@ using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Checking;
 using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
-using Keelson.Chaos.Servers;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Chaos.Masters.Applications;
@@ -10,7 +9,7 @@ namespace Keelson.Chaos.Masters.Applications;
 /// <summary>Takes real applications through what their operators meet. No committed row may be lost.</summary>
 /// <param name="testbed">Three masters that run containers.</param>
 /// <param name="root">The image's root file system; with ".tar", its layer.</param>
-internal sealed class ApplicationTrial(Testbed testbed, RunClock clock, string root, string kubectl)
+internal sealed class ApplicationTrial(Testbed testbed, RunClock clock, string root, Kubectl kubectl)
 {
     private const string Image = "localhost/applications:1";
     private const string Manifest = "applications.yaml";
@@ -137,10 +136,5 @@ internal sealed class ApplicationTrial(Testbed testbed, RunClock clock, string r
             machine => Http.GetStringAsync(new Uri($"http://{machine.Address}:{WebPort}"), cancellation))))
         .All(page => page == _page);
 
-    private void Kubectl(params string[] words) => Tool.Run(
-        kubectl,
-        [
-            $"--kubeconfig={testbed.Machines[0].DataDirectory}/admin.kubeconfig", $"--cache-dir={Sandbox.Folder}/cache",
-            .. words,
-        ]);
+    private void Kubectl(params string[] words) => kubectl.Run(testbed.Machines[0], words);
 }

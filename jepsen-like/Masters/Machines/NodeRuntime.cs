@@ -28,7 +28,7 @@ internal sealed class NodeRuntime : IDisposable
         _folder = Directory.CreateDirectory(Path.Combine(Sandbox.Folder, $"{name}-containerd")).FullName;
         string script = $"""
             set -e; mount --make-rshared /; hostname {name}
-            for own in /var/log /var/lib/cni /run/containerd /run/netns; do
+            for own in /var/log /var/lib/cni /run/containerd /run/netns /run/wireguard; do
                 mkdir -p $own; mount -t tmpfs none $own
             done
             echo ready; exec sleep infinity

@@ -28,7 +28,11 @@ internal sealed class TestMachine : IDisposable
 
     public NodeRuntime? Runtime { get; private set; }
 
-    public IPAddress Address => _network.Members[_member].Client.Address;
+    /// <summary>Null if the machine is on the public network.</summary>
+    public Home? Home { get; private set; }
+
+    /// <summary>The address of its own interface.</summary>
+    public IPAddress Address => Home is null ? _network.Members[_member].Client.Address : Home.MachineAddress;
 
     public string DataDirectory => Path.Combine(Sandbox.Folder, Name, "data");
 
@@ -39,10 +43,13 @@ internal sealed class TestMachine : IDisposable
         "--eviction-hard", Disk is null ? "" : "nodefs.available<10%", "--image-gc-high-threshold=0",
     ];
 
-    public Task EquipAsync(bool hasDisk, bool hasRuntime)
+    /// <param name="isAtHome">Only a machine with a runtime can be.</param>
+    public Task EquipAsync(bool hasDisk, bool hasRuntime, bool isAtHome)
     {
+        Home = isAtHome ? new Home(_network, _member) : null;
+        Home?.Build();
         Disk = hasDisk ? new MachineDisk(Path.Combine(Sandbox.Folder, Name)) : null;
-        Runtime = hasRuntime ? new NodeRuntime(Name, _network.PathOf(_member)) : null;
+        Runtime = hasRuntime ? new NodeRuntime(Name, Home?.NamespacePath ?? _network.PathOf(_member)) : null;
         return Runtime?.StartAsync() ?? Task.CompletedTask;
     }
 
@@ -61,6 +68,7 @@ internal sealed class TestMachine : IDisposable
         return Tool.Run(line[0], line[1..]);
     }
 
+    /// <summary>In a home, the router gets the new address.</summary>
     public void ChangeAddress() => _network.ChangeAddress(_member);
 
     /// <summary>Takes the link down first, so that no connection is closed cleanly.</summary>
@@ -77,7 +85,12 @@ internal sealed class TestMachine : IDisposable
 
     public async Task TurnOnAsync(bool hasNewAddress = false)
     {
-        _network.Renew(_member);
+        if (Home is null)
+        {
+            _network.Renew(_member);
+        }
+
+        Home?.Renew();
         if (hasNewAddress)
         {
             ChangeAddress();

@@ -30,6 +30,8 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
     public IReadOnlyList<NodeRuntime> Runtimes =>
         [.. _machines.Select(static machine => machine.Runtime).OfType<NodeRuntime>()];
 
+    public IReadOnlyList<TestMachine> AtHome => [.. _machines.Where(static machine => machine.Home is not null)];
+
     /// <summary>From the start of <c>keelson join</c> until a master serves and votes, or a node is ready.</summary>
     public IReadOnlyDictionary<string, TimeSpan> JoinTimes => _joinTimes;
 
@@ -87,7 +89,10 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
         int member = _machines.Count;
         string name = member < MasterCount ? $"m{member + 1}" : $"n{member - MasterCount + 1}";
         _machines.Add(new TestMachine(name, options.Program, Network, member));
-        await _machines[member].EquipAsync(options.HasDisks, hasRuntime: member >= MasterCount - options.MasterNodes);
+        await _machines[member].EquipAsync(
+            options.HasDisks,
+            hasRuntime: member >= MasterCount - options.MasterNodes,
+            isAtHome: options.HasHomes && member >= MasterCount);
         return _machines[member];
     }
 

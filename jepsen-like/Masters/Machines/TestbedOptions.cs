@@ -14,6 +14,9 @@ internal sealed record TestbedOptions(IReadOnlyList<string> Program, int Nodes)
     /// <summary>Whether an arbiter takes the place of the third master.</summary>
     public bool HasArbiter { get; init; }
 
+    /// <summary>Whether each node is in a <see cref="Home"/> of its own.</summary>
+    public bool HasHomes { get; init; }
+
     /// <summary>Further flags of the cluster.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 }

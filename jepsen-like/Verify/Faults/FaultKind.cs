@@ -45,6 +45,9 @@ internal enum FaultKind
     /// <summary>All machines lose their power at once.</summary>
     RebootAll,
 
+    /// <summary>The routers in front of nodes forget their connections.</summary>
+    ForgetfulNat,
+
     /// <summary>A bit flips in a file of one member.</summary>
     FlippedBit,
 

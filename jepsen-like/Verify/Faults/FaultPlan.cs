@@ -10,7 +10,10 @@ internal static class FaultPlan
 
     /// <summary>The faults that only a control plane gets, one at a time.</summary>
     public static IReadOnlyList<FaultKind> Outages { get; } =
-        [FaultKind.FullDisk, FaultKind.FullQuota, FaultKind.NewAddress, FaultKind.DeadRuntime, FaultKind.RebootAll];
+    [
+        FaultKind.FullDisk, FaultKind.FullQuota, FaultKind.NewAddress, FaultKind.DeadRuntime, FaultKind.RebootAll,
+        FaultKind.ForgetfulNat,
+    ];
 
     /// <summary>The faults from which a member returns only if it can repair itself.</summary>
     public static IReadOnlyList<FaultKind> Damage { get; } =
