@@ -369,20 +369,44 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
     /// <summary>
     /// Closes the store. Writes in progress are completed, and a checkpoint makes the next start quick.
     /// </summary>
+    /// <exception cref="StoreDiskException">
+    /// The checkpoint failed. The store is closed all the same, and its log has all acknowledged writes.
+    /// </exception>
     public async ValueTask DisposeAsync()
     {
         bool isFirst = BeginClose();
         await CallerThread.LeaveAsync();
-        await StopAsync();
+        try
+        {
+            await StopAsync();
+        }
+        catch (DiskException cause)
+        {
+            throw new StoreDiskException(cause);
+        }
+
         EndClose(isFirst);
     }
 
     /// <summary>Closes the store, for code that cannot await.</summary>
+    /// <inheritdoc cref="DisposeAsync" path="/exception"/>
     public void Dispose()
     {
         bool isFirst = BeginClose();
-        CallerThread.Wait(StopAsync());
+        WaitUntilStopped();
         EndClose(isFirst);
+    }
+
+    private void WaitUntilStopped()
+    {
+        try
+        {
+            CallerThread.Wait(StopAsync());
+        }
+        catch (DiskException cause)
+        {
+            throw new StoreDiskException(cause);
+        }
     }
 
     private bool BeginClose()

@@ -19,12 +19,18 @@ public sealed class QueryModelTests
         var model = new QueryModel(seed, names: seed % 2 == 0 ? 700 : 40);
         for (int round = 0; round < 3; round++)
         {
-            await using (KeyValueStore store = Open(null, disk, Options))
+            KeyValueStore store = Open(null, disk, Options);
+            await IndexTests.ImportAsync(store, count: seed % 2 == 0 ? 700 : 10);
+            await OrderBook.Plain(store).DropIndexAsync(random.GetItems(["customer", "tag", "none"], 1)[0]);
+            disk.FailCall(disk.Calls + random.Next(1, 60), DiskFault.PowerCut);
+            await WorkUntilStoppedAsync(store, model, random.Next());
+            try
             {
-                await IndexTests.ImportAsync(store, count: seed % 2 == 0 ? 700 : 10);
-                await OrderBook.Plain(store).DropIndexAsync(random.GetItems(["customer", "tag", "none"], 1)[0]);
-                disk.FailCall(disk.Calls + random.Next(1, 60), DiskFault.PowerCut);
-                await WorkUntilStoppedAsync(store, model, random.Next());
+                await store.DisposeAsync();
+            }
+            catch (StoreDiskException)
+            {
+                // If only reads have met the dead disk, the store still tries its last checkpoint.
             }
 
             disk.Crash();
@@ -37,6 +43,25 @@ public sealed class QueryModelTests
         }
 
         Assert.That(model.Compared.Items, Is.GreaterThan(50));
+    }
+
+    [Test]
+    public async Task Close_OnADeadDisk_ThrowsTheStoresExceptionAndLosesNothing([Values] bool awaits)
+    {
+        var disk = new SimulatedDisk(new SeededRandom(1));
+        KeyValueStore store = Open(null, disk, Options);
+        await store.PutAsync("key", "value");
+        disk.Faults = static call => call.File.StartsWith("root", StringComparison.Ordinal)
+            ? DiskFault.PowerCut
+            : DiskFault.None;
+
+        await Assert.ThrowsAsync<StoreDiskException>(
+            () => awaits ? store.DisposeAsync().AsTask() : Task.Run(store.Dispose));
+
+        disk.Faults = null;
+        disk.Crash();
+        await using KeyValueStore again = Open(null, disk, Options);
+        Assert.That($"{again.Get("key")?.Value}", Is.EqualTo("value"));
     }
 
     /// <summary>These tests see only what programs see, and no program can give a store its disk.</summary>
