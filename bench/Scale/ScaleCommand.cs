@@ -35,6 +35,7 @@ internal static class ScaleCommand
     private static readonly Option<bool> Restart =
         Flag("--restart", false, "then kill and restart the control plane, or kill the leader of several masters");
 
+    private static readonly Option<bool> Tunnels = Flag("--tunnels", false, "each node keeps a tunnel to each master");
     private static readonly Option<int> Deadline = Flag("--deadline", Defaults.DeadlineSeconds, "seconds for each run");
     private static readonly Option<string> Server = Flag("--server", "out/keelson/keelson", "the program to measure");
     private static readonly Option<string?> Kubernetes =
@@ -51,7 +52,7 @@ internal static class ScaleCommand
         RootCommand root = new("scale: what many nodes and pods cost a whole control plane")
         {
             Nodes, Pods, Modes, ServiceEvery, ConfigEvery, Idle, Steady, Churn, Restart, Deadline, Server, Kubernetes,
-            Rest, Masters, DataRoot, Results, PerfFile, PerfPhase,
+            Rest, Masters, Tunnels, DataRoot, Results, PerfFile, PerfPhase,
         };
         root.SetAction(static (line, _) => RunAsync(line));
         return root;
@@ -109,6 +110,7 @@ internal static class ScaleCommand
             SteadySeconds = line.GetValue(Steady),
             Churn = line.GetValue(Churn),
             RestSeconds = line.GetValue(Rest),
+            Tunnels = line.GetValue(Tunnels),
             Restart = line.GetValue(Restart),
             DeadlineSeconds = line.GetValue(Deadline),
             PerfFile = line.GetValue(PerfFile),

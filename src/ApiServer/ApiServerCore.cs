@@ -67,6 +67,8 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
     public System.Diagnostics.Metrics.Meter Meter => _context.Meter;
 
+    public Transport.Tunnels.NodeTunnels Tunnels => _context.Nodes.Tunnels;
+
     public ObjectWriter Writer => _admission.Writer;
 
     /// <summary>Handles requests, whichever way they come.</summary>
@@ -127,6 +129,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
         await _handlers.DisposeAsync();
         await _filters.DisposeAsync();
         _admission.Dispose();
+        _context.Nodes.Dispose();
         _context.Meter.Dispose();
         _stop.Dispose();
     }

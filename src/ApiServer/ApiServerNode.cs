@@ -90,6 +90,8 @@ public sealed class ApiServerNode : IAsyncDisposable
 
     internal WatchCache.Cacher Cacher => _core!.Cacher;
 
+    internal Transport.Tunnels.NodeTunnels Tunnels => _core!.Tunnels;
+
     private IPEndPoint EndPoint => new(_address, ((IPEndPoint)_server.EndPoints[0]).Port);
 
     /// <exception cref="IOException">

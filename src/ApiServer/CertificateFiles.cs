@@ -197,6 +197,14 @@ public sealed class CertificateFiles : IDisposable
         };
     }
 
+    /// <summary>TLS settings with which the API server connects to those of other masters.</summary>
+    internal SslClientAuthenticationOptions MasterClientTls() => new()
+    {
+        ClientCertificateContext = SslStreamCertificateContext.Create(
+            TlsKeys.MakeUsable(LoadAdmin()), additionalCertificates: null, offline: true),
+        CertificateChainPolicy = ChainPolicies.Rooted(ServerCAs.Trusted),
+    };
+
     /// <summary>The certificate with which the API server connects to aggregated servers.</summary>
     internal RotatingCertificate LoadFrontProxy() => Track(FrontProxyName, () => FrontProxies.Signer.Sign(
         new X500DistinguishedName($"CN={FrontProxyName}"), Authority.ClientAuthentication, null, Now, Validity));

@@ -40,12 +40,7 @@ public sealed class ApiClient(IApiConnection connection)
     /// <exception cref="FormatException">The configuration has a mistake, or there is none.</exception>
     public static ApiClient Connect(ClientOptions options)
     {
-        ServerAccess access = ConfigurationFiles.ReadKubeconfig(options.Kubeconfig, options.Context);
-        if (options.CAFile is { } file)
-        {
-            access = access with { CABundle = PemSource.Read(file) };
-        }
-
+        ServerAccess access = options.ReadAccess();
         var candidates = new ServerCandidates(options.ActsAs is { } user ? As(user, access) : access, options.Servers);
         return Over(FailoverConnection.Over(candidates, options.Time, options.Logger), access);
     }

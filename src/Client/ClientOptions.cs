@@ -1,3 +1,4 @@
+using Keelson.Client.Connections;
 using Keelson.Client.Failover;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -26,4 +27,11 @@ public sealed record ClientOptions
 
     /// <summary>Has the CAs in place of the kubeconfig's, and is followed while it changes; null for none.</summary>
     internal string? CAFile { get; init; }
+
+    /// <summary>What the files say now.</summary>
+    internal ServerAccess ReadAccess()
+    {
+        ServerAccess access = ConfigurationFiles.ReadKubeconfig(Kubeconfig, Context);
+        return CAFile is { } file ? access with { CABundle = PemSource.Read(file) } : access;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base;
@@ -264,9 +265,11 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
     {
         ApiServerOptions api = _options.ConfigureApiServer(WireApi(certificates));
+        IPAddress?[] others = [_options.VirtualAddress, _options.PublicAddress];
         return api with
         {
-            ExtraNames = _options.VirtualAddress is { } address ? [.. api.ExtraNames, $"{address}"] : api.ExtraNames,
+            ExtraNames = [.. api.ExtraNames, .. others.OfType<IPAddress>().Select(static address => $"{address}")],
+            PublicAddress = _options.PublicAddress,
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,
@@ -320,6 +323,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             : null;
         (Admin, Components, KeyValues) = (components.Admin, components, store);
         _service?.Admin = Admin;
+        _service?.ListTunnels = Server.Tunnels.ListNodes;
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
         _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
@@ -371,6 +375,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 HasJoined = _options.HasJoined,
                 Name = _options.Name,
                 Address = $"{address}",
+                PublicAddress = _options.PublicAddress?.ToString(),
                 PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],
                 Introducers = _machine?.Introducers ?? [],

@@ -70,6 +70,9 @@ internal sealed class MachineService
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Null where <see cref="Admin"/> is.</summary>
+    public Func<IReadOnlyList<string>>? ListTunnels { get; set; }
+
     public bool AreWritesPaused() =>
         Volatile.Read(ref _pausedAt) is not 0 and var since && _context.Time.GetElapsedTime(since) < PauseMax;
 
@@ -209,6 +212,7 @@ internal sealed class MachineService
         return report with
         {
             VoteObstacle = await vote,
+            Tunnels = ListTunnels?.Invoke(),
             UpgradeExclusion = _upgrades.Exclusion,
             Upgrade = _upgrades.Progress,
         };

@@ -8,6 +8,8 @@ using Keelson.Hosting.Clients;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
+using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Tunnels;
 using Keelson.Objects.CoreV1;
 using Keelson.StoreServer.Logging;
 
@@ -71,8 +73,9 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
             _node.Network, session, () => Connect(_access with { ActsAs = MachineNetwork.User }));
         await using SharedInformers network = Components.CreateInformers(reader, context.Time, session.Logger);
+        ApiDetour detour = ReadDetour();
         await using MachineNode node = await MachineNode.StartAsync(
-            _node with { Network = features, Server = _node.Server is null ? null : ServerAt },
+            _node with { Network = features, Detour = detour, Server = _node.Server is null ? null : ServerAt },
             new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
             context,
             stop);
@@ -82,6 +85,8 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         network.Start();
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");
         await using var upgrades = new BackgroundWork(end => _service.RunAsync(store: null, end));
+        await using var tunnels =
+            new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
         NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);
@@ -96,6 +101,16 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         // The other loops fail only because they were cancelled.
         await Task.WhenAll(loops).IgnoreFailure();
         await first;
+    }
+
+    private ApiDetour ReadDetour()
+    {
+        var detour = new ApiDetour(HintFile.Detour.ReadEndPoints(_node.DataDirectory));
+        detour.Changed += () => HintFile.Detour.TryWrite(
+            _node.DataDirectory,
+            detour.Addresses.Select(static address => $"{address}"),
+            warning => _access.Logger.LogWarnings([warning]));
+        return detour;
     }
 
     private NodeServerOptions ServerAt(IPAddress own) =>

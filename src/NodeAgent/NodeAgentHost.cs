@@ -19,6 +19,7 @@ using Keelson.NodeAgent.Volumes;
 using Keelson.NodeAgent.Volumes.Drivers;
 using Keelson.NodeAgent.Workers;
 using Keelson.Rpc.Server;
+using Keelson.Rpc.Tunnels;
 
 namespace Keelson.NodeAgent;
 
@@ -87,6 +88,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
     }
 
     internal IContainerRuntime Runtime => _options.Runtime;
+
+    /// <summary>Connects masters with the node's port and its pods.</summary>
+    internal TunnelConnector Connector => new OwnTargets(_agent, _workers, _server?.EndPoint).ConnectAsync;
 
     /// <summary>Returns when the node is registered and takes pods.</summary>
     /// <exception cref="RuntimeException">The container runtime cannot be reached.</exception>
@@ -216,7 +220,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         NodeDescription description = _options.Node with
         {
             System = system,
-            Port = _server?.Port ?? 0,
+            Port = _server?.EndPoint.Port ?? 0,
             Fingerprint = _options.Server?.Fingerprint ?? "",
             VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
         };

@@ -9,6 +9,9 @@ internal sealed record ScaleOptions
 
     public int Nodes { get; init; }
 
+    /// <summary>Whether each node keeps a tunnel to each master, which only Keelson accepts.</summary>
+    public bool Tunnels { get; init; }
+
     public int Pods { get; init; } = 3000;
 
     public int ServiceEvery { get; init; } = 10;

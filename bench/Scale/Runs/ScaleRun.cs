@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Bench.Scale.Clients;
 using Keelson.Bench.Scale.Nodes;
@@ -145,6 +146,13 @@ internal sealed class ScaleRun : IAsyncDisposable
             X509Certificate2 own = _plane.Pki.Issue($"CN=system:node:{NodeContext.NameOf(number)}, O=system:nodes");
             ApiSession network = Profile.ImpersonatesNetworkUser ? Connect(own, Profile.NetworkUser) : Connect(proxy);
             await new PlayedNode(new NodeContext(number, Profile, Connect(own), _scope, _pods), network).JoinAsync();
+            foreach (IPEndPoint master in _options.Tunnels ? _plane.Addresses : [])
+            {
+                PlayedTunnel tunnel = new(NodeContext.NameOf(number), master, _plane.Pki.TlsFor(own));
+                _scope.Start(() => tunnel.RunAsync(_scope.Stop));
+                await tunnel.Opened.WaitAsync(_scope.Stop);
+            }
+
             _joined.Add();
         });
         await WaitForWatchesAsync();

@@ -31,12 +31,7 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     /// <summary>Null if the certificate is not valid here, or has expired.</summary>
     public UserInfo? Identify(X509Certificate2 certificate)
     {
-        int version = trust.Version();
-        if (!_known.TryGetValue(certificate, out Verification? verdict) || verdict.TrustVersion != version)
-        {
-            _known.AddOrUpdate(certificate, verdict = Verify(certificate) with { TrustVersion = version });
-        }
-
+        Verification verdict = VerdictOn(certificate);
         if (verdict.User is null)
         {
             return null;
@@ -45,6 +40,21 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
         TimeSpan left = verdict.Expiry - time.GetUtcNow();
         _lifetimes.Record(left.TotalSeconds);
         return left > TimeSpan.Zero ? verdict.User : null;
+    }
+
+    /// <summary>The same for a connection that is checked again, which the metrics do not count as a request.</summary>
+    public UserInfo? Find(X509Certificate2 certificate) =>
+        VerdictOn(certificate) is var verdict && verdict.Expiry > time.GetUtcNow() ? verdict.User : null;
+
+    private Verification VerdictOn(X509Certificate2 certificate)
+    {
+        int version = trust.Version();
+        if (!_known.TryGetValue(certificate, out Verification? verdict) || verdict.TrustVersion != version)
+        {
+            _known.AddOrUpdate(certificate, verdict = Verify(certificate) with { TrustVersion = version });
+        }
+
+        return verdict;
     }
 
     private Verification Verify(X509Certificate2 certificate)

@@ -1,5 +1,6 @@
 using Keelson.ApiServer.Requests;
 using Keelson.Rpc.Server;
+using Keelson.Rpc.Tunnels;
 
 namespace Keelson.ApiServer.FlowControl;
 
@@ -57,8 +58,10 @@ internal sealed class InFlightLimits(int readsMax, int writesMax)
     }
 
     /// <summary>Runs until the client or the server ends it.</summary>
-    public static bool IsLongRunning(RequestInfo info) =>
-        info.Verb == "watch" || (info.IsResource && LongRunningSubresources.Contains(info.Subresource.Split('/')[0]));
+    public static bool IsLongRunning(RequestInfo info) => info.Verb == "watch"
+        || (info.IsResource
+            ? LongRunningSubresources.Contains(info.Subresource.Split('/')[0])
+            : TunnelHandshake.IsPath(info.Path));
 
     /// <summary>An overloaded server is healthy, and must not be restarted because a probe was refused.</summary>
     private static bool IsProbe(RequestInfo info) => !info.IsResource && HealthPaths.IsProbe(info.Path);

@@ -27,10 +27,15 @@ internal sealed class NodeClient : IDisposable
     /// <param name="tls">The trusted CAs and the client certificate.</param>
     /// <param name="connectTimeout">How long a node may take to accept a connection; null for the default.</param>
     /// <param name="keyVersion">Changes with the client certificate.</param>
-    public NodeClient(SslClientAuthenticationOptions tls, TimeSpan? connectTimeout = null, Func<int>? keyVersion = null)
+    /// <param name="dialer">Null to dial each node at its address.</param>
+    public NodeClient(
+        SslClientAuthenticationOptions tls,
+        TimeSpan? connectTimeout = null,
+        Func<int>? keyVersion = null,
+        Dialer? dialer = null)
     {
         tls.RemoteCertificateValidationCallback = Check;
-        _agents = Dialer.CreateClient(tls, connectTimeout, keyVersion: keyVersion);
+        _agents = (dialer ?? Dialer.Direct).CreateClient(tls, connectTimeout, keyVersion);
     }
 
     /// <summary>Any certificate is accepted from a node that has named none.</summary>
@@ -83,15 +88,20 @@ internal sealed class NodeClient : IDisposable
         : null;
 
     /// <summary>Null if the node has no agent that can be reached.</summary>
-    public Backend? AgentOf(Node node, string path) =>
-        HostOf(node) is { } host
-        && node.Status.DaemonEndpoints.KubeletEndpoint.Port is > 0 and <= IPEndPoint.MaxPort and var port
-            ? new Backend(
-                _agents,
-                new Uri($"https://{host}:{port}{path}"),
-                // A node whose certificate no shared CA has signed is identified by its fingerprint.
-                NodeFingerprint.Of(node)?.HostName)
-            : null;
+    public Backend? AgentOf(Node node, string path)
+    {
+        int port = node.Status.DaemonEndpoints.KubeletEndpoint.Port;
+        if (HostOf(node) is not { } host || port is not (> 0 and <= IPEndPoint.MaxPort))
+        {
+            return null;
+        }
+
+        // A node whose certificate no shared CA has signed is identified by its fingerprint.
+        return new Backend(_agents, new Uri($"https://{host}:{port}{path}"), NodeFingerprint.Of(node)?.HostName)
+        {
+            Via = new(node.Metadata.Name),
+        };
+    }
 
     /// <summary>The path on the node's agent (kubernetes, pkg/registry/core/pod/strategy.go: streamParams).</summary>
     private static string PathOf(Pod pod, ApiCall call)

@@ -13,23 +13,19 @@ namespace Keelson.ApiServer.Handlers;
 /// <summary>The proxy to nodes, pods and services.</summary>
 /// <param name="random">Chooses among the endpoints of a service.</param>
 /// <param name="nodes">Reaches the agents of nodes.</param>
-/// <param name="connect">Reaches all others; null for TCP.</param>
-internal sealed class ProxyHandler(
-    ObjectReader objects,
-    RandomNames random,
-    NodeClient nodes,
-    Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? connect) : IResourceHandler, IDisposable
+/// <param name="dialer">Reaches all others.</param>
+internal sealed class ProxyHandler(ObjectReader objects, RandomNames random, NodeClient nodes, Dialer dialer)
+    : IResourceHandler, IDisposable
 {
     private readonly ProxyLocations _locations = new(objects, random);
 
     /// <summary>This client sends no client certificate and, like upstream's, does not verify the server's.</summary>
-    private readonly HttpMessageInvoker _client = Dialer.CreateClient(
+    private readonly HttpMessageInvoker _client = dialer.CreateClient(
         new SslClientAuthenticationOptions
         {
             CertificateChainPolicy = ChainPolicies.Unverified(),
             RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null,
-        },
-        connect: connect);
+        });
 
     public async ValueTask<Response> HandleAsync(ApiCall call, ServedKind kind)
     {
@@ -62,7 +58,7 @@ internal sealed class ProxyHandler(
 
     private async ValueTask<ApiResult<Backend>> FindPodAsync(ProxiedName target, string path, ApiCall call)
     {
-        ApiResult<IPEndPoint> found = call.Info.Resource == Service.Definition.Plural
+        ApiResult<PodAuthority> found = call.Info.Resource == Service.Definition.Plural
             ? await _locations.FindServiceAsync(target, call)
             : await _locations.FindPodAsync(target, call);
         return found.IsOK ? BackendAt(found.Value, target, path, call) : found.Error;
@@ -91,13 +87,14 @@ internal sealed class ProxyHandler(
         }
 
         return NodeClient.AddressOf(node) is { } address && ProxiedName.IsAllowed(address)
-            ? BackendAt(new IPEndPoint(address, port), target, path, call)
+            ? BackendAt(PodAuthority.Of(new IPEndPoint(address, port), target.Name), target, path, call)
             : ProxyLocations.NotAllowed;
     }
 
     /// <summary>As behind upstream's proxy, the server sees the host that the client has named.</summary>
-    private Backend BackendAt(IPEndPoint endPoint, ProxiedName target, string path, ApiCall call) => new(
-        _client,
-        new Uri($"{(target.Scheme.Length > 0 ? target.Scheme : "http")}://{endPoint}{path}"),
-        call.Http.Request.Host.Value);
+    private Backend BackendAt(PodAuthority place, ProxiedName target, string path, ApiCall call)
+    {
+        var url = new Uri($"{(target.Scheme.Length > 0 ? target.Scheme : "http")}://{place}{path}");
+        return new Backend(_client, url, call.Http.Request.Host.Value) { Via = place.Via };
+    }
 }

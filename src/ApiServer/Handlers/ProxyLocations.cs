@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.ApiServer.Handlers;
@@ -14,7 +15,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         StatusErrors.BadRequest($"invalid {call.Info.Resource.TrimEnd('s')} request \"{call.Info.Name}\"");
 
     /// <summary>Without a port, the first that a container declares, or else that of the scheme.</summary>
-    public async ValueTask<ApiResult<IPEndPoint>> FindPodAsync(ProxiedName target, ApiCall call)
+    public async ValueTask<ApiResult<PodAuthority>> FindPodAsync(ProxiedName target, ApiCall call)
     {
         ApiResult<KubernetesObject> read = await ReadAsync(Pod.Definition, target.Name, call);
         if (!read.IsOK)
@@ -33,11 +34,11 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         int defaultPort = declared.Length > 0 ? declared[0].ContainerPortValue : target.Scheme == "https" ? 443 : 80;
         int? port = target.PortOr(defaultPort)
             ?? Array.Find(declared, port => port.Name == target.Port)?.ContainerPortValue;
-        return port is null ? Invalid(call) : new IPEndPoint(address, port.Value);
+        return port is null ? Invalid(call) : PodAuthority.Of(new IPEndPoint(address, port.Value), pod.Spec.NodeName);
     }
 
     /// <summary>A random ready endpoint. Without a port, the unnamed one is used.</summary>
-    public async ValueTask<ApiResult<IPEndPoint>> FindServiceAsync(ProxiedName target, ApiCall call)
+    public async ValueTask<ApiResult<PodAuthority>> FindServiceAsync(ProxiedName target, ApiCall call)
     {
         string portName = target.Port;
         if (long.TryParse(target.Port, NumberStyles.None, CultureInfo.InvariantCulture, out long number))
@@ -69,7 +70,7 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
     private static IPAddress? Allowed(string text) =>
         IPText.TryParse(text, out IPAddress? address) && ProxiedName.IsAllowed(address) ? address : null;
 
-    private async ValueTask<ApiResult<IPEndPoint>> ChooseAsync(
+    private async ValueTask<ApiResult<PodAuthority>> ChooseAsync(
         List<EndpointSubset> subsets, string portName, ApiCall call)
     {
         (EndpointAddress Address, int Port)[] candidates =
@@ -81,9 +82,9 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
         for (int step = 0; step < candidates.Length; step++)
         {
             (EndpointAddress endpoint, int port) = candidates[(first + step) % candidates.Length];
-            if (Allowed(endpoint.Ip) is { } address && await IsPodAddressAsync(endpoint, call))
+            if (Allowed(endpoint.Ip) is { } address && await FindHolderAsync(endpoint, call) is { } pod)
             {
-                return new IPEndPoint(address, port);
+                return PodAuthority.Of(new IPEndPoint(address, port), pod.Spec.NodeName);
             }
         }
 
@@ -91,10 +92,12 @@ internal sealed class ProxyLocations(ObjectReader objects, RandomNames random)
     }
 
     /// <summary>Write access to endpoints must not give access to anything but the pods of their namespace.</summary>
-    private async ValueTask<bool> IsPodAddressAsync(EndpointAddress endpoint, ApiCall call) =>
+    private async ValueTask<Pod?> FindHolderAsync(EndpointAddress endpoint, ApiCall call) =>
         endpoint.TargetRef is { Name.Length: > 0 } named && named.Namespace == call.Info.Namespace
         && await ReadAsync(Pod.Definition, named.Name, call) is { IsOK: true, Value: Pod pod }
-        && (pod.Status.PodIPs ?? []).Exists(ip => ip.Ip == endpoint.Ip);
+        && (pod.Status.PodIPs ?? []).Exists(ip => ip.Ip == endpoint.Ip)
+            ? pod
+            : null;
 
     private ValueTask<ApiResult<KubernetesObject>> ReadAsync(KindDescription kind, string name, ApiCall call) =>
         objects.ReadAsync(kind, call.Info.Namespace, name, call.Cancellation);

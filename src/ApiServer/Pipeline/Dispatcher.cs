@@ -12,6 +12,7 @@ using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.CoreV1;
+using Keelson.Rpc.Tunnels;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Pipeline;
@@ -61,6 +62,8 @@ internal sealed class Dispatcher
     public required StoreReports Store { get; init; }
 
     public required MachinePages Machine { get; init; }
+
+    public required TunnelHandler Tunnels { get; init; }
 
     public required DefinitionCatalog Definitions { get; init; }
 
@@ -201,6 +204,7 @@ internal sealed class Dispatcher
             "" => discovery.DescribePaths(),
             "version" => ServedApi.Describe(call.Features.Version),
             StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
+            _ when TunnelHandshake.IsPath(call.Info.Path) => Tunnels.Handle(call),
             var path when path.StartsWith(MachinePages.Prefix, StringComparison.Ordinal) =>
                 await Machine.ReadAsync(path, call.Cancellation),
             TokenDocuments.ConfigurationPath =>

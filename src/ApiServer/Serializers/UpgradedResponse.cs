@@ -37,7 +37,8 @@ internal sealed class UpgradedResponse(Backend backend) : Response
             }
             else
             {
-                await UpgradeRelay.RunAsync(http, backend.Client, backend.Target, backend.Host, cancellation);
+                using HttpRequestMessage request = backend.CreateRequest(new HttpMethod(http.Request.Method));
+                await UpgradeRelay.RunAsync(http, backend.Client, request, cancellation);
             }
         }
         catch (HttpRequestException exception) when (!http.Response.HasStarted)

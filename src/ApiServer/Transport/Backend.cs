@@ -1,6 +1,8 @@
 using System.Net;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Client.Connections;
+using Keelson.Rpc.Tunnels;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Transport;
@@ -15,6 +17,9 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
 
     /// <summary>Refusals are short; the limit keeps a server from filling the memory with one.</summary>
     private const int RefusalCharactersMax = 50_000;
+
+    /// <summary>The node on which the server runs, and what to ask its tunnel for; null if there is none.</summary>
+    public TunnelTarget? Via { get; init; }
 
     /// <summary>Escapes the path of a request, which has been unescaped except for its slashes.</summary>
     public static string Escape(string path) => new PathString(
@@ -50,6 +55,11 @@ internal sealed record Backend(HttpMessageInvoker Client, Uri Target, string? Ho
         if (Host is { Length: > 0 })
         {
             HeaderValue.Set(request.Headers, "Host", HeaderValue.Of(Host));
+        }
+
+        if (Via is not null)
+        {
+            TunnelRouting.Set(request, Via);
         }
 
         return request;

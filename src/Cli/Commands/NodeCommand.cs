@@ -27,6 +27,7 @@ internal static class NodeCommand
         command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data, UpgradeFlag.Option);
         Access.AddTo(command);
         command.AddFlags(HelpGroup.Node, CloudFlags.Provider, CloudFlags.ProviderId);
+        command.AddFlags(HelpGroup.Network, PublicAddressFlag.Option);
         Server.AddTo(command);
         Pods.AddTo(command);
         Network.AddTo(command);
@@ -44,6 +45,7 @@ internal static class NodeCommand
             {
                 Network = Network.Read(flags),
                 Address = ip,
+                PublicAddress = PublicAddressFlag.Read(flags),
                 Cloud = CloudFlags.ReadMembership(flags, ip),
                 DataDirectory = flags.GetRequiredValue(Data),
                 Server = own => Server.Read(flags, flags.GetRequiredValue(Name), own),

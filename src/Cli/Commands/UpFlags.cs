@@ -71,7 +71,7 @@ internal static class UpFlags
     {
         command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
         command.AddFlags(HelpGroup.Common, Define.Config(), UpgradeFlag.Option);
-        command.AddFlags(HelpGroup.Network, Pods, Balancers);
+        command.AddFlags(HelpGroup.Network, Pods, Balancers, PublicAddressFlag.Option);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);
         command.AddFlags(HelpGroup.Controllers, Scheduling, Devices);
@@ -120,6 +120,7 @@ internal static class UpFlags
             Name = MasterFlags.ReadName(flags),
             Listen = new IPEndPoint(ApiAddressFlags.ReadBound(flags), flags.GetRequiredValue(Port)),
             Address = MasterFlags.FindAddress(flags, hasJoined),
+            PublicAddress = PublicAddressFlag.Read(flags),
             ConfigureApiServer =
                 api => api.WithFlags(flags) with { AdvertisedAddress = MasterFlags.FindAdvertised(flags) },
             Store = ReadStore(flags),
@@ -156,6 +157,7 @@ internal static class UpFlags
         ServiceRangeFlags.FindOverlap(flags, options.PodRanges)
         ?? BalancerRangeFlag.FindOverlap(options.BalancerPool, [.. options.PodRanges, .. ServiceRangeFlags.Read(flags)])
         ?? MasterTaskFlags.FindError(flags, options)
+        ?? FindPublicError(options)
         ?? options.ExternalStore switch
         {
             null when MasterStore.OnSocket(options).Validate() is { Count: > 0 } errors => string.Join('\n', errors),
@@ -169,6 +171,11 @@ internal static class UpFlags
         LogLevel = flags.GetRequiredValue(Level),
         ForceNewCluster = MasterFlags.ReadForceNewCluster(flags),
     }.WithMasterFlags(flags);
+
+    private static string? FindPublicError(ControlPlaneOptions options) =>
+        options.PublicAddress is not null && IPAddress.IsLoopback(options.Listen.Address)
+            ? $"{FlagNames.PublicAddress} needs an API server that other machines reach: add --bind-address 0.0.0.0"
+            : null;
 
     private static MachineNodeOptions ReadNode(ParseResult flags, string runtime) =>
         NodePods.Read(flags, new MachineNodeOptions(MasterFlags.ReadName(flags), runtime)

@@ -69,7 +69,7 @@ internal static class ServerConnector
             UseCookies = false,
             MaxResponseHeadersLength = TransportDefaults.ResponseHeaderKibibytesMax,
             AutomaticDecompression = access.IsWebhook ? DecompressionMethods.GZip : default,
-        }.DialWith((context, cancellation) => TransportDefaults.DialAsync(context, keepAlive, cancellation));
+        }.DialWith((context, stop) => TransportDefaults.DialAsync(context.DnsEndPoint, keepAlive, stop));
         if (access.SkipsVerification)
         {
             handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -19,10 +20,10 @@ internal static class TransportDefaults
 
     /// <summary>HTTP/1.1 has no pings, so TCP keepalive detects a dead server.</summary>
     public static async ValueTask<Stream> DialAsync(
-        SocketsHttpConnectionContext context, TimeSpan keepAlive, CancellationToken cancellation)
+        DnsEndPoint server, TimeSpan keepAlive, CancellationToken cancellation)
     {
         const int Probes = 3;
-        Socket socket = await TcpDialer.ConnectAsync(context.DnsEndPoint, cancellation);
+        Socket socket = await TcpDialer.ConnectAsync(server, cancellation);
         try
         {
             int seconds = (int)keepAlive.TotalSeconds;

@@ -28,6 +28,12 @@ public sealed class ApiServers
 
     internal IReadOnlyList<Uri> Named { get; }
 
+    /// <summary>The servers that run now, each by its own address; empty until they have been read.</summary>
+    internal IReadOnlyList<IPEndPoint> Running { get; private set; } = [];
+
+    /// <summary>Raised when <see cref="Running"/> or <see cref="Learned"/> may have changed.</summary>
+    internal event Action? Followed;
+
     /// <summary>
     /// Adds servers in front of the known ones, which are kept: if masters are stopped one by one, the last one stopped
     /// need not be the one that comes back.
@@ -41,6 +47,24 @@ public sealed class ApiServers
             Volatile.Write(ref _learned, [.. servers.Concat(before).Distinct().Take(LearnedMax)]);
             return !before.SequenceEqual(_learned);
         }
+    }
+
+    /// <param name="publicAddresses">Of those servers that have one, by their own.</param>
+    /// <returns>Whether <see cref="Learned"/> has changed.</returns>
+    internal bool Follow(IPEndPoint[] running, Dictionary<IPAddress, IPAddress> publicAddresses)
+    {
+        IEnumerable<IPEndPoint> shown =
+            from server in running
+            where publicAddresses.ContainsKey(server.Address)
+            select new IPEndPoint(publicAddresses[server.Address], server.Port);
+        bool hasLearned = Learn([.. running, .. shown]);
+        if (hasLearned || !running.SequenceEqual(Running))
+        {
+            Running = running;
+            Followed?.Invoke();
+        }
+
+        return hasLearned;
     }
 
     private static Uri Parse(string address)

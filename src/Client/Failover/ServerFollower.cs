@@ -36,7 +36,8 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
                 mayWatch = mayWatch && await TryWatchAsync(cancellation);
                 if (!mayWatch)
                 {
-                    Learn(ServersOf(await client.FindAsync<Endpoints>(ServiceNamespace, Name, cancellation)));
+                    Endpoints? endpoints = await client.FindAsync<Endpoints>(ServiceNamespace, Name, cancellation);
+                    Learn(ServersOf(endpoints), endpoints?.Metadata);
                 }
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
@@ -79,7 +80,7 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
             await foreach (WatchEvent<EndpointSlice> next in (Watcher ?? client).WatchAsync<EndpointSlice>(
                 ServiceNamespace, new ListOptions { FieldSelector = $"metadata.name={Name}" }, cancellation))
             {
-                Learn(ServersOf(next.Object));
+                Learn(ServersOf(next.Object), next.Object.Metadata);
             }
 
             return true;
@@ -90,9 +91,9 @@ public sealed class ServerFollower(ClientOptions options, ApiClient client)
         }
     }
 
-    private void Learn(IEnumerable<IPEndPoint> servers)
+    private void Learn(IEnumerable<IPEndPoint> servers, ObjectMeta? metadata)
     {
-        if (options.Servers.Learn(servers))
+        if (options.Servers.Follow([.. servers], PublicAddresses.Read(metadata)))
         {
             Changed();
         }

@@ -223,6 +223,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         {
             Admin = Admin,
             Client = ClientOfNode(options.Name),
+            Tunnels = _server.Tunnels,
         };
         _nodes.Add(node);
         await node.StartAsync(runtime, _informers, retries, _stop.Token);

@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.ApiServer.Access;
 using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Hosting.Clients;
@@ -21,6 +22,9 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
 
     /// <summary>Has the node's own identity.</summary>
     public required ApiClient Client { get; init; }
+
+    /// <summary>Those of this master's API server, through which all masters reach this node.</summary>
+    public required NodeTunnels Tunnels { get; init; }
 
     public async Task StartAsync(
         RuntimeCheck runtime, SharedInformers shared, StartRetries retries, CancellationToken stop)
@@ -63,6 +67,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         MachineNodeOptions machine = options.Node! with
         {
             Address = options.Address is { } address && AddressChoice.HasAddress(address) ? $"{address}" : null,
+            PublicAddress = options.PublicAddress,
             Server = own => KubeletEndpoint.At(
                 new IPEndPoint(own, PortAt(own)), NodeCertificates.Of(certificates, own, context.Time)),
         };
@@ -70,6 +75,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
         try
         {
             _node = await MachineNode.StartAsync(machine, clients, context, stop);
+            Tunnels.SetOwnNode(options.Name, _node.Connector);
             informers.Start();
         }
         catch

@@ -18,6 +18,7 @@ internal static class FlagNames
     public const string SimulatedNodes = "--simulated-nodes";
     public const string PeerPort = "--peer-port";
     public const string PodRanges = "--cluster-cidr";
+    public const string PublicAddress = "--public-address";
     public const string Runtime = "--container-runtime-endpoint";
     public const string SecretsEncryption = "--secrets-encryption";
     public const string ServiceRanges = "--service-cluster-ip-range";

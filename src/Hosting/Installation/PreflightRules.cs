@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
 
 namespace Keelson.Hosting.Installation;
@@ -74,6 +75,8 @@ internal static partial class PreflightRules
         string[] closed =
         [
             .. from port in runsPods ? ports.Append(VxlanPort) : ports
+               // Masters reach a node's port through its tunnel.
+               where port != KubeletEndpoint.DefaultPort
                where !named.Contains(port.ToString(CultureInfo.InvariantCulture))
                select $"{port}/{(port == VxlanPort ? "udp" : "tcp")}",
         ];

@@ -22,6 +22,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The masters that a node has discovered, so that it can start when its first one is gone.</summary>
     public static HintFile Masters { get; } = new(Path.Combine("node", "masters"));
 
+    /// <summary>Where a node's pods reach the masters, if not at the masters' own addresses.</summary>
+    public static HintFile Detour { get; } = new(Path.Combine("node", "api-detour"));
+
     /// <summary>The shared flags of the last start, for backups: a single machine has no machine.json.</summary>
     public static HintFile Flags { get; } = new("flags");
 

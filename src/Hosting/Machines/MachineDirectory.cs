@@ -69,7 +69,8 @@ internal static class MachineDirectory
         SetKeysAside(directory);
         string[] files =
         [
-            HintFile.Masters.PathIn(directory), HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
+            HintFile.Masters.PathIn(directory), HintFile.Detour.PathIn(directory),
+            HintFile.Contacts.PathIn(directory), HintFile.Command.PathIn(directory),
             HintFile.KeptFlags.PathIn(directory), HintFile.UnitFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
             HintFile.ContinuousBackup.PathIn(directory), HintFile.LastName.PathIn(directory),

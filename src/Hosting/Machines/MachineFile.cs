@@ -31,6 +31,10 @@ internal sealed record MachineFile
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PreferredAddress { get; init; }
 
+    /// <summary>Where a 1:1 NAT offers a master to other networks; null for nowhere.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PublicAddress { get; init; }
+
     /// <summary>API servers as HOST:PORT: a master's own, or those that a node was given.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
 
@@ -58,6 +62,11 @@ internal sealed record MachineFile
 
     /// <summary>Where the member of a master or arbiter listens.</summary>
     internal string PeerUrl => $"https://{new UriBuilder { Host = Address }.Host}:{Cluster.PeerPort}";
+
+    /// <summary>A master's API server at its public address, as HOST:PORT; null if it has none.</summary>
+    internal string? PublicServer => PublicAddress is null
+        ? null
+        : $"{new UriBuilder { Host = PublicAddress }.Host}:{new Uri($"https://{Servers[0]}").Port}";
 
     public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
 

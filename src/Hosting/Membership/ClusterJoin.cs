@@ -26,6 +26,12 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
     private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>A lost node counts as ready for 50 s, and the controller looks every 5 s.</summary>
+    private static readonly TimeSpan ReadyAfterLossMax = TimeSpan.FromSeconds(60);
+
+    /// <summary>Tells the user what takes long.</summary>
+    public Action<string> Report { get; init; } = static _ => { };
+
     /// <summary>The key is for an arbiter's files instead of a master's.</summary>
     public bool IsArbiter { get; init; }
 
@@ -102,7 +108,8 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
             return false;
         }
 
-        OwnFiles.Delete(directory, ["node.kubeconfig", "node.kubeconfig.pem", HintFile.Masters.Name]);
+        OwnFiles.Delete(
+            directory, ["node.kubeconfig", "node.kubeconfig.pem", HintFile.Masters.Name, HintFile.Detour.Name]);
         WriteNodeFiles(directory, master);
         return true;
     }
@@ -134,7 +141,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     }
 
     /// <summary>A node that is down may come back, so its name is free only for itself and its successor.</summary>
-    private static async Task RequireFreeNameAsync(JoinConnection master, MachineFile machine, TimeProvider time)
+    private async Task RequireFreeNameAsync(JoinConnection master, MachineFile machine, TimeProvider time)
     {
         if (await RetryAsync(time, () => master.Client.FindAsync<Node>("", machine.Name)) is not { } node)
         {
@@ -149,6 +156,36 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         if (addresses.Length > 0 && !addresses.Contains(machine.Address) && !hasMoved)
         {
             throw MachineNames.RefuseTaken(machine.Name, addresses);
+        }
+
+        await RequireSilenceAsync(master, node, time);
+    }
+
+    /// <summary>
+    /// Behind two NATs, two machines can have both name and address in common. A node that goes on reporting from
+    /// another boot is not this machine's predecessor.
+    /// </summary>
+    private async Task RequireSilenceAsync(JoinConnection master, Node node, TimeProvider time)
+    {
+        string boot = MachineDescription.Read([]).System.BootID;
+        string name = node.Metadata.Name;
+        bool RunsElsewhere(Node? known) => known?.Status.NodeInfo.BootID is { Length: > 0 } other
+            && boot.Length > 0 && other != boot && NodeDrain.IsReady(known);
+
+        long started = time.GetTimestamp();
+        for (Node? known = node; RunsElsewhere(known); known = await master.Client.FindAsync<Node>("", name))
+        {
+            if (time.GetElapsedTime(started) > ReadyAfterLossMax)
+            {
+                throw MachineNames.RefuseTaken(name, MachineNames.AddressesOf(known));
+            }
+
+            if (known == node)
+            {
+                Report($"waiting for up to a minute, to see whether the cluster's node {name} is still running");
+            }
+
+            await Task.Delay(RetryDelays.AfterFailure, time);
         }
     }
 

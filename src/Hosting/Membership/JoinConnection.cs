@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -25,6 +26,9 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
     /// <summary>Enough for two handshakes and two responses of a master that may be busy.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>A master's public address is often silent within its own network, and its own one outside.</summary>
+    private static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(2);
+
     private Func<HttpMessageHandler> Connect { get; init; } = null!;
 
     /// <summary>Asks for a path below /keelson. Null if the master's release or its roles do not offer it.</summary>
@@ -42,49 +46,68 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
         }
     }
 
-    /// <summary>Asks the servers in turn.</summary>
+    /// <summary>Asks the servers in turn, without waiting for one that is silent.</summary>
     /// <exception cref="IOException">None responds, or none is a master of the cluster with this hash.</exception>
     public static async Task<JoinConnection> OpenAsync(
         IReadOnlyList<string> servers, string hash, string token, TimeProvider time)
     {
-        List<string> errors = [];
-        foreach (string server in servers)
+        using var found = new CancellationTokenSource();
+        List<Task<JoinConnection>> attempts = [];
+        Task<JoinConnection>? Winner() => attempts.Find(static attempt => attempt.IsCompletedSuccessfully);
+
+        foreach (string server in servers.TakeWhile(_ => Winner() is null))
         {
-            try
-            {
-                return await OpenAsync(server, hash, token, time);
-            }
-            catch (HttpRequestException exception)
-                when (exception.HttpRequestError == HttpRequestError.SecureConnectionError)
-            {
-                errors.Add($"{server} responds, but the TLS handshake failed: {exception.Explain()}");
-            }
-            catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
-            {
-                string reason =
-                    exception is HttpRequestException ? exception.GetBaseException().Message : "no response";
-                errors.Add($"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?");
-            }
-            catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
-            {
-                errors.Add($"{server} rejects anonymous requests, and the token is sent only to a master "
-                    + "that is verified: allow anonymous clients the path "
-                    + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
-                    + "--authentication-config");
-            }
-            catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
-                or ObjectFormatException or InvalidDataException)
-            {
-                errors.Add($"{server}: {exception.Message}. Run `keelson token create` there, and use its output");
-            }
+            attempts.Add(OpenAsync(server, hash, token, time, found.Token));
+            await Task.WhenAny(attempts[^1], Task.Delay(HeadStart, time, found.Token));
         }
 
-        throw new IOException(string.Join('\n', errors));
+        while (attempts.FindAll(static attempt => !attempt.IsCompleted) is [_, ..] running && Winner() is null)
+        {
+            await Task.WhenAny(running);
+        }
+
+        await found.CancelAsync();
+        return Winner() is { } winner
+            ? await winner
+            : throw new IOException(string.Join('\n', await Task.WhenAll(servers.Zip(attempts, ExplainAsync))));
     }
 
-    private static async Task<JoinConnection> OpenAsync(string server, string hash, string token, TimeProvider time)
+    private static async Task<string> ExplainAsync(string server, Task failed)
+    {
+        try
+        {
+            await failed;
+            throw new UnreachableException();
+        }
+        catch (HttpRequestException exception)
+            when (exception.HttpRequestError == HttpRequestError.SecureConnectionError)
+        {
+            return $"{server} responds, but the TLS handshake failed: {exception.Explain()}";
+        }
+        catch (Exception exception) when (exception is HttpRequestException or OperationCanceledException)
+        {
+            string reason = exception is HttpRequestException ? exception.GetBaseException().Message : "no response";
+            return $"{server}: {reason}. Does a master listen there (keelson up --bind-address 0.0.0.0)?";
+        }
+        catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
+        {
+            return $"{server} rejects anonymous requests, and the token is sent only to a master "
+                + "that is verified: allow anonymous clients the path "
+                + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
+                + "--authentication-config";
+        }
+        catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
+            or ObjectFormatException or InvalidDataException)
+        {
+            return $"{server}: {exception.Message}. Run `keelson token create` there, and use its output";
+        }
+    }
+
+    private static async Task<JoinConnection> OpenAsync(
+        string server, string hash, string token, TimeProvider time, CancellationToken cancellation)
     {
         using var deadline = new CancellationTokenSource(ConnectTimeout, time);
+        await using CancellationTokenRegistration ending = cancellation.Register(deadline.Cancel);
         IPAddress own = IPAddress.None;
         async Task<ClusterInfo> ReadAsync(string? ca)
         {

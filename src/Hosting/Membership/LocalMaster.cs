@@ -66,7 +66,14 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
             role, ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl, secrets?.Encrypt(key));
         string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
         bool namesOwn = NamesOwnAddress || new FormerCluster(Directory).ListMembers(Time.GetUtcNow()).Length > 0;
-        return $"{command} {(namesOwn ? Machine.Servers[0] : server)} --token {token} --ca-hash {info.Hash}"
+        string servers = namesOwn ? Machine.Servers[0] : server;
+        if (role == MachineRole.Node && Machine.PublicServer is { } shown)
+        {
+            // Many routers do not offer their public address to their own network, so the line has both.
+            servers = $"{shown},{servers}";
+        }
+
+        return $"{command} {servers} --token {token} --ca-hash {info.Hash}"
             + (secrets is not null ? $" --{role.Noun()} --key {Convert.ToHexStringLower(key)}" : "");
     }
 

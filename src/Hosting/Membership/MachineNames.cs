@@ -47,16 +47,14 @@ internal static class MachineNames
     public static async Task RequireFreeAsync(string directory, MachineFile machine, string name, TimeProvider time)
     {
         using var links = new MachineLinks(directory, machine.Role);
-        Func<CancellationToken, Task<byte[]?>>[] masters =
+        MasterQuery[] masters =
         [
-            .. from url in OwnFiles.ListPeerUrls(directory)
-               select (Func<CancellationToken, Task<byte[]?>>)(end => links.AskMemberAsync(url, PathOf(name), end)),
-            .. from server in machine.IsArbiter ? [] : HintFile.Masters.Read(directory).Union(machine.Servers)
-               select (Func<CancellationToken, Task<byte[]?>>)(end => links.AskMasterAsync(server, PathOf(name), end)),
+            .. MasterQueries.OfMembers(directory, links),
+            .. machine.IsArbiter ? [] : MasterQueries.OfServers(directory, links, machine.Servers),
         ];
-        foreach (Func<CancellationToken, Task<byte[]?>> ask in masters)
+        foreach (MasterQuery ask in masters)
         {
-            if ((await TimedQuery.RunAsync(Timeout, time, ask)).Response is { } response)
+            if ((await TimedQuery.RunAsync(Timeout, time, end => ask(PathOf(name), end))).Response is { } response)
             {
                 RequireFree(name, machine.Address, response);
                 return;

@@ -15,6 +15,7 @@ using Keelson.NodeAgent.Workers;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Metrics;
+using Keelson.Rpc.Tunnels;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Hosting.Nodes;
@@ -61,6 +62,9 @@ internal sealed class MachineNode : IAsyncDisposable
 
     /// <summary>The meter behind the node's page /metrics.</summary>
     public Meter Meter => _metrics.Meter;
+
+    /// <inheritdoc cref="NodeAgentHost.Connector"/>
+    public TunnelConnector Connector => _agent!.Connector;
 
     /// <exception cref="RuntimeException">The container runtime does not respond.</exception>
     public static async Task<MachineNode> StartAsync(
@@ -165,6 +169,7 @@ internal sealed class MachineNode : IAsyncDisposable
         {
             Capacity = new Dictionary<string, Quantity>(machine.Capacity) { ["pods"] = Quantity.Of(options.PodsMax) },
             Cloud = options.Cloud,
+            PublicAddress = options.PublicAddress?.ToString(),
             Labels = options.Labels,
             Taints = options.Taints,
         };
@@ -206,6 +211,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Informers = clients.Network,
                 Services = clients.Services,
                 OwnPods = clients.Pods,
+                Detour = options.Detour,
                 CniFolders = await _runtime.ReadCniFoldersAsync(CancellationToken.None),
                 DataDirectory = options.NodeDirectory,
                 ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.NodeAgent;
+using Keelson.NodeAgent.Network;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Nodes;
@@ -15,6 +16,12 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 
     /// <summary>The address by which the other nodes reach this node; null for the machine's first address.</summary>
     public string? Address { get; init; }
+
+    /// <inheritdoc cref="NodeDescription.PublicAddress"/>
+    public IPAddress? PublicAddress { get; init; }
+
+    /// <inheritdoc cref="NodeNetworkOptions.Detour"/>
+    public ApiDetour? Detour { get; init; }
 
     /// <inheritdoc cref="NodeDescription.Cloud"/>
     public CloudMembership? Cloud { get; init; }

@@ -35,6 +35,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Null without a continuous backup.</summary>
     public double? BackupLagSeconds { get; init; }
 
+    /// <summary>The nodes that have a tunnel to this master, and its own; null on other machines.</summary>
+    public IReadOnlyList<string>? Tunnels { get; init; }
+
     /// <summary>Null if it has no directory volumes.</summary>
     public VolumeFolder? Volumes { get; init; }
 

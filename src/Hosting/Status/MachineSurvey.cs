@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
@@ -157,13 +158,32 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         }
     }
 
-    /// <summary>A node also remembers masters that have moved or left.</summary>
-    private static async Task<ServerFacts[]> DropFormerAsync(
+    /// <summary>
+    /// A node also remembers masters that have moved or left. And it needs only one way to each that runs: the master's
+    /// own address, its public one, or a load balancer.
+    /// </summary>
+    private async Task<ServerFacts[]> DropFormerAsync(
         ApiClient client, IReadOnlyList<ServerFacts> servers, CancellationToken deadline)
     {
         Endpoints? endpoints = await client.FindAsync<Endpoints>("default", "kubernetes", deadline);
-        string[] live = [.. ServerFollower.ServersOf(endpoints).Select(static endpoint => $"{endpoint}")];
-        return [.. servers.Where(server => server.Error is null || live.Contains(server.Address))];
+        Dictionary<IPAddress, IPAddress> shown = PublicAddresses.Read(endpoints?.Metadata);
+        IPEndPoint[] running = [.. ServerFollower.ServersOf(endpoints)];
+        string[][] ways = Array.ConvertAll<IPEndPoint, string[]>(
+            running,
+            own => [$"{own}", $"{new IPEndPoint(shown.GetValueOrDefault(own.Address, own.Address), own.Port)}"]);
+        string[] responding = [.. from server in servers where server.Error is null select server.Address];
+        bool hasBalancer = HintFile.Detour.Read(directory).Intersect(responding)
+            .Except(ways.SelectMany(static way => way)).Any();
+        // Of the two addresses of a master that responds at one or none, only one is shown.
+        string[] wanted =
+        [
+            .. from way in ways
+               let first = way.Intersect(responding).FirstOrDefault()
+               where first is not null || !hasBalancer
+               select first ?? way[^1],
+        ];
+        string[] others = [.. responding.Except(ways.SelectMany(static way => way))];
+        return [.. servers.Where(server => wanted.Contains(server.Address) || others.Contains(server.Address))];
     }
 
     private static async Task<LeaseFacts> ReadLeaseAsync(
@@ -237,8 +257,9 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     /// <summary>
     /// Prefers the masters that the node has discovered to the configured master, which may have left long ago.
     /// </summary>
-    private IReadOnlyList<string> MastersOf(MachineFile node) =>
-        HintFile.Masters.Read(directory) is { Length: > 0 } masters ? masters : node.Servers;
+    private IReadOnlyList<string> MastersOf(MachineFile node) => HintFile.Masters.Read(directory) is [_, ..] masters
+        ? [.. masters.Union(HintFile.Detour.Read(directory))]
+        : node.Servers;
 
     private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, ClusterSettings cluster)
     {

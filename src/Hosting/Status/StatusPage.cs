@@ -16,7 +16,11 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
     private const string Unknown = "unknown";
     private const string None = "-";
 
+    private static readonly string[] Columns =
+        ["MACHINE", "ROLE", "STATE", "VERSION", "DISK FREE", "REPAIRS", "BACKUP LAG", "VOTE", "MAY STOP", "REACHED"];
+
     private readonly ILookup<string, NodeFacts> _nodes = facts.Nodes.ToLookup(static node => node.Name);
+    private readonly NodeWays _ways = new(facts.Machines);
 
     public bool IsHealthy => findings.All(static finding => finding.Severity == FindingSeverity.Ok);
 
@@ -66,6 +70,10 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["backupLagSeconds"] = machine.Report?.BackupLagSeconds,
         ["vote"] = VoteOf(machine),
         ["mayStop"] = facts.JudgeStop(machine).KeepsMajority,
+        ["reached"] = _ways.WordOf(machine),
+        ["tunnels"] = _ways.TunnelsOf(machine) is { } masters
+            ? new JsonArray([.. masters.Select(static name => JsonValue.Create(name))])
+            : null,
         ["releasedVolumes"] = machine.Report is null
             ? null
             : new JsonArray([.. (machine.Report.Volumes?.Released ?? []).Select(ToJson)]),
@@ -86,7 +94,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
     {
         string[][] rows =
         [
-            ["MACHINE", "ROLE", "STATE", "VERSION", "DISK FREE", "REPAIRS", "BACKUP LAG", "VOTE", "MAY STOP"],
+            Columns,
             .. facts.Machines.Select(machine => Array.ConvertAll(CellsOf(machine), Finding.Printable)),
         ];
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
@@ -121,6 +129,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
                 static report => report.BackupLagSeconds is { } lag ? $"{Math.Ceiling(lag)} s" : None),
             VoteOf(machine) ?? None,
             facts.JudgeStop(machine).KeepsMajority ? "yes" : "no",
+            _ways.Describe(machine) ?? None,
         ];
     }
 

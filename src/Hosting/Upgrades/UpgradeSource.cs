@@ -12,15 +12,14 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
     /// <summary>A piece takes this long at about 0.3 Mbit/s.</summary>
     private static readonly TimeSpan PieceTimeout = TimeSpan.FromMinutes(1);
 
-    private delegate Task<byte[]?> Ask(string path, CancellationToken cancellation);
-
     /// <summary>For a node. Null if the cluster has no plan.</summary>
     /// <exception cref="IOException">No master responds.</exception>
     public async Task<UpgradeOrder?> ReadOrderAsync(string name, CancellationToken stop)
     {
         using var links = new MachineLinks(directory, role);
         string path = $"{UpgradePaths.Root}/{UpgradePaths.Order}/{name}";
-        byte[] page = await AskAnyAsync(ListMasters(links, []), path, OrderTimeout, stop);
+        byte[] page = await AskAnyAsync(
+        ListMasters(links, []), path, OrderTimeout, stop);
         return page.Length == 0 ? null : JsonSerializer.Deserialize(page, UpgradeJson.Default.UpgradeOrder);
     }
 
@@ -28,7 +27,7 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
     public async Task FetchAsync(Release release, ReleaseFile file, string target, CancellationToken stop)
     {
         using var links = new MachineLinks(directory, role);
-        List<Ask> masters = ListMasters(links, release.Servers);
+        List<MasterQuery> masters = ListMasters(links, release.Servers);
         string unfinished = $"{target}.fetched{PrivateFiles.UnfinishedSuffix}";
         await using (FileStream copy = File.Create(unfinished))
         {
@@ -54,21 +53,16 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
         FileReplacement.Finish(unfinished, target);
     }
 
-    /// <summary>The order is random, so that the nodes spread over the masters.</summary>
-    private List<Ask> ListMasters(MachineLinks links, IEnumerable<string> known)
-    {
-        IEnumerable<Ask> masters = role == MachineRole.Arbiter
-            ? OwnFiles.ListPeerUrls(directory).Select(url => (Ask)((path, end) => links.AskMemberAsync(url, path, end)))
-            : known.Union(HintFile.Masters.Read(directory)).Union(MachineFile.Find(directory)?.Servers ?? [])
-                .Select(server => (Ask)((path, end) => links.AskMasterAsync(server, path, end)));
-        return [.. masters.Shuffle()];
-    }
+    private List<MasterQuery> ListMasters(MachineLinks links, IEnumerable<string> known) => role == MachineRole.Arbiter
+        ? [.. MasterQueries.OfMembers(directory, links)]
+        : [.. MasterQueries.OfServers(directory, links, known)];
 
     /// <summary>The master that responds is asked first the next time.</summary>
-    private async Task<byte[]> AskAnyAsync(List<Ask> masters, string path, TimeSpan timeout, CancellationToken stop)
+    private async Task<byte[]> AskAnyAsync(
+        List<MasterQuery> masters, string path, TimeSpan timeout, CancellationToken stop)
     {
         string? reason = null;
-        foreach (Ask master in masters.ToArray())
+        foreach (MasterQuery master in masters.ToArray())
         {
             (byte[]? page, string? error) =
                 await TimedQuery.RunAsync(timeout, time, end => master(path, end)).WaitAsync(stop);

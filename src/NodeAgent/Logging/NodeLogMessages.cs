@@ -101,6 +101,12 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4042, LogLevel.Information, "the node has a new certificate")]
     public static partial void CertificateRenewed(this ILogger logger, string node);
 
+    [LoggerMessage(4500, LogLevel.Information, "the tunnel to a master has ended")]
+    public static partial void TunnelEnded(this ILogger logger, string master, string reason);
+
+    [LoggerMessage(4501, LogLevel.Information, "the node has no tunnel, so masters have to reach it at its address")]
+    public static partial void TunnelMissing(this ILogger logger, string reason);
+
     [LoggerMessage(4074, LogLevel.Warning, "the container runtime fails to start pods; retrying")]
     public static partial void SandboxFailed(this ILogger logger, string pod, string reason);
 

@@ -54,4 +54,7 @@ public sealed record NodeNetworkOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>Null on a machine that has no tunnels.</summary>
+    internal ApiDetour? Detour { get; init; }
 }

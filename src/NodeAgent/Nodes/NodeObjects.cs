@@ -88,6 +88,10 @@ internal static class NodeObjects
                     static address => new NodeAddress { Type = "InternalIP", Address = address }),
                 new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
             ];
+            if (description.PublicAddress is { } shown)
+            {
+                status.Addresses.Insert(description.Addresses.Count, new() { Type = "ExternalIP", Address = shown });
+            }
         }
 
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;

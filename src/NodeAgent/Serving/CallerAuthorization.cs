@@ -29,6 +29,11 @@ internal sealed class CallerAuthorization(AgentContext agent, Func<X509Certifica
     public async Task<(int Code, string Text)?> AuthorizeAsync(
         HttpContext context, string[] path, CancellationToken cancellation)
     {
+        if (IsMaster(context))
+        {
+            return null;
+        }
+
         NodeCaller? caller = await FindAsync(context, cancellation);
         if (caller is null)
         {

@@ -49,8 +49,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     /// <summary>What is counted rather than read at a scrape; null for nothing.</summary>
     public ComponentMetrics? Metrics { get; init; }
 
-    /// <summary>The port on which the server listens, once it has started.</summary>
-    public int Port => ((IPEndPoint)_server.EndPoints[0]).Port;
+    /// <summary>Where the server listens, once it has started.</summary>
+    public IPEndPoint EndPoint => (IPEndPoint)_server.EndPoints[0];
 
     /// <exception cref="IOException">The address is in use.</exception>
     public Task StartAsync(CancellationToken cancellation) => _server.StartAsync(this, cancellation);

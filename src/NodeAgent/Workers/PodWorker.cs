@@ -30,6 +30,7 @@ internal sealed class PodWorker
     private volatile bool _isAdmitted;
     private CancellationTokenSource? _acting;
     private volatile PodStatus? _reporting;
+    private volatile RuntimeSandbox? _sandbox;
 
     public PodWorker(AgentContext agent, IPodReporter reporter, PodAdmission admission, Pod pod, bool isDeleted)
     {
@@ -57,6 +58,9 @@ internal sealed class PodWorker
 
     /// <summary>The pod with the resources that the node has granted it.</summary>
     public Pod AllocatedPod => Allocation.Of(Pod, Volatile.Read(ref _state));
+
+    /// <summary>The ready sandbox, as the runtime has last shown it; null for none.</summary>
+    public RuntimeSandbox? Sandbox => _sandbox;
 
     public bool IsStatic => StaticPodAnnotations.IsStatic(Pod);
 
@@ -174,6 +178,7 @@ internal sealed class PodWorker
     private async Task<bool> SyncAsync(ProbeLoops probes, CancellationToken cancellation)
     {
         PodSituation observed = await ObserveAsync(cancellation);
+        _sandbox = observed.Runtime.ReadySandbox;
         if (!_isAdmitted)
         {
             await AdmitAsync(observed, cancellation);

@@ -26,12 +26,16 @@ public static class UpgradeRelay
     public static async Task RunAsync(
         HttpContext http, HttpMessageInvoker client, Uri target, string? host, CancellationToken cancellation)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), target)
-        {
-            Version = HttpVersion.Version11,
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-        };
+        using var request = new HttpRequestMessage(new HttpMethod(http.Request.Method), target);
         request.Headers.Host = host;
+        await RunAsync(http, client, request, cancellation);
+    }
+
+    /// <summary>The same for a request that the caller has addressed.</summary>
+    internal static async Task RunAsync(
+        HttpContext http, HttpMessageInvoker client, HttpRequestMessage request, CancellationToken cancellation)
+    {
+        (request.Version, request.VersionPolicy) = (HttpVersion.Version11, HttpVersionPolicy.RequestVersionExact);
         request.Headers.TryAddWithoutValidation("Connection", "Upgrade");
         foreach (string name in Headers.Where(http.Request.Headers.ContainsKey))
         {

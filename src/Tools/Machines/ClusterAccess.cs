@@ -51,7 +51,8 @@ internal static class ClusterAccess
         MachineDirectory.RequireMaster(directory);
         Uri own = ConfigurationFiles.ReadKubeconfig(Path.Combine(directory, "admin.kubeconfig"), null).Server;
         string address = server is null
-            ? MachineDirectory.ReadSettings(directory).ServerFor($"{own.Host}:{own.Port}")
+            ? MachineFile.Find(directory)?.PublicServer
+                ?? MachineDirectory.ReadSettings(directory).ServerFor($"{own.Host}:{own.Port}")
             : ServerList.Parse(server) is [var only] ? only
             : throw new FormatException($"a kubeconfig has one server, and --server names several: {server}");
         string certificate = await File.ReadAllTextAsync(Path.Combine(directory, "pki", "admin.crt"));

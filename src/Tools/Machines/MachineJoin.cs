@@ -171,6 +171,7 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             settings.Role == MachineRole.Node ? null : Convert.FromHexString(_request.Key ?? throw Missing("--key")))
         {
             IsArbiter = settings.IsArbiter,
+            Report = Console.Error.WriteLine,
         };
     }
 

@@ -69,6 +69,11 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await WaitForEncryptionAsync();
             await WaitForVirtualAddressAsync();
             await CheckPodsAsync(ignoresFaults);
+            if (await new PortCheck(_directory, TimeProvider.System).RunAsync() is [_, ..] ports)
+            {
+                await Console.Out.WriteLineAsync($"\n{string.Join('\n', ports)}");
+            }
+
             return await ToolRunner.RunOnClusterAsync(DescribeAsync);
         }
 

@@ -162,7 +162,10 @@ public sealed class WebhookCallerTests
     private async Task<string> CallAsync(TestWebhook hook, string name, string path, TimeSpan timeout)
     {
         var storage = new ObjectStorage(_api.Store, TimeProvider.System);
-        using var caller = new WebhookCaller(storage, new(null), TimeProvider.System) { Connect = hook.ConnectAsync };
+        using var caller = new WebhookCaller(storage, new(null), TimeProvider.System)
+        {
+            Dialer = new() { Connect = hook.ConnectAsync },
+        };
         var address = WebhookAddress.Of(new WebhookClientConfig
         {
             Service = new() { Namespace = "default", Name = name, Path = path },

@@ -40,14 +40,14 @@ internal sealed class PreflightRulesTests
 
     [TestCase("", "")]
     [TestCase($"{Input}policy accept;\n\t\tct state invalid drop\n\t}}\n}}\n", "")]
-    [TestCase($"{Input}policy drop;\n\t\ttcp dport 10250 accept\n\t\tudp dport 8472 accept\n\t}}\n}}\n", "")]
+    [TestCase($"{Input}policy drop;\n\t\ttcp dport 6443 accept\n\t\tudp dport 8472 accept\n\t}}\n}}\n", "")]
     [TestCase(
         $"{Input}policy accept;\n\t\ttcp dport 22 accept\n\t\treject\n\t}}\n}}\n",
         "accept them from the other machines")]
     [TestCase(
-        $"{Input}policy drop;\n\t}}\n\tchain ufw-user-input {{\n\t\tudp dport 8472 accept\n", "ufw allow 10250/tcp")]
+        $"{Input}policy drop;\n\t}}\n\tchain ufw-user-input {{\n\t\tudp dport 8472 accept\n", "ufw allow 6443/tcp")]
     public void Firewall_ThatDeniesByDefault_GetsItsCommand(string ruleset, string advice) =>
-        Assert.That(PreflightRules.OfFirewall(ruleset, [10250]).Advice, Is.EqualTo(advice));
+        Assert.That(PreflightRules.OfFirewall(ruleset, [6443, 10250]).Advice, Is.EqualTo(advice));
 
     [TestCase(true, 0)]
     [TestCase(false, 1)]

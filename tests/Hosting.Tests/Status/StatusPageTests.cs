@@ -12,12 +12,32 @@ internal sealed class StatusPageTests
     public void Cluster_ThatIsWell_HasARowForEachMachine() => Assert.That(
         PageOf(ClusterSample.Of(Machines)).ToText(),
         Does.StartWith("""
-            MACHINE  ROLE     STATE  VERSION  DISK FREE  REPAIRS  BACKUP LAG  VOTE    MAY STOP
-            m1       master   ok     1.0.0    5.0 GB     0        -           counts  yes
-            m2       master   ok     1.0.0    5.0 GB     0        -           counts  yes
-            a1       arbiter  ok     1.0.0    5.0 GB     0        -           counts  yes
-            n1       node     ok     1.0.0    5.0 GB     -        -           -       yes
+            MACHINE  ROLE     STATE  VERSION  DISK FREE  REPAIRS  BACKUP LAG  VOTE    MAY STOP  REACHED
+            m1       master   ok     1.0.0    5.0 GB     0        -           counts  yes       -
+            m2       master   ok     1.0.0    5.0 GB     0        -           counts  yes       -
+            a1       arbiter  ok     1.0.0    5.0 GB     0        -           counts  yes       -
+            n1       node     ok     1.0.0    5.0 GB     -        -           -       yes       direct
             """).And.EndWith("All is well."));
+
+    [Test]
+    public void Node_IsShownWithTheWayToIt()
+    {
+        StatusPage page = PageOf(ClusterSample.Of("m1 m2 n1 n2 n3 n4", static own => own.Name switch
+        {
+            "m1" => new(own with { Tunnels = ["m1", "n1"] }, null),
+            "m2" => new(own with { Tunnels = ["n1", "n2"] }, null),
+            "n3" => MachineResponse.OfEarlierRelease,
+            "n4" => ClusterSample.Silence,
+            _ => new(own, null),
+        }));
+
+        string[] rows = page.ToText().Split('\n')[..7];
+        Assert.That(
+            rows[1..].Select(row => row[rows[0].IndexOf("REACHED")..]),
+            Is.EqualTo(["-", "-", "tunnel", "tunnel to m2", "direct", "unknown"]));
+        JsonNode second = JsonNode.Parse(page.ToJson())!["machines"]![3]!;
+        Assert.That($"{second["reached"]} {second["tunnels"]!.ToJsonString()}", Is.EqualTo("tunnel [\"m2\"]"));
+    }
 
     [TestCase("stalled", "fault", "missing")]
     [TestCase("silent", "unknown", "unknown")]

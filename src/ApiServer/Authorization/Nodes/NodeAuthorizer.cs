@@ -3,6 +3,7 @@ using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Objects.RbacV1;
+using Keelson.Rpc.Tunnels;
 
 namespace Keelson.ApiServer.Authorization.Nodes;
 
@@ -39,6 +40,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     /// <param name="node">The user's; empty if the user does not say which one it is.</param>
     public NodeVerdict Decide(string node, AccessRequest request) =>
         node.Length == 0 ? $"unknown node for user \"{request.User.Name}\""
+        : request is { IsResource: false, Verb: "get", Path: TunnelHandshake.NodePath } ? Allowed
         : !request.IsResource ? DecideByRules(request)
         : (request.Group, request.Resource) switch
         {

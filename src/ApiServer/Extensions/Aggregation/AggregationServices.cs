@@ -20,8 +20,7 @@ internal sealed record AggregationServices(
     /// <summary>Changes with that certificate.</summary>
     public Func<int>? KeyVersion { get; init; }
 
-    /// <summary>Null for TCP.</summary>
-    public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
+    public Dialer Dialer { get; init; } = Dialer.Direct;
 
     /// <summary>A client that trusts a server as its APIService says.</summary>
     public HttpMessageInvoker CreateClient(APIServiceSpec spec)
@@ -34,6 +33,6 @@ internal sealed record AggregationServices(
         }
 
         return Dialer.CreateClient(
-            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), null, Connect, KeyVersion);
+            spec.InsecureSkipTLSVerify ? tls : BundleTrust.Apply(spec.CaBundle, tls), keyVersion: KeyVersion);
     }
 }

@@ -68,7 +68,7 @@ internal sealed class Aggregator : ICacheListener, IWriteObserver, IAsyncDisposa
             return DocumentResponse.OfText("service unavailable\n", StatusCodes.Status503ServiceUnavailable);
         }
 
-        string authority = route.Authorities[(int)(_random.NewNumber() % route.Authorities.Count)];
+        PodAuthority authority = route.Authorities[(int)(_random.NewNumber() % route.Authorities.Count)];
         Backend backend = route.At(authority, Backend.Escape(request.Path.Value!) + request.QueryString);
         return FrontProxy.CanForward(user)
             ? new ProxiedResponse(backend, "") { User = user }

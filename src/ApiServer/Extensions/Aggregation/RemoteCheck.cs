@@ -43,7 +43,7 @@ internal static class RemoteCheck
             return (route with { Authorities = [] }, Availability.Failed("FailedDiscoveryCheck", replies[0].Error));
         }
 
-        IEnumerable<string> failed =
+        IEnumerable<PodAuthority> failed =
             replies.Where(static reply => reply.List is null).Select(static reply => reply.Authority);
         ServedGroupVersion version = await AddOpenApiAsync(
             RemoteResources.Of(spec, good.List), known, path => ReadAsync(route.At(good.Authority, path), time, stop));
@@ -100,7 +100,8 @@ internal static class RemoteCheck
         }
     }
 
-    private static async Task<Reply> ProbeAsync(RemoteRoute route, string authority, CancellationToken cancellation)
+    private static async Task<Reply> ProbeAsync(
+        RemoteRoute route, PodAuthority authority, CancellationToken cancellation)
     {
         string path = $"/{route.Version.Path}";
         try
@@ -118,5 +119,5 @@ internal static class RemoteCheck
         }
     }
 
-    private sealed record Reply(string Authority, APIResourceList? List, string Error);
+    private sealed record Reply(PodAuthority Authority, APIResourceList? List, string Error);
 }

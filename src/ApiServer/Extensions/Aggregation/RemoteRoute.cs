@@ -9,8 +9,8 @@ namespace Keelson.ApiServer.Extensions.Aggregation;
 /// <param name="Host">The name that the server's certificate has to have.</param>
 /// <param name="Authorities">Host and port of each of its pods that responded; empty if it is not available.</param>
 internal sealed record RemoteRoute(
-    ServedGroupVersion Version, HttpMessageInvoker Client, string Host, IReadOnlyList<string> Authorities)
+    ServedGroupVersion Version, HttpMessageInvoker Client, string Host, IReadOnlyList<PodAuthority> Authorities)
 {
-    public Backend At(string authority, string pathAndQuery) =>
-        new(Client, new Uri($"https://{authority}{pathAndQuery}"), Host);
+    public Backend At(PodAuthority authority, string pathAndQuery) =>
+        new(Client, new Uri($"https://{authority}{pathAndQuery}"), Host) { Via = authority.Via };
 }

@@ -31,9 +31,13 @@ internal sealed class AdmissionStage : IDisposable
         (ObjectStorage objects, RandomNames names) = (storage.Objects, context.Names);
         string[] ranges = [.. options.ServiceRanges.Select(static range => range.ToString())];
         Addresses = new ServiceAddresses(
-            new(ranges, options.NodePorts, names, storage.Encryption), storage.Store, storage.BuiltIn, time, logger);
+            new(ranges, options.NodePorts, names, storage.Encryption), storage.Store, storage.BuiltIn, time, logger)
+        {
+            PublicAddress = options.PublicAddress,
+            ServersRead = context.Nodes.SetServers,
+        };
         _file = new AdmissionFile(options.Admission);
-        _caller = new WebhookCaller(objects, names, time) { Connect = options.ProxyConnect };
+        _caller = new WebhookCaller(objects, names, time) { Dialer = context.Pods };
         _priority = new PodPriority(objects, time);
         Namespaces = options.Admission.Runs("NamespaceLifecycle") ? new NamespaceLifecycle(objects) : null;
         Topologies = new PodTopologyLabels(objects);

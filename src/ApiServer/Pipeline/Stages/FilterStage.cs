@@ -25,6 +25,7 @@ internal sealed class FilterStage : IAsyncDisposable
         AsymmetricAlgorithm[] keys = [.. context.Keys.LoadTokenKeys()];
         Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
         Signer.Use(keys);
+        Certificates = new ClientCertificates(context.Keys.Users, time, context.Meter);
         RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
         Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Features, time)
         {
@@ -55,6 +56,8 @@ internal sealed class FilterStage : IAsyncDisposable
     }
 
     public TokenSigner Signer { get; }
+
+    public ClientCertificates Certificates { get; }
 
     public AccessControl Access { get; }
 
@@ -101,7 +104,7 @@ internal sealed class FilterStage : IAsyncDisposable
             new ServiceAccountAuthenticator(storage.Objects, Signer, time),
             .. sources.Tokens is { } webhook ? new[] { webhook } : [],
         ];
-        return new(new ClientCertificates(context.Keys.Users, time, context.Meter), sources, tokens)
+        return new(Certificates, sources, tokens)
         {
             Audiences = Signer.Options.Audiences,
             Attempts = new(context.Meter),

@@ -4,6 +4,7 @@ using Keelson.ApiServer.Extensions.ResourceMetrics;
 using Keelson.ApiServer.Handlers;
 using Keelson.ApiServer.Handlers.Changes;
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.ApiServer.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Pipeline.Stages;
@@ -21,17 +22,20 @@ internal sealed class HandlerStage : IAsyncDisposable
         {
             Identity = context.Keys.LoadFrontProxy(),
             KeyVersion = () => context.Keys.Version,
-            Connect = options.ProxyConnect,
+            Dialer = context.Pods,
         };
         Aggregator = new Aggregator(aggregation, context.Names);
         Aggregator.Registered.Changed += new AvailabilityMetrics(Aggregator.Registered, context.Meter).Update;
         admission.Writer.AddObservers(Aggregator);
-        Nodes = new NodeClient(context.Keys.NodeClientTls(), keyVersion: () => context.Keys.Version)
+        Nodes = new NodeClient(
+            context.Keys.NodeClientTls(),
+            keyVersion: () => context.Keys.Version,
+            dialer: new Dialer { Nodes = context.Nodes })
         {
             TrustsUnknown = options.TrustsUnknownNodes,
             AddressTypes = options.NodeAddressTypes,
         };
-        _proxy = new ProxyHandler(new ObjectReader(storage.Objects), context.Names, Nodes, options.ProxyConnect);
+        _proxy = new ProxyHandler(new ObjectReader(storage.Objects), context.Names, Nodes, context.Pods);
         _readings = new NodeScraper(Nodes.ReadSummaryAsync, time, logger);
         var services = new HandlerServices(storage.Objects, storage.Cacher, admission.Writer, time)
         {
@@ -51,6 +55,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),
             Machine = new MachinePages(options.RespondAsMachine),
+            Tunnels = new TunnelHandler(context.Nodes, filters.Certificates.Find),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };
     }

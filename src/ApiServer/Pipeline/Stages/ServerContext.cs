@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
 using Keelson.ApiServer.Requests;
+using Keelson.ApiServer.Transport;
+using Keelson.ApiServer.Transport.Tunnels;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.ApiServer.Pipeline.Stages;
@@ -15,4 +17,10 @@ internal sealed record ServerContext(ApiServerOptions Options, TimeProvider Time
     public RandomNames Names { get; } = new(Options.Random);
 
     public ServerKeys Keys { get; } = new(Options.KeyFiles, Options.Certificates, Logger);
+
+    public NodeDialer Nodes { get; } =
+        new(Options.Certificates is { } own ? own.MasterClientTls : null, TimeProvider.System);
+
+    /// <summary>For pods, and for what else a Service or a webhook's URL may name.</summary>
+    public Dialer Pods => field ??= new() { Nodes = Nodes, Connect = Options.ProxyConnect };
 }

@@ -3,6 +3,7 @@ using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.Client.Failover;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
@@ -24,6 +25,9 @@ internal sealed class KubernetesService(
 
     private const string PortName = "https";
     private const int HttpsPort = 443;
+
+    /// <summary>This server's address and its public one. Each server writes only its own.</summary>
+    public (IPAddress Address, IPAddress? Public)? Own { get; set; }
 
     /// <param name="servers">Newest first. Without any, the endpoints stay as they are.</param>
     /// <param name="cancellation">Ends the wait for the store.</param>
@@ -67,8 +71,24 @@ internal sealed class KubernetesService(
         return service;
     }
 
-    private static void Correct(Endpoints value, List<string> addresses, int port)
+    private void CorrectPublic(ObjectMeta metadata, List<string> addresses)
     {
+        Dictionary<IPAddress, IPAddress> known = PublicAddresses.Read(metadata);
+        if (Own is var (own, shown))
+        {
+            known.Remove(own);
+            if (shown is not null)
+            {
+                known[own] = shown;
+            }
+        }
+
+        PublicAddresses.Write(metadata, known.Where(pair => addresses.Contains($"{pair.Key}")));
+    }
+
+    private void Correct(Endpoints value, List<string> addresses, int port)
+    {
+        CorrectPublic(value.Metadata, addresses);
         (value.Metadata.Labels ??= [])["endpointslice.kubernetes.io/skip-mirror"] = "true";
         value.Subsets =
         [
@@ -80,8 +100,9 @@ internal sealed class KubernetesService(
         ];
     }
 
-    private static void Correct(EndpointSlice value, List<string> addresses, int port)
+    private void Correct(EndpointSlice value, List<string> addresses, int port)
     {
+        CorrectPublic(value.Metadata, addresses);
         (value.Metadata.Labels ??= [])[WellKnown.ServiceNameLabel] = Name;
         value.AddressType = ServiceClaims.FamilyOf(addresses[0]);
         value.Endpoints =

@@ -64,6 +64,12 @@ internal sealed class ServiceAddresses : IAsyncDisposable
 
     public IClaimWriter Writer => _writer;
 
+    /// <summary>Where other networks reach this server; null if only at its own address.</summary>
+    public System.Net.IPAddress? PublicAddress { get; init; }
+
+    /// <summary>Gets this server's address and those of all live servers, whenever they have been read.</summary>
+    public Action<IPEndPoint, IReadOnlyList<IPEndPoint>>? ServersRead { get; init; }
+
     /// <summary>
     /// Creates the default ServiceCIDR and repairs stored services; must finish before requests are served.
     /// </summary>
@@ -89,6 +95,8 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer, Func<bool> canServe)
     {
         KubernetesService service = _createService(writer);
+        service.Own = (own.Address, PublicAddress);
+        ServersRead?.Invoke(own, []);
         Task RenewAsync() => canServe() ? ReconcileAsync(own, service) : Task.CompletedTask;
         await RenewAsync();
         _running = RunAsync(RenewAsync, service);
@@ -135,6 +143,11 @@ internal sealed class ServiceAddresses : IAsyncDisposable
             async limit =>
             {
                 ApiResult<List<IPEndPoint>> live = await _servers.RenewAsync(own, limit);
+                if (live.IsOK)
+                {
+                    ServersRead?.Invoke(own, live.Value);
+                }
+
                 return live.Error
                     ?? await _range.EnsureAsync(limit)
                     ?? await _records.FinishAllAsync(limit)

@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Transport.Webhooks;
 /// </summary>
 /// <param name="Authorities">Host and port of each; empty if there is an error.</param>
 /// <param name="Reason">Why there is none, as the condition of an APIService says it.</param>
-internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string Reason = "", string Message = "")
+internal sealed record ResolvedService(IReadOnlyList<PodAuthority> Authorities, string Reason = "", string Message = "")
 {
     public const string ServiceLabel = WellKnown.ServiceNameLabel;
     public const string NoService = "ServiceNotFound";
@@ -30,7 +30,7 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
         if (service.Spec.Type == "ExternalName")
         {
             return UrlAuthority.Of(service.Spec.ExternalName, wanted.Port) is { } external
-                ? new([external.Text])
+                ? new([new PodAuthority(external.Text)])
                 : Failed("MissingEndpoints", $"the externalName of {name} is neither a DNS name nor an IP address");
         }
 
@@ -39,7 +39,11 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
             return Failed(NoPort, $"{name} is not listening on port {wanted.Port}");
         }
 
-        string[] ready = [.. slices.SelectMany(slice => ReadyIn(slice, port.Name)).Order(StringComparer.Ordinal)];
+        PodAuthority[] ready =
+        [
+            .. slices.SelectMany(slice => ReadyIn(slice, port.Name))
+                .OrderBy(static pod => pod.Text, StringComparer.Ordinal),
+        ];
         return ready.Length > 0 ? new(ready)
             : slices.Count == 0 ? Failed("EndpointsNotFound", $"cannot find endpointslices for {name}")
             : Failed("MissingEndpoints", $"endpointslices for {name} have no addresses with port name \"{port.Name}\"");
@@ -47,7 +51,7 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
 
     private static ResolvedService Failed(string reason, string message) => new([], reason, message);
 
-    private static IEnumerable<string> ReadyIn(EndpointSlice slice, string portName) =>
+    private static IEnumerable<PodAuthority> ReadyIn(EndpointSlice slice, string portName) =>
         from port in slice.Ports ?? []
         where port.Name == portName
         from endpoint in slice.Endpoints ?? []
@@ -55,5 +59,5 @@ internal sealed record ResolvedService(IReadOnlyList<string> Authorities, string
         from address in (endpoint.Addresses ?? []).Take(1)
         let authority = UrlAuthority.Of(address, port.Port)
         where authority is not null
-        select authority.Text;
+        select PodAuthority.Of(authority, endpoint.NodeName);
 }

@@ -6,7 +6,6 @@ using System.Text;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;
 using Keelson.Base.Net;
-using Keelson.Client.Connections;
 
 namespace Keelson.ApiServer.Transport.Webhooks;
 
@@ -34,10 +33,9 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     private readonly ConcurrentDictionary<(string Route, WebhookUser? User), HttpMessageInvoker> _clients = new();
     private readonly EndpointCache _endpoints = new(new ServiceLookup(storage), time);
 
-    /// <summary>Null for TCP.</summary>
-    public Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>>? Connect { get; init; }
+    public Dialer Dialer { get; init; } = Dialer.Direct;
 
-    /// <summary>For webhooks that have a URL; pods are always dialed directly.</summary>
+    /// <summary>For webhooks that have a URL; no proxy knows pods.</summary>
     public IWebProxy Proxy { get; init; } = new EnvironmentProxy();
 
     /// <summary>Never throws: a cancellation is an error too.</summary>
@@ -59,7 +57,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         try
         {
             return address.Service is null
-                ? await SendAsync(call, new Uri(call.Url), host: null, linked.Token)
+                ? await SendAsync(call, new Backend(ClientFor(address), new Uri(call.Url), Host: null), linked.Token)
                 : await SendToServiceAsync(call, linked.Token);
         }
         catch (Exception exception) when (
@@ -114,7 +112,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
     {
         var service = call.Address.Service!;
         var named = new Uri(call.Url);
-        for (List<string> tried = []; ;)
+        for (List<PodAuthority> tried = []; ;)
         {
             ResolvedService? endpoints = await _endpoints.FindAsync(service, cancellation);
             cancellation.ThrowIfCancellationRequested();
@@ -123,14 +121,15 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
                 return call.Failed(CallErrors.Of(service, endpoints));
             }
 
-            string[] left = endpoints.Authorities.Except(tried).ToArray() is { Length: > 0 } untried
+            PodAuthority[] left = endpoints.Authorities.Except(tried).ToArray() is { Length: > 0 } untried
                 ? untried
                 : [.. endpoints.Authorities];
             tried.Add(left[random.NewNumber() % left.Length]);
             try
             {
                 var target = new Uri($"https://{tried[^1]}{named.PathAndQuery}");
-                return await SendAsync(call, target, $"{named.Host}:{service.Port}", cancellation);
+                var pod = new Backend(ClientFor(call.Address), target, $"{named.Host}:{service.Port}");
+                return await SendAsync(call, pod with { Via = tried[^1].Via }, cancellation);
             }
             catch (HttpRequestException exception)
                 when (exception.HttpRequestError == HttpRequestError.ConnectionError && tried.Count < PodsMax)
@@ -140,10 +139,9 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
         }
     }
 
-    private async Task<WebhookReply> SendAsync(
-        OutgoingReview call, Uri target, string? host, CancellationToken cancellation)
+    private static async Task<WebhookReply> SendAsync(
+        OutgoingReview call, Backend backend, CancellationToken cancellation)
     {
-        var backend = new Backend(ClientFor(call.Address), target, host);
         using HttpRequestMessage request = backend.CreateRequest(HttpMethod.Post);
         request.Headers.TryAddWithoutValidation("Accept", "application/json, */*");
         request.Headers.TryAddWithoutValidation("User-Agent", "kube-apiserver-admission");
@@ -156,7 +154,7 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
 
     private HttpMessageInvoker ClientFor(WebhookAddress address)
     {
-        bool usesProxy = Connect is null && address.Service is null;
+        bool usesProxy = Dialer.Connect is null && address.Service is null;
         var key = ($"{usesProxy} {Convert.ToBase64String(SHA256.HashData(address.CaBundle))}", address.User);
         if (_clients.TryGetValue(key, out HttpMessageInvoker? client))
         {
@@ -171,11 +169,11 @@ internal sealed class WebhookCaller(ObjectStorage storage, RandomNames random, T
 
         return _clients.GetOrAdd(key, _ =>
         {
-            SocketsHttpHandler pool = Dialer.CreateHandler(BundleTrust.Apply(address.CaBundle, new()), connect: Connect)
-                .Through(usesProxy ? Proxy : null);
+            SocketsHttpHandler pool =
+                Dialer.CreatePool(BundleTrust.Apply(address.CaBundle, new())).Through(usesProxy ? Proxy : null);
             pool.AutomaticDecompression = DecompressionMethods.GZip;
             pool.SslOptions.ClientCertificateContext = address.User?.Certificate;
-            var dialing = new DialingHandler(pool);
+            HttpMessageHandler dialing = Dialer.Wrap(pool);
             return new(WebhookHandler.WithRetries(
                 address.User?.Authenticate(dialing) ?? dialing, time, mayLeaveHost: address.User is null));
         });

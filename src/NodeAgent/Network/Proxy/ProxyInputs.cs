@@ -44,6 +44,7 @@ internal sealed class ProxyInputs
             _slices.AddHandler(Triggers);
             options.Services.AddHandler(
                 new ChangeHandler<Service>(service => Mark(all => all.Services.Add(ObjectKey.Of(service)))));
+            options.Detour?.Changed += () => Mark(static all => all.Services.Add(ApiDetour.Service));
             _serviceRanges = options.Informers.For<ServiceCIDR>();
             _serviceRanges.AddHandler(new ChangeHandler<ServiceCIDR>(_ => Wake()));
         }
@@ -189,7 +190,13 @@ internal sealed class ProxyInputs
         foreach (ObjectKey key in changes.Services)
         {
             Service? service = _options.Services.Lister.Find(key.Namespace, key.Name);
-            rules.SetService(key.Namespace, key.Name, service, _byService!.Of(key));
+            IReadOnlyList<EndpointSlice> slices = _byService!.Of(key);
+            if (key == ApiDetour.Service && _options.Detour is { } detour)
+            {
+                slices = detour.Replace(slices);
+            }
+
+            rules.SetService(key.Namespace, key.Name, service, slices);
         }
 
         // Other plugins open host ports themselves.

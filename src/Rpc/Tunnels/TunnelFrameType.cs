@@ -1,0 +1,15 @@
+namespace Keelson.Rpc.Tunnels;
+
+/// <summary>What a frame of a tunnel does (docs/formats/tunnel.md).</summary>
+internal enum TunnelFrameType : byte
+{
+    Open = 1,
+    Accept = 2,
+    Refuse = 3,
+    Data = 4,
+    Credit = 5,
+    Close = 6,
+    Reset = 7,
+    Ping = 8,
+    Pong = 9,
+}
