@@ -25,16 +25,22 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
             troubles.Report($"setting-{index}", setting);
         }
 
-        if (options.ManifestDirectory is not null || options.HasIngressController)
+        bool hasTraefik = options.HasIngressController || options.HasGatewayApi;
+        if (options.ManifestDirectory is not null || hasTraefik)
         {
             ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
             var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
             {
                 MustExist = options.ManifestDirectory != Path.Combine(directory, "manifests"),
-                OtherFiles =
-                    options.HasIngressController ? [IngressManifest.Write(directory, context.Warnings.WriteLine)] : [],
+                OtherFiles = hasTraefik
+                    ? [IngressManifest.Write(directory, options.HasGatewayApi, context.Warnings.WriteLine)]
+                    : [],
             };
             _running.Add(loops.RunAsync(manifests.RunAsync));
+            if (options.HasGatewayApi)
+            {
+                _running.Add(loops.RunAsync(new GatewayDefinitions(client, troubles, context.Time).RunAsync));
+            }
         }
 
         if (options.VirtualAddress is { } address)

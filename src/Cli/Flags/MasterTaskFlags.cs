@@ -22,6 +22,10 @@ internal static class MasterTaskFlags
         .Accepting(static name => name is "traefik" or "none", "traefik or none")
         .Shared(FlagSharing.Masters);
 
+    private static readonly Option<bool> Gateways = Define.Flag<bool>(
+        "--gateway-api", "Run Traefik on ports 80 and 443 of every node, for Gateways as well as Ingresses.")
+        .Shared(FlagSharing.ComparedValue);
+
     private static readonly Option<string> VirtualAddress = Define.Flag<string>(
         FlagNames.VirtualIP, "Unused address in the masters' network. One working master serves the API at it.")
         .Accepting(ApiAddressFlags.IsAddress, "an IP address")
@@ -69,7 +73,7 @@ internal static class MasterTaskFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, Manifests);
-        command.AddFlags(HelpGroup.Network, Ingress, VirtualAddress);
+        command.AddFlags(HelpGroup.Network, Ingress, Gateways, VirtualAddress);
         command.AddFlags(HelpGroup.Controllers, Metrics, Released);
         command.AddFlags(HelpGroup.Store, Encrypts, Interval, Kept, Backups, Bucket, Continuous, Retention);
         S3.AddTo(command, HelpGroup.Store);
@@ -84,6 +88,7 @@ internal static class MasterTaskFlags
         return options with
         {
             HasIngressController = flags.GetValue(Ingress) != "none",
+            HasGatewayApi = flags.GetValue(Gateways),
             VirtualAddress = address,
             RotatesKeys = true,
             IdleSettings = [.. FindIdle(flags), .. IdleFlags.Find(flags, options)],
@@ -121,6 +126,12 @@ internal static class MasterTaskFlags
         if (flags.GetValue(Bucket) is not null && options.Backups is null && ContinuousOf(flags) != "s3")
         {
             return $"{Bucket.Name} copies scheduled backups, and there are none: add {Interval.Name} 12h";
+        }
+
+        if (options is { HasGatewayApi: true, HasIngressController: false }
+            && flags.GetResult(Ingress) is { Implicit: false })
+        {
+            return $"{Gateways.Name} runs Traefik, which {Ingress.Name} none forbids: leave one of them out";
         }
 
         if (ContinuousOf(flags) == "s3" && flags.GetValue(Bucket) is null)

@@ -105,6 +105,9 @@ internal sealed record ControlPlaneOptions
     /// <summary>Whether the manifest of the Ingress controller is applied with the others.</summary>
     public bool HasIngressController { get; init; }
 
+    /// <summary>Whether the Ingress controller runs, and serves Gateways too.</summary>
+    public bool HasGatewayApi { get; init; }
+
     /// <summary>An address that one of the masters holds for the API; null for none.</summary>
     public IPAddress? VirtualAddress { get; init; }
 

@@ -12,7 +12,7 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
 {
     public const string User = "system:keelson-manifests";
 
-    private const string FieldManager = "keelson-manifests";
+    public const string FieldManager = "keelson-manifests";
 
     /// <summary>The pause after a failure doubles, up to 32 periods.</summary>
     private const int DoublingsMax = 5;

@@ -1,5 +1,5 @@
-# Written by keelson for --ingress-controller traefik, and replaced at each start.
-# To change it, copy it into the manifests directory and drop that setting.
+# Written by keelson for --ingress-controller traefik or --gateway-api, and replaced at each start.
+# To change it, copy it into the manifests directory and drop those settings.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -19,6 +19,14 @@ rules:
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses, ingressclasses], verbs: [get, list, watch]}
 - {apiGroups: [networking.k8s.io], resources: [ingresses/status], verbs: [update]}
+#+- {apiGroups: [""], resources: [configmaps], verbs: [get, list, watch]}
+#+- apiGroups: [gateway.networking.k8s.io]
+#+  resources: [gatewayclasses, gateways, httproutes, grpcroutes, tlsroutes, backendtlspolicies, referencegrants]
+#+  verbs: [get, list, watch]
+#+- apiGroups: [gateway.networking.k8s.io]
+#+  resources: [gatewayclasses/status, gateways/status, httproutes/status, grpcroutes/status, tlsroutes/status,
+#+    backendtlspolicies/status]
+#+  verbs: [update]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -63,12 +71,14 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
+#+        # A Gateway's ports must be those on which Traefik listens in its pod.
+#+        sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "80"}]
       containers:
       - name: traefik
         image: docker.io/library/traefik:v3.7.1
         args:
-        - --entrypoints.web.address=:8000
-        - --entrypoints.websecure.address=:8443
+        - --entrypoints.web.address=:$HTTP_PORT
+        - --entrypoints.websecure.address=:$HTTPS_PORT
         - --entrypoints.websecure.http.tls=true
         - --entrypoints.web.asdefault=true
         - --entrypoints.websecure.asdefault=true
@@ -77,11 +87,14 @@ spec:
         - --metrics.prometheus=true
         - --providers.kubernetesingress=true
         - --providers.kubernetesingress.ingressendpoint.publishedservice=ingress/traefik
+#+        - --providers.kubernetesgateway=true
+#+        - --providers.kubernetesgateway.statusaddress.service.namespace=ingress
+#+        - --providers.kubernetesgateway.statusaddress.service.name=traefik
         - --global.checknewversion=false
         - --global.sendanonymoususage=false
         ports:
-        - {name: http, containerPort: 8000, hostPort: 80}
-        - {name: https, containerPort: 8443, hostPort: 443}
+        - {name: http, containerPort: $HTTP_PORT, hostPort: 80}
+        - {name: https, containerPort: $HTTPS_PORT, hostPort: 443}
         - {name: metrics, containerPort: 8080}
         readinessProbe:
           httpGet: {path: /ping, port: metrics}

@@ -58,7 +58,8 @@ internal sealed class SharedFlagsTests
         authorization-webhook-cache-unauthorized-ttl service-account-issuer api-audiences service-account-jwks-uri
         service-account-max-token-expiration service-account-extend-token-expiration enable-admission-plugins
         disable-admission-plugins allow-privileged default-not-ready-toleration-seconds
-        default-unreachable-toleration-seconds encryption-provider-config-automatic-reload released-volume-retention
+        default-unreachable-toleration-seconds encryption-provider-config-automatic-reload gateway-api
+        released-volume-retention
         """)]
     public void Sets_AreThoseOfEarlierReleases(FlagSharing sharing, string names)
     {
