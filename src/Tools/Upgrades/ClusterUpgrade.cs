@@ -15,6 +15,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
     private const string GoesOn = "The masters go on by themselves. `keelson upgrade` shows how far they are.";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(30);
 
     private static TimeProvider Time => TimeProvider.System;
@@ -70,7 +71,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
     }
 
     /// <exception cref="IOException">Not every machine that could be reached runs the new program.</exception>
-    private static async Task ConcludeAsync(UpgradePlan? plan)
+    private async Task ConcludeAsync(UpgradePlan? plan)
     {
         if (plan is not { Stage: not UpgradeStage.Checking })
         {
@@ -79,18 +80,29 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         }
 
         string late = plan.Pending.Count == 0 ? "" : $" {Finding.List(plan.Pending)} will follow after coming back.";
-        string failure = string.Join('\n', plan.Failure.Split('\n').Select(Finding.Printable));
         if (plan.Stage is UpgradeStage.Returning or UpgradeStage.Undone)
         {
+            string failure = string.Join('\n', plan.Failure.Split('\n').Select(Finding.Printable));
             throw new IOException(
                 $"the upgrade to {plan.Release.Version} has failed: {failure}\n"
                 + $"The machines run their previous program.{late}");
         }
 
+        var outcome = new UpgradeOutcome(plan, await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync());
         await Console.Out.WriteLineAsync($"The cluster runs {plan.Release.Version}.{late}");
-        if (failure.Length > 0)
+        foreach (string omission in outcome.Omissions)
         {
-            throw new IOException($"a machine keeps its previous program: {failure}");
+            await Console.Out.WriteLineAsync($"  {Finding.Printable(omission)}");
+        }
+
+        string[] failures =
+        [
+            .. outcome.Failures.Union(plan.Failure.Length > 0 ? [plan.Failure] : [])
+                .SelectMany(static text => text.Split('\n')).Select(Finding.Printable),
+        ];
+        if (failures.Length > 0)
+        {
+            throw new IOException($"a machine keeps its previous program: {string.Join('\n', failures)}");
         }
     }
 

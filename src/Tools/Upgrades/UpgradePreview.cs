@@ -64,17 +64,7 @@ internal sealed class UpgradePreview(MachineFacts facts, string version)
             + $"Pods keep running, and the Kubernetes version stays.{pause}\n";
     }
 
-    private static string? FindExclusion(ClusterMachine machine)
-    {
-        if (machine.IsKubelet)
-        {
-            return "it is a kubelet";
-        }
-
-        return machine.Response == MachineResponse.OfEarlierRelease
-            ? "it runs 0.5 or earlier, which needs the steps by hand once"
-            : machine.Report?.UpgradeExclusion;
-    }
+    private static string? FindExclusion(ClusterMachine machine) => UpgradeOutcome.FindExclusion(machine);
 
     private static string DescribeFate(ClusterMachine machine)
     {

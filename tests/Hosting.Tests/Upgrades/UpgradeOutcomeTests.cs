@@ -1,0 +1,32 @@
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Tests.Status;
+using Keelson.Hosting.Upgrades;
+
+namespace Keelson.Hosting.Tests.Upgrades;
+
+/// <summary>Goal: the end of an upgrade names each machine that does not run its version, and no other.</summary>
+internal sealed class UpgradeOutcomeTests
+{
+    private static readonly Release Release = new("id", "2.0.0", [], [], TimeSpan.FromMinutes(5));
+
+    [Test]
+    public void Machines_ThatWentBackOrWereLeftOut_AreNamed_ThoughThePlanHasNoFailure()
+    {
+        MachineFacts facts = ClusterSample.Of("m1 n1 n2 n3 n4 n5", static report => report.Name switch
+        {
+            "n1" => new(report with { Upgrade = new(Release.Id, UpgradePhase.Returned, "it fails") }, null),
+            "n2" => MachineResponse.OfEarlierRelease,
+            "n3" => new(report with { UpgradeExclusion = "it is no service" }, null),
+            "n4" => new(report with { UpgradeExclusion = "it is no service", Version = Release.Version }, null),
+            "n5" => ClusterSample.Silence,
+            _ => new(report with { Upgrade = new(Release.Id, UpgradePhase.Upgraded, "") }, null),
+        });
+
+        var outcome = new UpgradeOutcome(UpgradePlan.Begin(Release) with { Stage = UpgradeStage.Done }, facts);
+
+        Assert.That(outcome.Failures, Is.EqualTo(["n1: it fails"]));
+        Assert.That(
+            outcome.Omissions.Select(static line => line.Split(", which")[0]),
+            Is.EqualTo(["n2: left out, because it runs 0.5 or earlier", "n3: left out, because it is no service"]));
+    }
+}
