@@ -82,6 +82,10 @@ internal static class RemoteErrors
         _ when IsOutage(status) => StoreError.TimedOut,
         _ when status.Detail.StartsWith("grpc: received message larger", StringComparison.Ordinal) =>
             StoreError.RequestTooLarge,
+        // etcd's grpc-proxy passes on the refusal of its own client. In grpc-go, a client's text lacks the prefix
+        // "grpc:" (stream.go) that a server gives to the refusal of a response (server.go).
+        _ when status.Detail.StartsWith("trying to send message larger", StringComparison.Ordinal) =>
+            StoreError.RequestTooLarge,
         _ when status.StatusCode == StatusCode.ResourceExhausted => StoreError.AnswerTooLarge,
         _ => StoreError.Unknown,
     };

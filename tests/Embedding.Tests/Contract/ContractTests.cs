@@ -133,6 +133,8 @@ public sealed partial class ContractTests(string kind)
         RangeQuery all = KeyRange.All;
         Operation put = Operation.Put("k", "");
         Operation[] many = [.. Enumerable.Repeat(Operation.Get("k"), 129)];
+        // etcd's grpc-proxy takes 3 MB, and refuses to pass them on.
+        int barelyTooLarge = _servers is null ? 65 << 20 : 3 << 20;
         (StoreError, Func<Task>)[] cases =
         [
             (StoreError.EmptyKey, async () => await _one.GetAsync("")),
@@ -145,6 +147,7 @@ public sealed partial class ContractTests(string kind)
             (StoreError.LeaseNotFound, async () => await _one.RevokeLeaseAsync(new LeaseId(404))),
             (StoreError.LeaseTtlTooLarge, async () => await _one.GrantLeaseAsync(TimeSpan.FromDays(200_000))),
             (StoreError.RequestTooLarge, async () => await _one.PutAsync("k", new byte[65 << 20])),
+            (StoreError.RequestTooLarge, async () => await _one.PutAsync("k", new byte[barelyTooLarge])),
         ];
 
         foreach ((StoreError error, Func<Task> call) in cases)
