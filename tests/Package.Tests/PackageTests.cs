@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using System.Xml.Linq;
+using Keelson.Processes;
 
 namespace Keelson.Package.Tests;
 
@@ -136,12 +137,35 @@ public sealed class PackageTests
     public async Task Package_FromAFolderOfPackages_RunsTheReadme(string name, string readme, string output)
     {
         string program = Write($"run-{name}", "PackageReference", $"Include='{name}' Version='{Version}'", readme);
-        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        await Shell.RunAsync(
-            program,
-            "dotnet", "build", "-o", "out", $"-p:RestoreAdditionalProjectSources={Feed}",
-            $"-p:RestorePackagesPath={_directory}/cache", $"-p:RestoreFallbackFolders={home}/.nuget/packages");
+        await BuildFromFeedAsync(program);
         Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo(output));
+    }
+
+    /// <summary>Method: each project that the sample refers to is replaced by its package.</summary>
+    [Test]
+    public async Task OrdersSample_FromAFolderOfPackages_IsBuilt_AndTakesAnOrder()
+    {
+        const string Listens = "Now listening on: ";
+        string sample = Path.Combine(Shell.Repository, "samples/Orders");
+        string program = Directory.CreateDirectory(Path.Combine(_directory, "orders")).FullName;
+        foreach (string file in Directory.GetFiles(sample, "*.cs"))
+        {
+            File.Copy(file, Path.Combine(program, Path.GetFileName(file)));
+        }
+
+        IEnumerable<string> packages =
+            from reference in XDocument.Load($"{sample}/Keelson.Samples.Orders.csproj").Descendants("ProjectReference")
+            let name = Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)
+            select $"<PackageReference Include='{name}' Version='{Version}' />";
+        WriteProject(program, "Microsoft.NET.Sdk.Web", string.Concat(packages));
+        await BuildFromFeedAsync(program);
+
+        using var running = new ChildProcess(
+            new("dotnet", ["out/Program.dll", "--urls=http://127.0.0.1:0"]) { WorkingDirectory = program });
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        client.BaseAddress = new Uri((await running.WaitForLineAsync(Listens)).Split(Listens)[1]);
+        (await client.PostAsync("/orders/7?customer=ada&item=sextant", content: null)).EnsureSuccessStatusCode();
+        Assert.That(await client.GetStringAsync("/customers/ada/orders"), Does.Contain("sextant"));
     }
 
     /// <summary>With --source no other place is asked, and the cache is empty.</summary>
@@ -227,19 +251,32 @@ public sealed class PackageTests
         string folder = Directory.CreateDirectory(Path.Combine(_directory, name)).FullName;
         string readme = File.ReadAllText(Path.Combine(Shell.Repository, $"src/{project}/README.md"));
         File.WriteAllText(Path.Combine(folder, "Program.cs"), readme.Split("```csharp")[1].Split("```")[0]);
+        WriteProject(folder, "Microsoft.NET.Sdk", $"<{kind} {reference} />");
+        return folder;
+    }
+
+    private Task<string> BuildFromFeedAsync(string program)
+    {
+        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+        return Shell.RunAsync(
+            program,
+            "dotnet", "build", "-o", "out", $"-p:RestoreAdditionalProjectSources={Feed}",
+            $"-p:RestorePackagesPath={_directory}/cache", $"-p:RestoreFallbackFolders={home}/.nuget/packages");
+    }
+
+    private static void WriteProject(string folder, string sdk, string items) =>
         File.WriteAllText(Path.Combine(folder, "Program.csproj"), $"""
-            <Project Sdk="Microsoft.NET.Sdk">
+            <Project Sdk="{sdk}">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
+                <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <!-- A mirror of the registry may have a later version of what a package needs. -->
                 <NoWarn>NU1603</NoWarn>
               </PropertyGroup>
-              <ItemGroup><{kind} {reference} /></ItemGroup>
+              <ItemGroup>{items}</ItemGroup>
             </Project>
             """);
-        return folder;
-    }
 }
