@@ -27,6 +27,11 @@ internal sealed class TestReplicas : IAsyncDisposable
 
     public Uri ClientsOf(int ordinal) => new($"http://127.0.0.1{ordinal}:{_clientPort}");
 
+    /// <summary>For a replica that runs in another process.</summary>
+    public string ConnectionStringOf(int count, int ordinal) =>
+        $"Directory={DirectoryOf(ordinal)};Replicas={count};Ordinal={ordinal};Address={_address};"
+        + $"Clients={ClientsOf(ordinal).OriginalString}";
+
     /// <param name="ordinals">None for all.</param>
     public Task StartAsync(int count, params int[] ordinals) =>
         Task.WhenAll((ordinals is [] ? Enumerable.Range(0, count) : ordinals).Select(async ordinal =>

@@ -1,11 +1,13 @@
+using Keelson.Cluster;
 using Keelson.Embedding.Tests.Cluster;
 using Keelson.Embedding.Tests.Remote;
+using Keelson.Processes;
 using Keelson.Remote;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Queries;
 
-/// <summary>Goal: queries are right after all members of a store have ended amid writes and builds.</summary>
+/// <summary>Goal: queries are right after members of a store have ended amid writes and builds.</summary>
 public sealed class SharedQueryModelTests
 {
     private const int Items = 700;
@@ -45,6 +47,34 @@ public sealed class SharedQueryModelTests
         await replicas.StartAsync(3);
         await model.RunAsync(replicas[1].Store, replicas[2].Store, writes: 100, round: 0);
         Assert.That(model.Compared.Items, Is.GreaterThan(50));
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task Queries_AfterTheReplicaThatBuildsWasKilled_AreThoseOfLinq_AlsoOnThatOne()
+    {
+        var model = new QueryModel(seed: 4, Items);
+        await using var replicas = new TestReplicas();
+        string[] words = [GetType().Assembly.Location, "queries", replicas.ConnectionStringOf(3, 0)];
+        using (var builder = new ChildProcess(new("dotnet", words)))
+        {
+            await replicas.StartAsync(3, 1, 2);
+            await builder.WaitForLineAsync("working");
+            builder.Kill();
+        }
+
+        await replicas.StartAsync(3, 0);
+        await model.RunAsync(replicas[0].Store, replicas[1].Store, writes: 100, round: 0);
+        Assert.That(model.Compared.Items, Is.GreaterThan(50));
+    }
+
+    /// <summary>What the replica in another process does.</summary>
+    internal static async Task WorkUntilKilledAsync(string connectionString)
+    {
+        await using KeelsonConnection connection = await KeelsonConnection.OpenAsync(connectionString);
+        Task work = await BeginWorkAsync(connection.Store, new QueryModel(seed: 4, Items));
+        await Console.Out.WriteLineAsync(work.IsCompleted ? "ended too early" : "working");
+        await work;
     }
 
     /// <returns>The builds and an endless writer, once they have begun to write.</returns>

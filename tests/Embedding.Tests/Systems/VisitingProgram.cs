@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Keelson.Cluster;
+using Keelson.Embedding.Tests.Queries;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Systems;
@@ -14,13 +15,19 @@ internal static class VisitingProgram
 
     /// <param name="arguments">
     /// The system, the visit's number, "kill" or "close", and for a cluster the addresses of its members. Or only a
-    /// connection string, whose store it keeps open until it is killed.
+    /// connection string, whose store it keeps open until it is killed; after "queries", it builds indexes there.
     /// </param>
     private static async Task Main(string[] arguments)
     {
         if (arguments is [var connectionString])
         {
             await HoldAsync(connectionString);
+            return;
+        }
+
+        if (arguments is ["queries", var replica])
+        {
+            await SharedQueryModelTests.WorkUntilKilledAsync(replica);
             return;
         }
 
