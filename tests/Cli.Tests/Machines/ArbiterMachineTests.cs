@@ -35,7 +35,7 @@ internal sealed class ArbiterMachineTests
         await machines[Arbiter].KillAsync();
         Directory.Delete($"{machines.DirectoryOf(Arbiter)}/store", recursive: true);
         await StartAsync(machines, "join");
-        await machines.ExpectStatusAsync(2, 0, Votes);
+        await machines.ExpectStatusAsync(2, 1, Votes, "on m3: 1 repair in the last day", "0 faults");
 
         await machines[1].KillAsync();
         var map = new ConfigMap { Metadata = { Namespace = "default", GenerateName = "alone-" } };
