@@ -12,6 +12,7 @@ public sealed class ApiServers
 
     private readonly Lock _lock = new();
     private IPEndPoint[] _learned = [];
+    private int _lostPaths;
 
     /// <param name="addresses">
     /// HOST, HOST:PORT or https://HOST:PORT, with commas between several; empty for the server of the kubeconfig. A
@@ -31,6 +32,9 @@ public sealed class ApiServers
     /// <summary>The servers that run now, each by its own address; empty until they have been read.</summary>
     internal IReadOnlyList<IPEndPoint> Running { get; private set; } = [];
 
+    /// <summary>Counts signs that connections were forgotten on their way. Clients then check theirs.</summary>
+    internal int LostPaths => Volatile.Read(ref _lostPaths);
+
     /// <summary>Raised when <see cref="Running"/> or <see cref="Learned"/> may have changed.</summary>
     internal event Action? Followed;
 
@@ -48,6 +52,8 @@ public sealed class ApiServers
             return !before.SequenceEqual(_learned);
         }
     }
+
+    internal void ReportLostPath() => Interlocked.Increment(ref _lostPaths);
 
     /// <param name="publicAddresses">Of those servers that have one, by their own.</param>
     /// <returns>Whether <see cref="Learned"/> has changed.</returns>

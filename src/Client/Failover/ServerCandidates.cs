@@ -15,6 +15,9 @@ internal sealed class ServerCandidates(ServerAccess access, ApiServers servers)
     /// <summary>There is only one server, given by IP address, so DNS cannot add others.</summary>
     public bool IsSingle => Listed.Take(2).ToList() is [{ Server.HostNameType: not UriHostNameType.Dns }];
 
+    /// <inheritdoc cref="ApiServers.LostPaths"/>
+    public int LostPaths => servers.LostPaths;
+
     public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = HostAddresses.ResolveAsync;
 
     /// <summary>

@@ -98,6 +98,7 @@ internal sealed class ServerChoice(
     /// </summary>
     private async Task MonitorAsync()
     {
+        int lostPaths = candidates.LostPaths;
         while (true)
         {
             await Task.Delay(_outage is null ? Period : OutagePeriod, time);
@@ -110,8 +111,9 @@ internal sealed class ServerChoice(
                 }
             }
 
-            if (_outage is not null || !candidates.IsSingle)
+            if (_outage is not null || !candidates.IsSingle || lostPaths != candidates.LostPaths)
             {
+                lostPaths = candidates.LostPaths;
                 await CheckAsync(_current);
             }
         }
@@ -131,7 +133,7 @@ internal sealed class ServerChoice(
             }
         }
 
-        var search = new ServerSearch(old, connect);
+        var search = new ServerSearch(old, connect) { Reconnects = _outage is not null };
         if (await search.RunAsync(candidates, SearchMax, time) is not { } found)
         {
             BeginOutage(search.Errors);

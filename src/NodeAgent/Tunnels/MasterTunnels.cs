@@ -162,6 +162,12 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
             tunnel.IsNear = tunnel.Master.Equals(entrance.Address) ? true : null;
             lock (_lock)
             {
+                if (_tunnels.Keys.Any(static other => other.IsSuspect))
+                {
+                    // The node's other connections have taken the same way.
+                    access.Servers.ReportLostPath();
+                }
+
                 _tunnels[tunnel] = Task.Run(() => ServeAsync(tunnel, connection, stop), CancellationToken.None);
             }
         }

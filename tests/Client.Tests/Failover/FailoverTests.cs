@@ -94,6 +94,25 @@ public sealed class FailoverTests
         Assert.That(await VirtualThread.CatchAsync(watch), Is.TypeOf<IOException>());
     });
 
+    [TestCase("10.0.0.1")]
+    [TestCase("10.0.0.1,10.0.0.3")]
+    public void Watch_OnAForgottenConnection_GoesOnOverANewOne(string addresses) => VirtualThread.Run(async time =>
+    {
+        var cluster = new Cluster(time, addresses) { Unreachable = "10.0.0.3" };
+        _ = cluster.WatchAsync("1");
+        await Task.Delay(FewSeconds, time);
+        (cluster.First.State, cluster.IsRerouted) = (Health.Paused, true);
+        cluster.Stored.Add("b");
+        if (!addresses.Contains(','))
+        {
+            // A client of one server does not probe it, but a node's tunnel notices.
+            cluster.Servers.ReportLostPath();
+        }
+
+        await Task.Delay(2 * FewSeconds, time);
+        Assert.That(string.Concat(cluster.Seen), Is.EqualTo("b"));
+    });
+
     [Test]
     public void Name_StandsForEachOfItsAddresses() => VirtualThread.Run(async time =>
     {
@@ -157,7 +176,12 @@ public sealed class FailoverTests
             ServerLink Connect(ServerAccess access)
             {
                 NameInCertificate = access.ServerName;
-                FakeMaster master = access.Server.Host == "10.0.0.2" ? Second : First;
+                FakeMaster master = access.Server.Host == "10.0.0.2" || IsRerouted ? Second : First;
+                if (access.Server.Host == Unreachable)
+                {
+                    master = new FakeMaster(Stored, time) { State = Health.Killed };
+                }
+
                 return new ServerLink(access.Server, master, master.IsReadyAsync, time);
             }
         }
@@ -169,6 +193,11 @@ public sealed class FailoverTests
         public FakeMaster First { get; }
 
         public FakeMaster Second { get; }
+
+        /// <summary>New connections to any address lead to the second master.</summary>
+        public bool IsRerouted { get; set; }
+
+        public string Unreachable { get; init; } = "";
 
         public ApiServers Servers { get; }
 
