@@ -30,12 +30,27 @@ internal sealed class ReadAhead : IAsyncDisposable
         _disconnected.Dispose();
     }
 
+    /// <summary>An empty read waits for data, so that an idle connection, such as a tunnel, holds no buffer.</summary>
+    private static async Task CopyAsync(Stream stream, PipeWriter input, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            _ = await stream.ReadAsync(Memory<byte>.Empty, cancellation);
+            int count = await stream.ReadAsync(input.GetMemory(), cancellation);
+            input.Advance(count);
+            if (count == 0 || (await input.FlushAsync(cancellation)).IsCompleted)
+            {
+                return;
+            }
+        }
+    }
+
     private async Task ReadAsync(Stream stream, ReadOnlyMemory<byte> first)
     {
         try
         {
             await _input.Writer.WriteAsync(first);
-            await stream.CopyToAsync(_input.Writer, _disconnected.Token);
+            await CopyAsync(stream, _input.Writer, _disconnected.Token);
         }
         catch (Exception exception)
             when (exception is IOException or ObjectDisposedException or OperationCanceledException)
