@@ -76,13 +76,11 @@ internal sealed partial class TutorialTests : PageFixture
         RequireVirtualIPToMove(first, machines[1]);
         machines[2].PullPlug();
         Follow(first, page, "Lose one");
-        string[] restore = [.. page.Section("Restore").Commands];
-        first.Run(restore[..2]);
-        machines[1].Run(restore[2]);
-        first.Follow(page.Section("Restore"), restore[2..]);
+        Follow(first, page, "Restore");
+        Assert.That(first.Try("keelson status").Output, Does.Match(@"\nm2 +master .* counts "));
 
         // This one's pods have outlived their service.
-        machines[1].Run(page.Section("Clean up").Commands);
+        machines[1].Run(["systemctl stop keelson", .. page.Section("Clean up").Commands]);
         Follow(first, page, "Clean up");
         Assert.That(first.Run(Survey), Is.EqualTo(before[0]));
         Assert.That(machines[1].Run(Survey), Is.EqualTo(before[1]));
