@@ -28,7 +28,7 @@ list_libraries() {
 # Debian Policy, sections 4.4 and 12.7.
 write_changelog() {
     printf 'keelson (%s) unstable; urgency=medium\n\n' "$version"
-    printf '  * docs/operations/upgrading.md in the sources lists what has changed.\n\n'
+    printf '  * CHANGELOG.md in the sources lists what has changed.\n\n'
     printf ' -- %s  %s\n' "$maintainer" "$(date -R)"
 }
 

@@ -22,9 +22,10 @@ public sealed class FeatureTests
 
     private static void AssertTable(IEnumerable<string> rows)
     {
-        using var page = new StreamReader(typeof(FeatureTests).Assembly.GetManifestResourceStream("upgrading.md")!);
+        const string Name = "kubernetes-versions.md";
+        using var page = new StreamReader(typeof(FeatureTests).Assembly.GetManifestResourceStream(Name)!);
         string table = string.Join('\n', rows);
 
-        Assert.That(page.ReadToEnd().Contains($"---|\n{table}\n\n"), $"upgrading.md needs these rows:\n{table}");
+        Assert.That(page.ReadToEnd().Contains($"---|\n{table}\n\n"), $"{Name} needs these rows:\n{table}");
     }
 }

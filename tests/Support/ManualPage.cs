@@ -17,7 +17,7 @@ public sealed partial record ManualPage(string Name, string Text)
     /// <summary>The pages at the root, and everything in docs.</summary>
     public static IReadOnlyList<ManualPage> All { get; } =
     [
-        Read("README.md"), Read("CONTRIBUTING.md"), Read("SECURITY.md"),
+        Read("README.md"), Read("CONTRIBUTING.md"), Read("SECURITY.md"), Read("CHANGELOG.md"),
         .. Directory.EnumerateFiles(Path.Combine(Root, "docs"), "*.md", SearchOption.AllDirectories)
             .Order(StringComparer.Ordinal).Select(static path => Read(Path.GetRelativePath(Root, path))),
     ];

@@ -140,7 +140,7 @@ groups:
           severity: critical
         annotations:
           summary: A member has damaged data that is not repaired.
-          description: '{{ $labels.instance }} needs a sound member to fetch the data from, or a backup.'
+          description: '{{ $labels.instance }} needs a healthy member to fetch the data from, or a backup.'
 
       - alert: keelsonDiskWasRepaired
         expr: keelson_disk_recent_repairs{job=~".*(etcd|keelson).*"} > 0
@@ -156,7 +156,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No check of a member's files has found them whole for days.
+          summary: No check of a member's files has found them intact for days.
           description: '{{ $labels.instance }}: is --scrub-interval long or 0?'
 
       - alert: keelsonDiskIsFull

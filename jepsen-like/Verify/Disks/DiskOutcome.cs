@@ -7,5 +7,5 @@ namespace Keelson.Chaos.Disks;
 internal sealed record DiskOutcome(TimeSpan Away, int Exits, string? Failure)
 {
     public override string ToString() =>
-        Failure ?? $"whole after {Away.TotalSeconds:0.0} s{(Exits > 0 ? $" and {Exits} exits" : "")}";
+        Failure ?? $"healthy after {Away.TotalSeconds:0.0} s{(Exits > 0 ? $" and {Exits} exits" : "")}";
 }

@@ -133,6 +133,6 @@ internal sealed class DiskTrial(Member member, CancellationToken stopping)
         }
 
         stopping.ThrowIfCancellationRequested();
-        return new DiskOutcome(time.Elapsed, exits, $"it is not whole after {time.Elapsed.TotalSeconds:F0} s");
+        return new DiskOutcome(time.Elapsed, exits, $"it is not healthy after {time.Elapsed.TotalSeconds:F0} s");
     }
 }

@@ -81,7 +81,7 @@ internal static class DiskDiagnosis
             return null;
         }
 
-        string text = $"all files were read and found whole {TaskDiagnosis.AgeOf(age.Duration())} ago";
+        string text = $"all files were read and found intact {TaskDiagnosis.AgeOf(age.Duration())} ago";
         return age < ScrubAgeMax ? Finding.Ok(Topic, text) : Finding.Warn(Topic, text, "keep the master running");
     }
 }

@@ -25,7 +25,7 @@ internal static partial class DiskLogMessages
     [LoggerMessage(190, LogLevel.Error, "the cluster may have lost writes that this member has kept")]
     public static partial void KeepsLostWrites(this ILogger logger, string folder, string cause, string advice);
 
-    [LoggerMessage(124, LogLevel.Information, "read all files, and found them whole")]
+    [LoggerMessage(124, LogLevel.Information, "read all files, and found them intact")]
     public static partial void Scrubbed(this ILogger logger);
 
     [LoggerMessage(125, LogLevel.Warning, "the identity file was missing or damaged, and is written again")]

@@ -140,7 +140,7 @@ internal sealed class DiskHealth(string? directory, ILogger logger) : IDisposabl
             "Repairs and replacements of this member in the last day, including those before its start.");
         meter.CreateObservableGauge(
             "keelson_disk_last_scrub_timestamp_seconds", () => Volatile.Read(ref _scrubbedSeconds), null,
-            "When all files were last read and found whole; 0 if never.");
+            "When all files were last read and found intact; 0 if never.");
         meter.CreateObservableGauge(
             "keelson_disk_full", () => IsLow || IsFull ? 1L : 0, null,
             "Whether the disk has no more than its reserve left, or too little for this member to catch up.");

@@ -56,13 +56,13 @@ internal sealed class RepairTests
         await TestWait.UntilAsync(() => !sick.Node.Engine.IsReclaiming && sick.Files("root-?").Length > 0, "a root");
         sick.Flip(files, text);
 
-        while (sick.Log.Count(Repaired) == 0 && sick.Log.Count("found them whole") < 20)
+        while (sick.Log.Count(Repaired) == 0 && sick.Log.Count("found them intact") < 20)
         {
             Assert.That(await cluster.Other(sick).PutAsync("meanwhile", ""), Is.EqualTo(RpcStatus.OK));
             await Task.Delay(50);
         }
 
-        await sick.Log.WaitForAsync("found them whole", sick.Log.Count("found them whole") + 1);
+        await sick.Log.WaitForAsync("found them intact", sick.Log.Count("found them intact") + 1);
         await cluster.ExpectWholeAsync();
         Assert.That(sick.Log.Count(Repaired), Is.EqualTo(1));
     }
