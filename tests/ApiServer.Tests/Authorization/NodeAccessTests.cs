@@ -151,6 +151,8 @@ public sealed class NodeAccessTests
         "node \"pier\" is not allowed to modify node \"quay\"")]
     [TestCase("PATCH", $"{Core}/nodes/pier", """{"spec":{"taints":[{"key":"a","effect":"NoSchedule"}]}}""",
         "node \"pier\" is not allowed to modify taints")]
+    [TestCase("PATCH", $"{Core}/nodes/pier", """{"spec":{"podCIDR":"198.51.100.0/24"}}""",
+        "node \"pier\" is not allowed to choose its podCIDR")]
     [TestCase("PATCH", $"{Core}/nodes/pier",
         """{"metadata":{"labels":{"node-restriction.kubernetes.io/x":"1","node-role.kubernetes.io/y":"","z":"1"}}}""",
         "is not allowed to modify labels: node-restriction.kubernetes.io/x, node-role.kubernetes.io/y")]

@@ -29,6 +29,13 @@ internal static class NodeMetadataRules
             return $"node \"{node}\" is not allowed to modify node \"{value.Metadata.Name}\"";
         }
 
+        // Unlike in Kubernetes: all nodes route a range to its node, and accept its addresses only from there.
+        if (!(value.Spec.PodCIDRs ?? []).SequenceEqual(before?.Spec.PodCIDRs ?? [])
+            || value.Spec.PodCIDR != (before?.Spec.PodCIDR ?? ""))
+        {
+            return $"node \"{node}\" is not allowed to choose its podCIDR";
+        }
+
         string[] labels = [.. FindForbidden(value.Metadata.Labels ?? [], before?.Metadata.Labels ?? [])];
         return before is null
             ? value.Spec.ConfigSource is not null
