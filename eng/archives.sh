@@ -47,6 +47,7 @@ Section: admin
 Priority: optional
 Installed-Size: $(du -sk "$root/usr" | cut -f 1)
 Depends: $(list_libraries), ca-certificates, containerd, nftables
+Suggests: wireguard-tools, wireguard-go
 Description: Kubernetes cluster and etcd-compatible store in one program
  Runs a replicated key-value store, the Kubernetes API server, controllers,
  the scheduler and a node. "keelson setup" starts a cluster or joins one.

@@ -59,6 +59,8 @@ find_missing() {
     want nft nftables
     want iptables iptables
     want conntrack conntrack
+    want wg wireguard-tools
+    want wireguard-go wireguard-go
     has_part native || return 0
     # Patroni keeps its lock in the store. Its package would be content with the client of any other store.
     want patroni patroni postgresql

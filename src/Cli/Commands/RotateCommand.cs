@@ -3,7 +3,7 @@ using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;
 
-/// <summary><c>keelson rotate</c>: replaces keys on all masters while they serve.</summary>
+/// <summary><c>keelson rotate</c>: replaces keys while the cluster serves.</summary>
 internal static class RotateCommand
 {
     private const string AfterCAs = """
@@ -13,8 +13,10 @@ internal static class RotateCommand
           backups      older ones have the old keys: make a new one with `keelson backup`
         """;
 
-    public static Command Create() =>
-        new("rotate", "Replace keys while the cluster runs (run on a master)") { OfCAs(), OfSecretsKey() };
+    public static Command Create() => new("rotate", "Replace keys while the cluster runs (run on a master)")
+    {
+        OfCAs(), OfSecretsKey(), OfWireGuardKeys(),
+    };
 
     private static Command OfCAs()
     {
@@ -37,8 +39,16 @@ internal static class RotateCommand
         "All Secrets are encrypted with the new key.",
         static _ => RotationChoices.None);
 
+    private static Command OfWireGuardKeys() => Complete(
+        new Command("wireguard-keys", "Let every node replace its keys for --pod-network wireguard"),
+        "All nodes that are ready have new WireGuard keys.",
+        static (_, directory, wait) => LocalRotation.RunWireGuardAsync(directory, wait));
+
     private static Command Complete(
-        Command command, RotationKind kind, string done, Func<ParseResult, RotationChoices> readChoices)
+        Command command, RotationKind kind, string done, Func<ParseResult, RotationChoices> readChoices) => Complete(
+        command, done, (flags, directory, wait) => LocalRotation.RunAsync(directory, kind, readChoices(flags), wait));
+
+    private static Command Complete(Command command, string done, Func<ParseResult, string, RotationWait, Task> rotate)
     {
         Option<string> directory = Define.DataDirectory();
         Option<string> timeout = Define.Duration("--timeout", "10m", "How long to wait for each step.");
@@ -47,8 +57,7 @@ internal static class RotateCommand
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(async () =>
         {
             var wait = new RotationWait(ProcessHost.Console, flags.ReadDuration(timeout), CancellationToken.None);
-            await LocalRotation.RunAsync(
-                flags.FindDataDirectory(directory, isRemoving: true), kind, readChoices(flags), wait);
+            await rotate(flags, flags.FindDataDirectory(directory, isRemoving: true), wait);
             await Console.Out.WriteLineAsync(done);
         }));
         return command;

@@ -43,10 +43,12 @@ internal sealed class NetworkFlags
     public NetworkFlags(bool hasAll, bool hasPages)
     {
         _podNetwork = Define.Text(
-            "--pod-network",
+            FlagNames.PodNetwork,
             hasAll ? "auto" : NetworkFeatures.NoPodNetwork,
-            "Pod network backend: auto, routes, vxlan, or none to use another CNI plugin.")
-            .Accepting(static text => text is "auto" or "routes" or "vxlan" or "none", "auto, routes, vxlan or none")
+            "Pod network backend: auto, routes, vxlan, wireguard, or none to use another CNI plugin.")
+            .Accepting(
+                static text => text is "auto" or "routes" or "vxlan" or "wireguard" or "none",
+                "auto, routes, vxlan, wireguard or none")
             .Shared(FlagSharing.AllMachines);
         _policies = Switch("--network-policy", hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
         _dns = Switch("--dns", hasAll, "Serve cluster DNS at the tenth address of the Service range.")

@@ -12,8 +12,8 @@ internal sealed class PodRangeController(Watches watches, IPNetwork? cluster, IP
     /// <summary>The only key: two plans at a time could give one range away twice.</summary>
     private static readonly ObjectKey All = new("", "nodes");
 
-    private readonly ILister<Node> _nodes =
-        watches.Follow<Node>(node => cluster is not null && PodRangePlan.NeedsRange(node) ? [All] : []);
+    private readonly ILister<Node> _nodes = watches.Follow<Node>(node => cluster is { } all
+        && (PodRangePlan.NeedsRange(node) || PodRangePlan.NeedsClusterRanges(node, all, secondary)) ? [All] : []);
 
     public string EventSource => "cidrAllocator";
 

@@ -23,6 +23,14 @@ internal static class PodRangePlan
     public static bool NeedsRange(Node node) => node.Spec.PodCIDR.Length == 0
         && node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(SimulatedLabel) != true;
 
+    /// <summary>
+    /// A node with WireGuard is told the cluster's ranges, so that it sends nothing in the clear to a node that it does
+    /// not know yet, or no longer.
+    /// </summary>
+    public static bool NeedsClusterRanges(Node node, IPNetwork cluster, IPNetwork? secondary) =>
+        node.Metadata.Annotations is { } annotations && annotations.ContainsKey(WellKnown.WireGuardKeysAnnotation)
+        && annotations.GetValueOrDefault(WellKnown.ClusterRangesAnnotation) != TextOf(cluster, secondary);
+
     /// <param name="cluster">The addresses of all pods.</param>
     /// <param name="secondary">The pods' addresses in the other family. A node gets both ranges or none.</param>
     public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes, IPNetwork? secondary = null)
@@ -35,7 +43,13 @@ internal static class PodRangePlan
         Write[] writes = [.. waiting.Zip(free, Assign)];
         return new Plan
         {
-            Writes = writes,
+            Writes =
+            [
+                .. writes,
+                .. from node in nodes
+                   where !NeedsRange(node) && NeedsClusterRanges(node, cluster, secondary)
+                   select Annotate(node, TextOf(cluster, secondary)),
+            ],
             Size = nodes.Count,
             Events =
             [
@@ -89,6 +103,11 @@ internal static class PodRangePlan
         BinaryPrimitives.WriteUInt128BigEndian(bytes, number);
         return new IPAddress(bytes[..(bits / 8)]);
     }
+
+    private static string TextOf(IPNetwork cluster, IPNetwork? secondary) => $"{cluster},{secondary}".TrimEnd(',');
+
+    private static Write.Patch Annotate(Node node, string ranges) => new(
+        node, $$"""{"metadata":{"annotations":{"{{WellKnown.ClusterRangesAnnotation}}":"{{ranges}}"} } }""");
 
     private static Write Assign(Node node, IPNetwork[] ranges) => new Write.Patch(
         node, $$"""{"spec":{"podCIDR":"{{ranges[0]}}","podCIDRs":["{{string.Join("\",\"", ranges)}}"]} }""");

@@ -17,6 +17,7 @@ internal static class FlagNames
     public const string NodeName = "--hostname-override";
     public const string SimulatedNodes = "--simulated-nodes";
     public const string PeerPort = "--peer-port";
+    public const string PodNetwork = "--pod-network";
     public const string PodRanges = "--cluster-cidr";
     public const string PublicAddress = "--public-address";
     public const string Runtime = "--container-runtime-endpoint";

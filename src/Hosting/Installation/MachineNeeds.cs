@@ -12,6 +12,9 @@ internal sealed record MachineNeeds(IReadOnlyList<int> Ports, IReadOnlyList<IPNe
 
     public bool RunsContainerd { get; init; }
 
+    /// <summary>Its pod network is WireGuard.</summary>
+    public bool HasWireGuard { get; init; }
+
     /// <summary>Then the ports, and the routes into the ranges, are its own.</summary>
     public bool IsRunning { get; init; }
 }

@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Routes;
+using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Installation;
 
@@ -30,11 +31,16 @@ internal sealed class Preflight(TimeProvider time)
         }
 
         string[] programs = needs.RunsContainerd ? ["containerd", "ctr", "runc", "nft"] : ["nft"];
+        string kernel = (await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim();
+        bool hasModule = Directory.Exists("/sys/module/wireguard")
+            || Directory.Exists($"/lib/modules/{kernel}/kernel/drivers/net/wireguard");
+        bool IsInstalled(string name) => new Tool(name, time).Find() is not null;
         return
         [
-            PreflightRules.OfKernel((await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim()),
+            PreflightRules.OfKernel(kernel),
             PreflightRules.OfCgroups(HasUnifiedCgroups, ReadControllers()),
-            PreflightRules.OfPrograms(programs, name => new Tool(name, time).Find() is not null),
+            PreflightRules.OfPrograms(programs, IsInstalled),
+            .. needs.HasWireGuard ? [PreflightRules.OfWireGuard(hasModule, IsInstalled)] : (Finding[])[],
             .. PreflightRules.OfHostsFile(File.Exists("/etc/hosts")),
             .. PreflightRules.OfClock(time.GetUtcNow()),
             PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
@@ -60,6 +66,7 @@ internal sealed class Preflight(TimeProvider time)
             .. from route in kernel.Routes.List()
                let link = links.GetValueOrDefault(route.Link)
                where link is not null && route.Protocol != RouteWriter.Protocol && !PodInterfaces.IsName(link)
+                   && route.Protocol != DeviceWriter.Protocol
                select (route.Destination, link, route.Gateway is null),
         ];
     }
@@ -69,7 +76,7 @@ internal sealed class Preflight(TimeProvider time)
         try
         {
             string rules = await new Tool("nft", time).RunAsync(["--terse", "list", "ruleset"], CancellationToken.None);
-            return PreflightRules.OfFirewall(rules, needs.Ports, needs.RunsPods);
+            return PreflightRules.OfFirewall(rules, needs.Ports, needs.RunsPods, needs.HasWireGuard);
         }
         catch (IOException exception)
         {

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Status;
+using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Installation;
 
@@ -33,6 +34,20 @@ internal static partial class PreflightRules
             ? Finding.Error(
                 "programs", $"not installed: {string.Join(", ", missing)}", "install containerd, runc and nftables")
             : Finding.Ok("programs", string.Join(", ", needed));
+
+    /// <param name="hasModule">False also in a container, which does not see what its kernel could load.</param>
+    public static Finding OfWireGuard(bool hasModule, Predicate<string> isInstalled)
+    {
+        const string Topic = "wireguard";
+        if (!isInstalled("wg"))
+        {
+            return Finding.Error(Topic, "not installed: wg", "install wireguard-tools");
+        }
+
+        return hasModule || isInstalled("wireguard-go")
+            ? Finding.Ok(Topic, hasModule ? "the kernel has it" : "wireguard-go, unless the kernel has it")
+            : Finding.Warn(Topic, "the kernel's module was not found", "load it, or install wireguard-go");
+    }
 
     /// <summary>containerd copies the machine's file into each sandbox, and fails without it.</summary>
     public static IEnumerable<Finding> OfHostsFile(bool exists) => exists
@@ -69,16 +84,18 @@ internal static partial class PreflightRules
 
     /// <summary>The node opens a firewall for its pods, but which machines may connect is the owner's choice.</summary>
     /// <param name="ruleset">The output of <c>nft list ruleset</c>.</param>
-    public static Finding OfFirewall(string ruleset, IReadOnlyList<int> ports, bool runsPods = true)
+    public static Finding OfFirewall(
+        string ruleset, IReadOnlyList<int> ports, bool runsPods = true, bool hasWireGuard = false)
     {
+        int tunnel = hasWireGuard ? PeerReport.Port : VxlanPort;
         HashSet<string> named = [.. Number().Matches(ruleset).Select(static match => match.Value)];
         string[] closed =
         [
-            .. from port in runsPods ? ports.Append(VxlanPort) : ports
+            .. from port in runsPods ? ports.Append(tunnel) : ports
                // Masters reach a node's port through its tunnel.
                where port != KubeletEndpoint.DefaultPort
                where !named.Contains(port.ToString(CultureInfo.InvariantCulture))
-               select $"{port}/{(port == VxlanPort ? "udp" : "tcp")}",
+               select $"{port}/{(port == tunnel ? "udp" : "tcp")}",
         ];
         string advice = ruleset.Contains("chain ufw", StringComparison.Ordinal)
                 ? string.Join("; ", closed.Select(static port => $"ufw allow {port}"))

@@ -27,7 +27,7 @@ internal static class MachineNetwork
     private const int NameServerOffset = 9;
 
     /// <param name="options">With the node's name, folders and caches.</param>
-    /// <param name="client">May list services.</param>
+    /// <param name="client">May list services, and patch the node.</param>
     public static async Task<NodeNetwork> StartAsync(
         NodeNetworkOptions options, NetworkFeatures features, ApiClient client)
     {
@@ -36,6 +36,7 @@ internal static class MachineNetwork
         return await NodeNetwork.StartAsync(options with
         {
             PodNetwork = features.PodNetwork,
+            Client = client,
             CniFolders = new CniFolders(
                 Folder(features.CniConfiguration, options.CniFolders.Configuration),
                 Folder(features.CniPrograms, options.CniFolders.Programs)),

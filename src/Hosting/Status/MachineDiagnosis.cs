@@ -50,6 +50,7 @@ internal static class MachineDiagnosis
             ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(facts.IsArbiter ? [] : OfNodes(facts)),
         .. facts.Nodes.SelectMany(static node => node.MissingVolumes).Select(static volume => volume.Diagnose()),
+        .. WireGuardDiagnosis.Of(facts),
         .. VolumeDiagnosis.Of(facts),
         .. TaskDiagnosis.Of(facts),
         .. OfVersions(facts),

@@ -1,5 +1,6 @@
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
+using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Status;
@@ -64,6 +65,9 @@ internal sealed record MachineFacts
 
     /// <summary>This machine's; null if it has no directory volumes.</summary>
     public VolumeFolder? VolumeFolder { get; init; }
+
+    /// <summary>This machine's; null if it does not use WireGuard.</summary>
+    public PeerReport? WireGuard { get; init; }
 
     /// <summary>The names of the cluster's PersistentVolumes; null if they were not read.</summary>
     public IReadOnlySet<string>? VolumeNames { get; init; }
@@ -240,6 +244,9 @@ internal sealed record NodeFacts(string Name, string Version)
     public bool IsCordoned { get; init; }
 
     public bool IsSimulated { get; init; }
+
+    /// <summary>Whether it has published keys.</summary>
+    public bool HasWireGuard { get; init; }
 
     /// <summary>Whether it is labelled as a master.</summary>
     public bool IsMaster { get; init; }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Machines;
+using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Status;
 
@@ -40,6 +41,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
 
     /// <summary>Null if it has no directory volumes.</summary>
     public VolumeFolder? Volumes { get; init; }
+
+    /// <summary>Null if it does not use WireGuard.</summary>
+    public PeerReport? WireGuard { get; init; }
 
     /// <inheritdoc cref="UpgradeTarget.Exclusion"/>
     public string? UpgradeExclusion { get; init; }

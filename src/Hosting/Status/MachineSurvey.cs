@@ -9,6 +9,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects;
 using Keelson.Objects.CoordinationV1;
@@ -65,6 +66,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Manifests = ManifestResult.ReadAll(directory),
             Backups = ReadBackups(),
             VolumeFolder = VolumeFolder.Find(directory),
+            WireGuard = PeerReport.Find(Path.Combine(directory, "node")),
             ContinuousBackup = await BackupLag.ReadAsync(directory, timeout),
         };
     }
@@ -235,6 +237,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             ],
             IsCordoned = node.Spec.Unschedulable,
             IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
+            HasWireGuard = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
             IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
             Address = node.Status.Addresses?.Find(
                 static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",

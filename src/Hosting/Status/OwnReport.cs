@@ -1,6 +1,7 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
+using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.StoreServer.Membership;
 
 namespace Keelson.Hosting.Status;
@@ -29,6 +30,7 @@ internal static class OwnReport
             Repairs = facts.Disk.RecentRepairs.Count,
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,
             Volumes = facts.VolumeFolder,
+            WireGuard = facts.WireGuard,
             Findings = MachineDiagnosis.OfOwn(facts),
         };
     }
@@ -44,5 +46,6 @@ internal static class OwnReport
         ImageErrors = HintFile.ImageErrors.Read(directory),
         Troubles = Troubles.ReadAll(directory),
         VolumeFolder = VolumeFolder.Find(directory),
+        WireGuard = PeerReport.Find(Path.Combine(directory, "node")),
     };
 }

@@ -80,6 +80,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["orphanedVolumes"] = OrphansOf(machine) is { } paths
             ? new JsonArray([.. paths.Select(static path => JsonValue.Create(path))])
             : null,
+        ["wireguard"] = WireGuardDiagnosis.ToJson(machine.Report?.WireGuard),
     };
 
     /// <summary>Null if they are not known.</summary>

@@ -1,3 +1,4 @@
+using Keelson.Network.Routes;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 
@@ -18,6 +19,8 @@ internal sealed record FirewallOpening(string Hook, string Name, string Iptables
 
     public string Comment => CommentPrefix + Name;
 
+    public bool IsForWireGuard => Nft.Contains(MeshDevices.Prefix, StringComparison.Ordinal);
+
     /// <summary>Of the node's own ports, pods get only DNS and those that a Service leads to.</summary>
     public static IEnumerable<FirewallOpening> Of(ProxyNode node)
     {
@@ -32,6 +35,11 @@ internal sealed record FirewallOpening(string Hook, string Name, string Iptables
             $"{State} DNAT {State} RELATED,ESTABLISHED",
             "ct status dnat ct state established,related");
         yield return new("input", "services", $"-i {Pods}+ {State} DNAT", $"iifname \"{Pods}*\" ct status dnat");
+        foreach (FirewallOpening opening in node.HasWireGuard ? OfWireGuard(node.Family) : [])
+        {
+            yield return opening;
+        }
+
         if (node.NameServer is { } dns && dns.Family == node.Family)
         {
             string name = $"dns-{Convert.ToHexStringLower(dns.GetAddressBytes())}";
@@ -39,5 +47,19 @@ internal sealed record FirewallOpening(string Hook, string Name, string Iptables
             yield return new("input", name, $"-i {Pods}+ -d {dns}", $"iifname \"{Pods}*\" {toDns}");
             yield return new("input", $"{name}-relayed", $"-d {dns} {State} DNAT", $"{toDns} ct status dnat");
         }
+    }
+
+    /// <summary>What travels inside the direct device. Its own port is the administrator's to open.</summary>
+    private static FirewallOpening[] OfWireGuard(IPFamily family)
+    {
+        const string Link = MeshDevices.DirectPrefix, Any = MeshDevices.Prefix;
+        const int Port = MeshDevices.RelayedPort;
+        string icmp = family == IPFamily.IPv4 ? "icmp" : "icmpv6";
+        return
+        [
+            new("forward", "relay", $"-i {Link}+ -o {Link}+", $"iifname \"{Link}*\" oifname \"{Link}*\""),
+            new("input", "relayed", $"-i {Link}+ -p udp --dport {Port}", $"iifname \"{Link}*\" udp dport {Port}"),
+            new("input", $"peers-{icmp}", $"-i {Any}+ -p {icmp}", $"iifname \"{Any}*\" meta l4proto {icmp}"),
+        ];
     }
 }

@@ -14,12 +14,20 @@ internal sealed partial class FirewalldPlan(string listing)
 {
     private const string Trusted = "trusted";
 
+    /// <summary>
+    /// Trusted, because relays and pings come from other nodes' ranges. The devices' own rules admit nothing but
+    /// packets to this node's range.
+    /// </summary>
+    private const string WireGuardLinks = $"{MeshDevices.Prefix}+";
+
     private static readonly string[] Links =
         [$"{PodAddresses.LinkPrefix}+", .. Enum.GetValues<IPFamily>().Select(Tunnel.NameOf)];
 
     /// <summary>The zones, by link or source.</summary>
     private readonly ILookup<string, string> _zones = Bindings.Matches(listing).ToLookup(
         static rule => rule.Groups[1].Value.Replace('*', '+'), static rule => rule.Groups[2].Value);
+
+    public bool HasWireGuard { get; init; }
 
     /// <summary>The zone of the pods' links if it does not forward to them; otherwise null.</summary>
     public string? ClosedZone =>
@@ -45,6 +53,9 @@ internal sealed partial class FirewalldPlan(string listing)
         .. from link in Links
            where !_zones.Contains(link)
            select (string[])[.. _zones[findUplink()].Select(zone => $"--zone={zone}"), $"--add-interface={link}"],
+        .. HasWireGuard && !_zones.Contains(WireGuardLinks)
+            ? [[$"--zone={Trusted}", $"--add-interface={WireGuardLinks}"]]
+            : (string[][])[],
     ];
 
     /// <summary>Undoes <see cref="Open"/>.</summary>
@@ -53,7 +64,7 @@ internal sealed partial class FirewalldPlan(string listing)
         .. from range in ranges
            where _zones[$"{range}"].Contains(Trusted)
            select (string[])[$"--zone={Trusted}", $"--remove-source={range}"],
-        .. from link in Links
+        .. from link in Links.Append(WireGuardLinks)
            from zone in _zones[link]
            select (string[])[$"--zone={zone}", $"--remove-interface={link}"],
     ];

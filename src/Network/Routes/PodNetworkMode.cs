@@ -12,6 +12,9 @@ internal enum PodNetworkMode
     /// <summary>vxlan to all nodes, for networks that carry only the nodes' own addresses.</summary>
     Vxlan,
 
+    /// <summary>WireGuard to all nodes, also behind NAT. Nothing is sent in the clear.</summary>
+    WireGuard,
+
     /// <summary>Another plugin provides the pod network.</summary>
     None,
 }

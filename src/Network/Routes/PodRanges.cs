@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Keelson.Network.Routes;
 
 /// <summary>
-/// How a node uses its range. In 10.244.1.0/24, .0 is the end of its tunnels, .1 is the node as its pods see it, and
-/// pods have .2 to .254.
+/// How a node uses its range. In 10.244.1.0/24, .0 is the end of its tunnels, .1 is the node as its pods see it,
+/// pods have .2 to .254, and at .255 it relays WireGuard.
 /// </summary>
 internal static class PodRanges
 {
@@ -21,6 +21,13 @@ internal static class PodRanges
     public static IPNetwork Only(IPAddress address) => new(address, BitsOf(address));
 
     public static IPAddress GatewayOf(IPNetwork range) => At(range, 1);
+
+    /// <summary>The address after those of pods.</summary>
+    public static IPAddress LastOf(IPNetwork range) => At(range, CapacityOf(range) + 2);
+
+    /// <summary>Counts up from one range to the next of the same size.</summary>
+    public static UInt128 IndexOf(IPNetwork range) =>
+        NumberOf(range.BaseAddress) >> (BitsOf(range.BaseAddress) - range.PrefixLength);
 
     /// <summary>How many pods fit; of a huge range, 2^32 addresses are used.</summary>
     public static long CapacityOf(IPNetwork range) =>

@@ -44,12 +44,21 @@ internal sealed class RoutePlan
     /// </summary>
     public int PodMtu => MtuOf(_own.Addresses.Select(static address => address.Family).DefaultIfEmpty().Min());
 
-    /// <summary>Each pod has a route of its own. Packets to the rest of the own ranges must not leave.</summary>
+    /// <summary>
+    /// Each pod has a route of its own. Packets to the rest of the own ranges must not leave, and with WireGuard
+    /// neither must those to the rest of the cluster's.
+    /// </summary>
     public IReadOnlyList<PlannedRoute> Routes =>
     [
         .. OwnRanges.Select(static range => new PlannedRoute(range)),
         .. _others.Values.SelectMany(static other => other.Part.Routes),
+        .. Addresses.ParseNetworks(_mode == PodNetworkMode.WireGuard ? _own.ClusterRanges.Split(',') : [])
+            .Where(all => OwnRanges.Any(own => all.PrefixLength < own.PrefixLength && all.Contains(own.BaseAddress)))
+            .Select(static all => new PlannedRoute(all)),
     ];
+
+    /// <summary>The ranges of this node, and those of others that have a route.</summary>
+    public IReadOnlyCollection<IPNetwork> TakenRanges => _taken;
 
     public IReadOnlyList<Tunnel> Tunnels =>
     [
@@ -90,6 +99,10 @@ internal sealed class RoutePlan
         Array.ForEach(others, node => plan.Add(node));
         return plan;
     }
+
+    /// <summary>The ranges of another node that have a route.</summary>
+    public IReadOnlyList<IPNetwork> RangesOf(string name) =>
+        _others.TryGetValue(name, out var other) ? other.Part.Routes.ConvertAll(static route => route.Destination) : [];
 
     /// <summary>Follows a change of one node, at a cost that does not depend on the number of others.</summary>
     /// <param name="node">Null if the node is gone.</param>
@@ -149,9 +162,13 @@ internal sealed class RoutePlan
             + $"node's pods. Otherwise, {Otherwise}";
     }
 
+    /// <summary>
+    /// WireGuard's plan skips an address that lies in a pod range. Otherwise a node could name one, and so cut off the
+    /// node that has the range.
+    /// </summary>
     private void AddAddresses(RoutedNode? node)
     {
-        foreach (IPAddress address in node?.Addresses ?? [])
+        foreach (IPAddress address in _mode == PodNetworkMode.WireGuard ? [] : node?.Addresses ?? [])
         {
             _nodesByAddress.Add(address, node!.Name);
             _addresses.Add(PodRanges.Only(address));
@@ -163,7 +180,8 @@ internal sealed class RoutePlan
         var part = new NodeRoutes();
         _others[node.Name] = (node, part);
         // A node gets its range when it registers, and reports its addresses a moment later.
-        foreach (IPNetwork range in node.Addresses.Count > 0 ? node.Ranges.Where(IsOfOwnFamily) : [])
+        bool isKnown = node.Addresses.Count > 0 || _mode == PodNetworkMode.WireGuard;
+        foreach (IPNetwork range in isKnown ? node.Ranges.Where(IsOfOwnFamily) : [])
         {
             string? reason = FindOverlap(range)
                 ?? (_addresses.TryGetValue(range, out IPNetwork met) ? $"has the address of a node, {met.BaseAddress}"
@@ -218,6 +236,13 @@ internal sealed class RoutePlan
     /// </summary>
     private string? AddRoute(RoutedNode node, IPNetwork range, NodeRoutes part)
     {
+        // The routes of the WireGuard devices override this one. Without them, packets must not leave in the clear.
+        if (_mode == PodNetworkMode.WireGuard || node.IsEncrypted)
+        {
+            part.Routes.Add(new PlannedRoute(range));
+            return null;
+        }
+
         if (node.Addresses.Any(address => _machine.Any(local => local.Address.Equals(address))))
         {
             return "belongs to a node with an address of this machine";
@@ -255,8 +280,13 @@ internal sealed class RoutePlan
 
     private int MtuOf(IPFamily family)
     {
-        int mtu = (LinkOf(family)?.Mtu ?? EthernetMtu)
-            - (_mode == PodNetworkMode.Routes ? 0 : Tunnel.OverheadOf(family));
+        int link = LinkOf(family)?.Mtu ?? EthernetMtu;
+        int mtu = _mode switch
+        {
+            PodNetworkMode.Routes => link,
+            PodNetworkMode.WireGuard => MeshDevices.PodMtuOf(link, _own.Ranges[0].BaseAddress.Family),
+            _ => link - Tunnel.OverheadOf(family),
+        };
         // Below this MTU the kernel disables IPv6 on a link.
         return _own.Ranges.Any(static network => network.BaseAddress.Family == IPFamily.IPv6)
             ? Math.Max(mtu, IPv6MtuMin)

@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Network.Routes;
@@ -9,6 +10,12 @@ namespace Keelson.Network.Routes;
 internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, IReadOnlyList<IPAddress> Addresses)
 {
     private const string SimulatedLabel = "simulated.keelson/node";
+
+    /// <summary>It takes packets only through WireGuard.</summary>
+    public bool IsEncrypted { get; init; }
+
+    /// <summary>The ranges of all nodes, present and future, if the controllers have told it.</summary>
+    public string ClusterRanges { get; init; } = "";
 
     /// <summary>
     /// The hardware address of its tunnels, in hexadecimal digits. Every node can compute it, so none has to announce
@@ -39,20 +46,25 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
         IEnumerable<IPAddress> addresses = AddressesOf(node, "InternalIP").Concat(AddressesOf(node, "ExternalIP"))
             .Where(static address => !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal)
             .DistinctBy(static address => address.Family);
-        return ranges.Length == 0 ? null : new RoutedNode(node.Metadata.Name, ranges, [.. addresses]);
+        return ranges.Length == 0 ? null : new RoutedNode(node.Metadata.Name, ranges, [.. addresses])
+        {
+            IsEncrypted = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
+            ClusterRanges = node.Metadata.Annotations?.GetValueOrDefault(WellKnown.ClusterRangesAnnotation) ?? "",
+        };
     }
 
     /// <summary>False for a heartbeat, and for all else that changes no route.</summary>
     public static bool Differ(Node before, Node after) => (Of(before), Of(after)) switch
     {
         (null, null) => false,
-        ({ } one, { } other) => before.Metadata.Uid != after.Metadata.Uid
+        ({ } one, { } other) => before.Metadata.Uid != after.Metadata.Uid || one.IsEncrypted != other.IsEncrypted
+            || one.ClusterRanges != other.ClusterRanges
             || !one.Ranges.SequenceEqual(other.Ranges) || !one.Addresses.SequenceEqual(other.Addresses),
         _ => true,
     };
 
     public IPAddress? AddressOf(IPFamily family) => Addresses.FirstOrDefault(address => address.Family == family);
 
-    private static IEnumerable<IPAddress> AddressesOf(Node node, string type) => Network.Addresses.ParseAll(
+    public static IEnumerable<IPAddress> AddressesOf(Node node, string type) => Network.Addresses.ParseAll(
         node.Status.Addresses?.Where(address => address.Type == type).Select(static address => address.Address));
 }

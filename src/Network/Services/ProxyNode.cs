@@ -9,5 +9,8 @@ internal sealed record ProxyNode(string Name, IPFamily Family)
     /// <summary>Where the node itself serves DNS; null if it does not.</summary>
     public IPAddress? NameServer { get; init; }
 
+    /// <summary>Its pod network is WireGuard.</summary>
+    public bool HasWireGuard { get; init; }
+
     public IPAddress Loopback => Family == IPFamily.IPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;
 }

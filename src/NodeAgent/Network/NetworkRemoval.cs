@@ -6,6 +6,7 @@ using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Proxy;
 using Keelson.NodeAgent.Network.Routes;
+using Keelson.NodeAgent.Network.WireGuard;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.NodeAgent.Network;
@@ -27,6 +28,7 @@ internal sealed class NetworkRemoval(string directory, TimeProvider time, ILogge
             return;
         }
 
+        await WireGuardRemoval.RunAsync(directory, new WireGuardTools([], time), static work => work());
         RemovePodNetwork(files);
         LocalAddresses.RemoveRecorded(directory);
         if (new Tool("nft", time).Find() is null)

@@ -8,6 +8,7 @@ using Keelson.NodeAgent.Network.Dns;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Proxy;
 using Keelson.NodeAgent.Network.Routes;
+using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Rpc.Server;
@@ -31,6 +32,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly DnsServerOptions? _dns;
     private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
+    private readonly WireGuardNetwork? _wireGuard;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
     private readonly OpenPorts<IPEndPoint> _pages;
@@ -56,6 +58,16 @@ public sealed class NodeNetwork : IAsyncDisposable
             Time = options.Time,
             Logger = options.Logger,
         });
+        _wireGuard = options.Client is null && !options.HasWireGuard ? null : new WireGuardNetwork(new WireGuardOptions
+        {
+            NodeName = options.NodeName,
+            Nodes = nodes,
+            Client = options.Client ?? throw new ArgumentException("WireGuard needs a client", nameof(options)),
+            DataDirectory = options.DataDirectory,
+            IsOurs = () => _pods.IsOurs,
+            Time = options.Time,
+            Logger = options.Logger,
+        });
         _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics);
         _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
@@ -75,6 +87,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             ((IPEndPoint?[])[options.HealthAddress, options.MetricsAddress]).OfType<IPEndPoint>().ToHashSet());
         network._loops = Task.WhenAll(
             network.UntilStoppedAsync(network._pods.RunAsync),
+            network.UntilStoppedAsync(network.RunWireGuardAsync),
             network.UntilStoppedAsync(network.StartDnsAsync),
             network.UntilStoppedAsync(network._proxy.RunAsync),
             network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
@@ -106,6 +119,11 @@ public sealed class NodeNetwork : IAsyncDisposable
         await StopAsync();
         try
         {
+            if (_wireGuard is not null)
+            {
+                await _wireGuard.RemoveAsync();
+            }
+
             _pods.Remove();
             await _proxy.RemoveAsync();
             if (NameServer is { } address)
@@ -129,6 +147,9 @@ public sealed class NodeNetwork : IAsyncDisposable
          where !own.Address.Equals(address) && new IPNetwork(own.Address, own.PrefixLength).Contains(address)
          select $"the services' addresses overlap the network of {card.Name}; "
              + "give the cluster another --service-cluster-ip-range").FirstOrDefault();
+
+    private Task RunWireGuardAsync(CancellationToken stop) =>
+        _options.HasWireGuard ? _wireGuard!.RunAsync(stop) : _wireGuard?.WithdrawAsync(stop) ?? Task.CompletedTask;
 
     /// <summary>Other nodes answer until this one listens, so it must not before it knows the services.</summary>
     private async Task StartDnsAsync(CancellationToken stop)

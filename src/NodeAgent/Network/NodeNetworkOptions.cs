@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Network.Cni;
 using Microsoft.Extensions.Logging;
@@ -18,8 +19,11 @@ public sealed record NodeNetworkOptions
 
     public required SharedInformer<Service> Services { get; init; }
 
-    /// <summary>"auto", "routes", "vxlan" or "none": how pods reach those of other nodes.</summary>
+    /// <summary>"auto", "routes", "vxlan", "wireguard" or "none": how pods reach those of other nodes.</summary>
     public string PodNetwork { get; init; } = "none";
+
+    /// <summary>May patch this node, to publish its WireGuard keys. Only the mode "wireguard" needs one.</summary>
+    public ApiClient? Client { get; init; }
 
     /// <summary>
     /// Contains this node's pods, for their host ports, and may contain others; null without a pod network.
@@ -57,4 +61,6 @@ public sealed record NodeNetworkOptions
 
     /// <summary>Null on a machine that has no tunnels.</summary>
     internal ApiDetour? Detour { get; init; }
+
+    internal bool HasWireGuard => PodNetwork.Equals("wireguard", StringComparison.OrdinalIgnoreCase);
 }

@@ -13,6 +13,13 @@ internal static class LocalRotation
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
+    public static Task RunWireGuardAsync(string directory, RotationWait wait)
+    {
+        MachineDirectory.RequireMaster(directory);
+        return new WireGuardRotation(ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")), wait)
+            .RunAsync();
+    }
+
     public static async Task RunAsync(string directory, RotationKind kind, RotationChoices choices, RotationWait wait)
     {
         MachineDirectory.RequireMaster(directory);

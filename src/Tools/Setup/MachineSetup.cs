@@ -128,7 +128,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             string address = _settings.Address ?? _settings.Own.Find(FlagNames.BindAddress) ?? "0.0.0.0";
             FlagSet ranges = ClusterFamily.FindRanges(_directory, _settings.Own, IPText.Parse(IPText.Expand(address)));
             var cluster = new ClusterSettings(_settings.Merged.WithDefaults(ranges));
-            return new MachineNeeds(PortsOf(cluster), cluster.Ranges);
+            return new MachineNeeds(PortsOf(cluster), cluster.Ranges) { HasWireGuard = HasWireGuard([]) };
         }
 
         MachineFile? machine = MachineFile.Find(_directory);
@@ -140,14 +140,23 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
 
         if (machine is not null || join is not { Masters: [_, ..], CAHash: { } hash })
         {
-            return new MachineNeeds(PortsOf(machine is { IsMaster: true } ? machine.Cluster : null), []);
+            return new MachineNeeds(PortsOf(machine is { IsMaster: true } ? machine.Cluster : null), [])
+            {
+                HasWireGuard = HasWireGuard(machine?.Cluster.Flags ?? []),
+            };
         }
 
         JoinConnection master = await JoinConnection.OpenAsync(join.ParseMasters(), hash, "", TimeProvider.System);
         int port = new Uri($"https://{master.Server}").Port;
         MachineSettings joined = _settings with { Inherited = [new(FlagNames.ApiPort, $"{port}")] };
-        return new MachineNeeds(PortsOf(joined.IsMaster ? joined.Cluster : null), master.Info.Ranges);
+        return new MachineNeeds(PortsOf(joined.IsMaster ? joined.Cluster : null), master.Info.Ranges)
+        {
+            HasWireGuard = HasWireGuard(FlagSet.Parse(master.Info.NodeFlags)),
+        };
     }
+
+    private bool HasWireGuard(FlagSet inherited) =>
+        _settings.Merged.WithDefaults(inherited).Find(FlagNames.PodNetwork) == "wireguard";
 
     /// <param name="master">Null for a node.</param>
     private static int[] PortsOf(ClusterSettings? master) => master switch

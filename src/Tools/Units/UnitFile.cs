@@ -15,6 +15,8 @@ internal static class UnitFile
     /// <summary>In the order of <see cref="ContainerRuntimes.DefaultSockets"/>.</summary>
     private static readonly string[] Runtimes = ["containerd.service", "crio.service", "cri-docker.service"];
 
+    private static readonly string[] KeepsWireGuard = ["# wireguard-go outlives it, as routes do.", "KillMode=process"];
+
     /// <exception cref="FormatException">A word cannot be written into a unit.</exception>
     public static string Of(UnitPlan plan)
     {
@@ -105,7 +107,7 @@ internal static class UnitFile
             "# When memory runs out, pods are killed first.",
             "OOMScoreAdjust=-999",
         ]
-        : ["NoNewPrivileges=yes"];
+        : ["NoNewPrivileges=yes", .. plan.Role == "proxy" ? KeepsWireGuard : []];
 
     private static void RequireRunnable(UnitPlan plan)
     {

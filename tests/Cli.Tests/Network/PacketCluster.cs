@@ -45,6 +45,8 @@ internal sealed class PacketCluster : IDisposable
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("keelson-packets-").FullName;
 
+    public string PodNetwork { get; init; } = "auto";
+
     /// <summary>A machine that is no node.</summary>
     public NetworkNamespace Outside => _lan.Router;
 
@@ -81,6 +83,16 @@ internal sealed class PacketCluster : IDisposable
         string[] addresses = [$"192.168.{link}.{number}", $"fd{link}::{number}"];
         _lan.Join(machine, $"{addresses[0]}/24", $"{addresses[1]}/64");
         return await AddNodeAsync(machine, addresses);
+    }
+
+    public TestHome AddHome(int number) => new(_lan, $"192.168.77.{100 + number}/24");
+
+    /// <summary>It has the same address in every home.</summary>
+    public Task<PacketNode> AddNodeAsync(TestHome home)
+    {
+        var machine = new NetworkNamespace();
+        home.Lan.Join(machine, "192.168.1.10/24");
+        return AddNodeAsync(machine, "192.168.1.10");
     }
 
     public async Task<PacketNode> AddNodeAsync(NetworkNamespace machine, params string[] addresses)

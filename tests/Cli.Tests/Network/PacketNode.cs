@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Network;
@@ -59,14 +60,20 @@ internal sealed class PacketNode : IDisposable
     {
         Proxy.Dispose();
         _pods.ForEach(static pod => pod.Dispose());
+        // wireguard-go would keep the network alive.
+        foreach (Match link in Regex.Matches(Machine.Ip("link"), @"wgkeel\w+"))
+        {
+            Machine.Ip($"link delete {link.Value}");
+        }
+
         Machine.Dispose();
     }
 
     private KeelsonProcess Start() => PacketCluster.Start(
         Machine, "proxy", "--kubeconfig", Path.Combine(_cluster.Folder, "admin.kubeconfig"), "--log-level", "debug",
-        "--hostname-override", Name, "--pod-network", "auto", "--dns", "--network-policy", "--root-dir", _folder,
-        "--cni-conf-dir", Path.Combine(_folder, "net.d"), "--cni-bin-dir", Path.Combine(_folder, "bin"),
-        "--resolv-conf", Path.Combine(_folder, "resolv.conf"));
+        "--hostname-override", Name, "--pod-network", _cluster.PodNetwork, "--dns", "--network-policy",
+        "--root-dir", _folder, "--cni-conf-dir", Path.Combine(_folder, "net.d"),
+        "--cni-bin-dir", Path.Combine(_folder, "bin"), "--resolv-conf", Path.Combine(_folder, "resolv.conf"));
 
     /// <summary>Calls the plugin that the node has installed, as a runtime does.</summary>
     private async Task<string[]> AttachAsync(string name, NetworkNamespace network)

@@ -30,6 +30,20 @@ public sealed class PodRangePlanTests
     }
 
     [Test]
+    public void Node_WithWireGuard_IsToldTheClustersRanges_Once()
+    {
+        Node[] nodes = [.. "abc".Select(static name => new Node { Metadata = Samples.Meta($"{name}") })];
+        Array.ForEach(nodes, static node => node.Spec.PodCIDR = "10.244.1.0/24");
+        nodes[0].Metadata.Annotations = new() { ["node.keelson/wireguard-keys"] = "" };
+        nodes[1].Metadata.Annotations =
+            new(nodes[0].Metadata.Annotations!) { ["node.keelson/cluster-cidrs"] = "10.244.0.0/16,fd00::/48" };
+        Plan plan = PodRangePlan.Of(IPNetwork.Parse("10.244.0.0/16"), nodes, IPNetwork.Parse("fd00::/48"));
+        Assert.That(
+            ((Write.Patch)plan.Writes.Single()).Json,
+            Does.Contain("\"node.keelson/cluster-cidrs\":\"10.244.0.0/16,fd00::/48\""));
+    }
+
+    [Test]
     public void DualStack_GivesBothRangesOrNone()
     {
         Node[] nodes = [.. "abc".Select(static name => new Node { Metadata = Samples.Meta($"{name}") })];

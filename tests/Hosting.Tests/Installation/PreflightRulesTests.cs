@@ -21,6 +21,13 @@ internal sealed class PreflightRulesTests
         PreflightRules.OfCgroups(isUnified: true, ["cpuset", "cpu", "io", "pids"]).Advice,
         Does.Contain("cgroup_enable=memory"));
 
+    [TestCase(true, "wireguard-go", FindingSeverity.Fault)]
+    [TestCase(true, "wg", FindingSeverity.Ok)]
+    [TestCase(false, "wg", FindingSeverity.Warning)]
+    [TestCase(false, "wg wireguard-go", FindingSeverity.Ok)]
+    public void WireGuard_NeedsItsTool_AndADevice(bool hasModule, string programs, FindingSeverity expected) =>
+        Assert.That(PreflightRules.OfWireGuard(hasModule, programs.Split(' ').Contains).Severity, Is.EqualTo(expected));
+
     [Test]
     public void Ports_InUse_AreNamed() =>
         Assert.That(

@@ -36,6 +36,17 @@ public sealed class FirewalldPlanTests
         Assert.That(new FirewalldPlan(Closed).Close(Ranges), Is.Empty);
     }
 
+    [Test]
+    public void WireGuardLinks_AreTrusted_UntilTheNodeLeaves()
+    {
+        Assert.That(
+            TextOf(new FirewalldPlan(Opened) { HasWireGuard = true }.Open(Ranges, static () => "eth0")),
+            Is.EqualTo("--zone=trusted --add-interface=wgkeel+"));
+        Assert.That(
+            TextOf(new FirewalldPlan(Closed + "\t\tiifname \"wgkeel*\" jump filter_IN_trusted\n").Close(Ranges)),
+            Is.EqualTo("--zone=trusted --remove-interface=wgkeel+"));
+    }
+
     [TestCase("", "work")]
     [TestCase("\t\toifname \"keel*\" accept\n", null)]
     public void Zone_WithoutForwarding_IsNamed(string rule, string? expected) =>

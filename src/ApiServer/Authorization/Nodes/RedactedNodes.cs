@@ -9,10 +9,20 @@ namespace Keelson.ApiServer.Authorization.Nodes;
 /// </summary>
 internal static class RedactedNodes
 {
+    /// <summary>A node writes its own annotations, and every other node gets these.</summary>
+    private const int AnnotationLengthMax = 256;
+
+    private static readonly string[] Shown =
+        [WellKnown.WireGuardKeysAnnotation, WellKnown.WireGuardRotationAnnotation, WellKnown.ClusterRangesAnnotation];
+
     /// <summary>Each joining node lists all others, so there is room for those of the largest cluster.</summary>
     private static readonly RedactionCache Recent = new(10_000, static node => (Redact((Node)node), ""));
 
     public static StoredObject Of(StoredObject node) => node with { Value = Recent.Of(node).Value };
+
+    private static Dictionary<string, string>? AnnotationsOf(Node node) => node.Metadata.Annotations
+        ?.Where(static each => Shown.Contains(each.Key) && each.Value.Length <= AnnotationLengthMax)
+        .ToDictionary() is { Count: > 0 } kept ? kept : null;
 
     private static Node Redact(Node node) => new()
     {
@@ -21,6 +31,7 @@ internal static class RedactedNodes
             Name = node.Metadata.Name,
             Uid = node.Metadata.Uid,
             Labels = node.Metadata.Labels,
+            Annotations = AnnotationsOf(node),
             CreationTimestamp = node.Metadata.CreationTimestamp,
             DeletionTimestamp = node.Metadata.DeletionTimestamp,
         },

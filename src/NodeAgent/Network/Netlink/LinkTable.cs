@@ -57,6 +57,27 @@ internal sealed class LinkTable(NetlinkSocket socket)
         socket.Request(request, $"add link {name}");
     }
 
+    /// <summary>The new link is down. False if the kernel has no WireGuard.</summary>
+    public bool TryAddWireGuard(string name)
+    {
+        const int notSupported = 95;
+        try
+        {
+            socket.Request(
+                new NetlinkRequest(New, NetlinkRequest.Create, Header()).Add(Name, name)
+                    .Nest(Info, static info => info.Add(InfoKind, "wireguard")),
+                $"add link {name}");
+            return true;
+        }
+        catch (NetlinkException exception) when (exception.HResult == notSupported)
+        {
+            return false;
+        }
+    }
+
+    public void SetMtu(string name, int mtu) =>
+        socket.Request(new NetlinkRequest(New, 0, Header()).Add(Name, name).Add(Mtu, mtu), $"set the MTU of {name}");
+
     public void SetUp(string name) => socket.Request(
         new NetlinkRequest(New, 0, Header(flags: Up, change: Up)).Add(Name, name), $"set link {name} up");
 

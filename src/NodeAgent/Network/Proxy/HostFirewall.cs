@@ -71,7 +71,8 @@ internal sealed class HostFirewall(Func<Node?> ownNode, TimeProvider time, ILogg
             await _nft.RunAsync(["--terse", "--handle", "list", "table", table.Family, table.Name], cancellation);
         if (FirewalldPlan.AppliesTo(listing))
         {
-            await _firewalld.SetAsync(new FirewalldPlan(listing), isOpen: openings.Length > 0, cancellation);
+            var plan = new FirewalldPlan(listing) { HasWireGuard = openings.Any(static each => each.IsForWireGuard) };
+            await _firewalld.SetAsync(plan, isOpen: openings.Length > 0, cancellation);
         }
         else if (string.Join(';', table.CommandsFor(listing, openings)) is { Length: > 0 } transaction)
         {

@@ -56,7 +56,13 @@ internal sealed class ServiceProxy : IAsyncDisposable
         _tables =
         [
             .. Enum.GetValues<IPFamily>().Select(family => new KernelTable(
-                new ProxyNode(options.NodeName, family) { NameServer = nameServer }, options.Time, options.Logger)),
+                new ProxyNode(options.NodeName, family)
+                {
+                    NameServer = nameServer,
+                    HasWireGuard = options.HasWireGuard,
+                },
+                options.Time,
+                options.Logger)),
         ];
         _firewall = new HostFirewall(() => inputs.OwnNode, options.Time, options.Logger);
         Health = new ProxyHealth(options.Time);

@@ -20,7 +20,8 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
     public List<MachineAddress> ReadMachine()
     {
         Dictionary<int, Link> links = kernel.Links.List()
-            .Where(static link => !PodInterfaces.IsName(link.Name) && !Tunnel.Names.Contains(link.Name))
+            .Where(static link => !PodInterfaces.IsName(link.Name) && !Tunnel.Names.Contains(link.Name)
+                && !MeshDevices.IsName(link.Name))
             .ToDictionary(static link => link.Index);
         return
         [
