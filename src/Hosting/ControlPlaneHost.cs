@@ -327,7 +327,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
         _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
-        _services.Push(_options.RotatesKeys ? new MasterKeys(_options, store, Admin, ReloadKeysAsync, _context) : null);
+        if (_options.RotatesKeys)
+        {
+            var keys = new MasterKeys(_options, store, _context);
+            _services.Push(new BackgroundWork(stop => keys.RunAsync(Admin, ReloadKeysAsync, stop)));
+        }
+
         if (_service is not null && _options.RotatesKeys)
         {
             _services.Push(new BackgroundWork(stop => _service.RunAsync(store, stop)));

@@ -9,24 +9,17 @@ using Keelson.Rpc.Server;
 namespace Keelson.Hosting;
 
 /// <summary>Follows rotations of keys, and leads the one that turns the encryption of Secrets on.</summary>
-internal sealed class MasterKeys : IAsyncDisposable
+internal sealed class MasterKeys(ControlPlaneOptions options, IKeyValueStore store, HostContext context)
 {
-    private readonly CancellationTokenSource _stop = new();
-    private readonly ControlPlaneOptions _options;
-    private readonly IKeyValueStore _store;
-    private readonly HostContext _context;
-    private readonly Task _running;
-
+    /// <summary>Runs until it is cancelled.</summary>
     /// <param name="reload">Makes the running master use its files.</param>
-    public MasterKeys(
-        ControlPlaneOptions options, IKeyValueStore store, ApiClient admin, Func<Task> reload, HostContext context)
+    public Task RunAsync(ApiClient admin, Func<Task> reload, CancellationToken stop)
     {
-        (_options, _store, _context) = (options, store, context);
-        var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
+        var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), stop);
         var follower = new RotationFollower(new(store), options.DataDirectory, options.Name, reload, context.Time);
-        _running = Task.WhenAll(
+        return Task.WhenAll(
             loops.RunAsync(follower.RunAsync),
-            options.EncryptsSecrets ? loops.RunAsync(stop => EncryptAsync(admin, stop)) : Task.CompletedTask);
+            options.EncryptsSecrets ? loops.RunAsync(end => EncryptAsync(admin, end)) : Task.CompletedTask);
     }
 
     /// <summary>A new cluster has no other master yet, and must not store a single Secret in plain text.</summary>
@@ -40,23 +33,16 @@ internal sealed class MasterKeys : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stop.CancelAsync();
-        await _running;
-        _stop.Dispose();
-    }
-
     /// <summary>Also finishes what a crash has interrupted.</summary>
     private async Task EncryptAsync(ApiClient admin, CancellationToken stop)
     {
         await Task.Yield();
-        (string directory, var plans) = (_options.DataDirectory, new RotationStore(_store));
-        var wait = new RotationWait(_context with { Output = TextWriter.Null }, TimeSpan.FromMinutes(1), stop);
+        (string directory, var plans) = (options.DataDirectory, new RotationStore(store));
+        var wait = new RotationWait(context with { Output = TextWriter.Null }, TimeSpan.FromMinutes(1), stop);
         var rotation = new KeyRotation(plans, wait, directory)
         {
             Connect = () => admin,
-            ListMasters = () => MasterNames.ListAsync(directory, _store, _context.Time),
+            ListMasters = () => MasterNames.ListAsync(directory, store, context.Time),
         };
         while (true)
         {
@@ -69,13 +55,13 @@ internal sealed class MasterKeys : IAsyncDisposable
                     await rotation.RunAsync(RotationKind.SecretsKey);
                 }
 
-                _context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
+                context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
                 return;
             }
             catch (IOException exception)
             {
-                _context.LoggerOf("Master").SecretsNotEncrypted(exception.Message.Split('\n')[0]);
-                await Task.Delay(RetryDelays.WithoutEvent, _context.Time, stop);
+                context.LoggerOf("Master").SecretsNotEncrypted(exception.Message.Split('\n')[0]);
+                await Task.Delay(RetryDelays.WithoutEvent, context.Time, stop);
             }
         }
     }

@@ -1,9 +1,8 @@
-using System.Text;
 using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Hosting.Machines;
-using Keelson.Rpc;
+using Keelson.Hosting.Stores;
 
 namespace Keelson.Hosting.Upgrades;
 
@@ -11,11 +10,11 @@ namespace Keelson.Hosting.Upgrades;
 /// <remarks>Every call throws <see cref="IOException"/> if the store fails.</remarks>
 internal sealed class UpgradeStore(IKeyValueStore store)
 {
-    private static readonly byte[] Key = Encoding.UTF8.GetBytes(UpgradePaths.StoreKey);
+    private readonly PlanKey _key = new(store, UpgradePaths.StoreKey);
 
     public async Task<StoredPlan> ReadAsync(CancellationToken stop)
     {
-        using RangeReply reply = Require(await store.RangeAsync(new RangeCommand(KeyBounds.Single(Key)), stop));
+        using RangeReply reply = await _key.ReadAsync(KeyBounds.Single(_key.Bytes), stop);
         foreach (StoredValue found in reply.Values)
         {
             return new StoredPlan(Parse(found.Value.Span), found.ModRevision, reply.Header.Revision);
@@ -25,26 +24,15 @@ internal sealed class UpgradeStore(IKeyValueStore store)
     }
 
     /// <summary>Does nothing if somebody else has changed the plan meanwhile.</summary>
-    public async Task ReplaceAsync(StoredPlan read, UpgradePlan next, CancellationToken stop)
+    public Task ReplaceAsync(StoredPlan read, UpgradePlan next, CancellationToken stop)
     {
-        var put = new PutCommand(Key, JsonSerializer.SerializeToUtf8Bytes(next, UpgradeJson.Default.UpgradePlan));
-        Require(await store.TxnAsync(
-            new() { Compares = [TxnCompare.ModRevisionIs(Key, read.Version)], Success = [new TxnOperation.Put(put)] },
-            stop));
+        byte[] value = JsonSerializer.SerializeToUtf8Bytes(next, UpgradeJson.Default.UpgradePlan);
+        return _key.WriteAsync(read.Version, new TxnOperation.Put(new PutCommand(_key.Bytes, value)), stop);
     }
 
-    /// <summary>Also returns if the watch ends.</summary>
-    public async Task WaitForChangeAsync(StoredPlan read, CancellationToken stop)
-    {
-        var watch = new WatchCommand(KeyBounds.Single(Key)) { Start = new Revision(read.Revision.Value + 1) };
-        await foreach (WatchReply reply in store.WatchAsync(watch, stop))
-        {
-            if (reply.Events.Count > 0 || reply.End is not null)
-            {
-                return;
-            }
-        }
-    }
+    /// <inheritdoc cref="PlanKey.WaitForChangeAsync"/>
+    public Task WaitForChangeAsync(StoredPlan read, CancellationToken stop) =>
+        _key.WaitForChangeAsync(read.Revision, stop);
 
     private static UpgradePlan? Parse(ReadOnlySpan<byte> value)
     {
@@ -57,10 +45,6 @@ internal sealed class UpgradeStore(IKeyValueStore store)
             throw new IOException($"the key {UpgradePaths.StoreKey} has no plan: {exception.Message}", exception);
         }
     }
-
-    private static T Require<T>(RpcResult<T> result)
-        where T : class =>
-        result.IsOK ? result.Value : throw new IOException($"the store says: {result.Status.Message}");
 }
 
 /// <param name="Plan">Null if the cluster has had no upgrade.</param>
