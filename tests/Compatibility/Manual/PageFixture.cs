@@ -15,6 +15,9 @@ internal abstract class PageFixture
     private readonly List<PageMachine> _machines = [];
     private NetworkNamespace _switch = null!;
 
+    /// <summary>Has the bridge <c>lan</c>, and a link on it that is named after each machine.</summary>
+    protected NetworkNamespace Switch => _switch;
+
     [SetUp]
     public void CreateSwitch()
     {

@@ -1,0 +1,65 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Goal: a master behind a 1:1 NAT and a node behind a home's router are set up with one line each.</summary>
+internal sealed partial class RemoteNodePageTests : PageFixture
+{
+    private const string Page = "docs/operations/machines.md";
+    private const string Heading = "Nodes in other networks";
+
+    /// <summary>The home reaches only the public address, and the master's own network does not reach that.</summary>
+    private const string Routers = """
+        table ip routers {
+          chain inward { type nat hook prerouting priority dstnat; iifname "m2" ip daddr 203.0.113.7 dnat to 10.0.0.1; }
+          chain outward { type nat hook postrouting priority srcnat; iifname "m2" masquerade fully-random; }
+          chain pass {
+            type filter hook forward priority filter; policy drop;
+            iifname "lan" oifname "lan" accept
+            ct status dnat accept
+          }
+        }
+        """;
+
+    [Test]
+    [Follows(Page, Heading)]
+    public void Node_BehindARouter_JoinsAMasterAtItsPublicAddress()
+    {
+        (PageMachine master, PageMachine node) = (BootWithTunnels(), BootWithTunnels());
+        Switch.Ip("link set m2 nomaster", "address add 192.168.1.1/24 dev m2");
+        Switch.Set("ipv4/ip_forward", "1");
+        Switch.Execute("nft", ["--file", "-"], Routers);
+        node.Run(
+            "ip address flush eth0", "ip address add 192.168.1.10/24 dev eth0", "ip route add default via 192.168.1.1");
+
+        string founded = master.Run(ManualPage.Read(Page).Section(Heading).Commands);
+        Assert.That(founded, Does.Contain("does not reach itself at 203.0.113.7:6443"));
+        Assert.That(node.Run(JoinLine().Match(founded).Value), Does.Contain("this node reaches 203.0.113.7:6443"));
+        Assert.That(master.Run("keelson kubeconfig"), Does.Contain("server: https://203.0.113.7:6443"));
+        master.Run(
+            """kubectl run far --image localhost/shell:1 --overrides '{"spec": {"nodeName": "m2"}}'""",
+            """kubectl run near --image localhost/shell:1 --overrides '{"spec": {"nodeName": "m1"}}'""",
+            "kubectl wait pod far near --for condition=Ready --timeout 100s");
+
+        const string CallApi = "timeout 3 nc -w 2 10.96.0.1 443 </dev/null";
+        master.Await($"kubectl exec far -- sh -c '{CallApi}' && kubectl exec near -- sh -c '{CallApi}'");
+        master.Await("kubectl exec far -- ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})");
+        master.Await(@"keelson status | grep -E '^m2 +node +ok .* tunnel$'");
+        Assert.That(node.Run("keelson status"), Does.Contain("1 of 1 ready: 203.0.113.7:6443"));
+
+        // The node starts again with what it has learnt, and without its join line.
+        node.Run("systemctl restart keelson");
+        master.Await($"kubectl exec far -- sh -c '{CallApi}'");
+    }
+
+    [GeneratedRegex("keelson setup join .*")]
+    private static partial Regex JoinLine();
+
+    /// <summary>wireguard-go needs the device for tunnels, which these machines lack.</summary>
+    private PageMachine BootWithTunnels()
+    {
+        PageMachine machine = BootForSetup();
+        machine.Run("mkdir -p /dev/net", "test -e /dev/net/tun || mknod /dev/net/tun c 10 200");
+        return machine;
+    }
+}
