@@ -173,6 +173,9 @@ public sealed record ApiServerOptions
     /// <summary>A new node gets no pods until the node controller, which has to run, has seen it ready.</summary>
     public bool TaintsNewNodes { get; init; }
 
+    /// <inheritdoc cref="Admission.Plugins.NodeRestriction.GuardsPodRanges"/>
+    internal bool GuardsPodRanges { get; init; }
+
     /// <summary>The address at which a 1:1 NAT offers this server to other networks; null for none.</summary>
     internal IPAddress? PublicAddress { get; init; }
 

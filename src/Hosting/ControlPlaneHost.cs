@@ -7,6 +7,7 @@ using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
@@ -270,6 +271,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         {
             ExtraNames = [.. api.ExtraNames, .. others.OfType<IPAddress>().Select(static address => $"{address}")],
             PublicAddress = _options.PublicAddress,
+            GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) == "wireguard",
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,

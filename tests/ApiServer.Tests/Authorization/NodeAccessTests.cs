@@ -34,7 +34,7 @@ public sealed class NodeAccessTests
     [OneTimeSetUp]
     public async Task StartServer()
     {
-        _server = await TestApiServer.StartAsync();
+        _server = await TestApiServer.StartAsync(static options => options with { GuardsPodRanges = true });
         _pier = _server.CreateUser("system:node:pier", "system:nodes");
         _quay = _server.CreateUser("system:node:quay", "system:nodes");
         foreach (string name in (string[])["stamp", "key", "gold", "lock", "other"])

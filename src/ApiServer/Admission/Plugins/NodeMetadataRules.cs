@@ -21,19 +21,16 @@ internal static class NodeMetadataRules
 
     private static readonly string[] KubeletLabelNamespaces = ["kubelet.kubernetes.io", "node.kubernetes.io"];
 
+    /// <summary>Whether the write gives the node its pod ranges.</summary>
+    public static bool ChoosesRanges(Node value, Node? before) => value.Spec.PodCIDR != (before?.Spec.PodCIDR ?? "")
+        || !(value.Spec.PodCIDRs ?? []).SequenceEqual(before?.Spec.PodCIDRs ?? []);
+
     /// <summary>Null if the node may write the object.</summary>
     public static string? Validate(string node, Node value, Node? before)
     {
         if (value.Metadata.Name != node)
         {
             return $"node \"{node}\" is not allowed to modify node \"{value.Metadata.Name}\"";
-        }
-
-        // Unlike in Kubernetes: all nodes route a range to its node, and accept its addresses only from there.
-        if (!(value.Spec.PodCIDRs ?? []).SequenceEqual(before?.Spec.PodCIDRs ?? [])
-            || value.Spec.PodCIDR != (before?.Spec.PodCIDR ?? ""))
-        {
-            return $"node \"{node}\" is not allowed to choose its podCIDR";
         }
 
         string[] labels = [.. FindForbidden(value.Metadata.Labels ?? [], before?.Metadata.Labels ?? [])];

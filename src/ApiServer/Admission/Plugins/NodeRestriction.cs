@@ -19,6 +19,9 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
     private static readonly StorageCodec NodeCodec = new(Node.Definition);
 
+    /// <summary>Kubernetes lets a node choose its ranges. With WireGuard they say in whose name it may send.</summary>
+    public bool GuardsPodRanges { get; init; }
+
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
         if (!NodeUser.TryRead(request.Write.User, out string node))
@@ -48,9 +51,11 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         StatusErrors.NotAdmitted(value.Kind, value, why);
 
     /// <summary>Null if the node may write the object.</summary>
-    private static string? Validate(string node, AdmissionRequest request) => request.Value switch
+    private string? Validate(string node, AdmissionRequest request) => request.Value switch
     {
         Pod pod => ValidatePod(node, pod, request),
+        Node value when GuardsPodRanges && NodeMetadataRules.ChoosesRanges(value, (Node?)request.Before) =>
+            $"node \"{node}\" is not allowed to choose its podCIDR",
         Node value => NodeMetadataRules.Validate(node, value, (Node?)request.Before),
         PersistentVolumeClaim claim => ValidateClaim(node, claim, request),
         Lease lease => lease.Metadata.Namespace != WellKnown.NodeLeaseNamespace

@@ -111,7 +111,9 @@ internal sealed class AdmissionStage : IDisposable
             .. Named("LimitPodHardAntiAffinityTopology", static () => new AntiAffinityTopology()),
             .. Named("LimitRanger", () => Quotas.Plugin),
             .. Named("ServiceAccount", () => new PodServiceAccount(objects, context.Names)),
-            .. Named("NodeRestriction", () => new NodeRestriction(objects)),
+            .. Named(
+                "NodeRestriction",
+                () => new NodeRestriction(objects) { GuardsPodRanges = context.Options.GuardsPodRanges }),
             .. options.TaintsNewNodes ? Named("TaintNodesByCondition", static () => new TaintNodesByCondition()) : [],
             .. Named("AlwaysPullImages", static () => new AlwaysPullImages()),
             .. Named("ImagePolicyWebhook", () => new ImagePolicyWebhook(
