@@ -24,7 +24,7 @@ package: ## Build NuGet packages, a .deb, a tarball and an image in out/package
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/package.sh
 
-docs: ## Write the libraries' API reference into out/docs
+docs: ## Write the manual and the API reference as a site into out/docs
 	@eng/docs.sh
 
 ##@ Develop

@@ -42,6 +42,18 @@ public sealed partial class DocumentTests
     }
 
     [Test]
+    public void Pages_OfTheManual_AreInTheSitesContents()
+    {
+        string contents = File.ReadAllText(Path.Combine(Repository.Root, "eng/docs/manual/toc.yml"));
+        Assert.That(
+            ManualPage.All.Select(static page => page.Name)
+                .Where(static name => Path.GetDirectoryName(name) is "docs" or "docs/operations")
+                .Where(name => !contents.Contains($"/{name}\n", StringComparison.Ordinal)),
+            Is.Empty,
+            "add these to eng/docs/manual/toc.yml");
+    }
+
+    [Test]
     public void Names_InPages_AreInTheSources() => Assert.That(
         Errors(static page => page.Spans.SelectMany(CodeNames.UnknownIn)),
         Is.Empty, "a type or member was renamed: rename it in the page too");
