@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Three masters and their nodes in network namespaces: under faults, during a rollout, or measured.
-# usage: eng/masters.sh masters|rollout|failover|arbiter|idle [options]
+# usage: eng/masters.sh masters|rollout|failover|arbiter|homes|idle [options]
 source "$(dirname "$0")/environment.sh"
 
 [ "$(id -u)" = 0 ] || fail "machines in network namespaces need root"

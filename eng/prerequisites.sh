@@ -61,6 +61,8 @@ find_missing() {
     want conntrack conntrack
     want wg wireguard-tools
     want wireguard-go wireguard-go
+    want tcpdump tcpdump
+    want tinyproxy tinyproxy-bin
     has_part native || return 0
     # Patroni keeps its lock in the store. Its package would be content with the client of any other store.
     want patroni patroni postgresql

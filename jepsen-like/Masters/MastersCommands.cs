@@ -3,6 +3,7 @@ using Keelson.Bench.Load.Servers;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Applications;
 using Keelson.Chaos.Masters.Clients;
+using Keelson.Chaos.Masters.Homes;
 using Keelson.Chaos.Masters.Machines;
 using Keelson.Chaos.Reporting;
 using Keelson.Chaos.Servers;
@@ -79,6 +80,7 @@ internal static class MastersCommands
                     new ArbiterBench(testbed, clock).RunAsync(line.GetValue(rounds)).WaitAsync(stopping),
                 static machines => machines with { Nodes = 0, HasArbiter = true }),
             CreateApplications(),
+            CreateHomes(),
             Create(
                 "idle",
                 "only starts the machines, and keeps them until Ctrl+C",
@@ -156,6 +158,26 @@ internal static class MastersCommands
                 new ApplicationTrial(testbed, clock, line.GetRequiredValue(root), KubectlOf(line))
                     .RunAsync().WaitAsync(stopping),
             static machines => machines with { Nodes = 0, MasterNodes = Testbed.MasterCount, HasDisks = true });
+    }
+
+    private static Command CreateHomes()
+    {
+        Option<int> rounds = new("--rounds") { Description = "of each fault for each master; 0 is a short proof" };
+        return Create(
+            "homes",
+            "proves and times how nodes behind NATs are reached",
+            [rounds],
+            (line, testbed, clock, stopping) =>
+                new HomesTrial(testbed, clock, KubectlOf(line)).RunAsync(line.GetValue(rounds)).WaitAsync(stopping),
+            static machines => machines with
+            {
+                Nodes = 2,
+                LateNodes = NarrowWays.NodeCount,
+                HasHomes = true,
+                // Homes reach each other through a node on the public network, so one of two may be lost.
+                MasterNodes = 2,
+                Flags = [.. machines.Flags, "--pod-network=wireguard"],
+            });
     }
 
     private static Command Create(

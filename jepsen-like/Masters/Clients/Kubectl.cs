@@ -19,13 +19,14 @@ internal sealed class Kubectl(string program)
     /// <exception cref="InvalidOperationException">It failed.</exception>
     public void Run(TestMachine master, params string[] words) => Tool.Run(program, LineOf(master, words)[1..]);
 
-    /// <summary>What it printed, even if it failed or was ended because it took too long.</summary>
+    /// <summary>Its output, and its errors if it failed or was ended because it took too long.</summary>
     public async Task<string> ReadAsync(TestMachine master, params string[] words)
     {
         string[] line = LineOf(master, words);
         try
         {
-            return (await Subprocess.RunAsync(new(line[0], line[1..]), timeout: Patience)).Text.Trim();
+            ProcessResult result = await Subprocess.RunAsync(new(line[0], line[1..]), timeout: Patience);
+            return (result.Succeeded ? result.Output : result.Text).Trim();
         }
         catch (TimeoutException exception)
         {

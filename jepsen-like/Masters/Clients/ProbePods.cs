@@ -39,7 +39,10 @@ internal sealed class ProbePods(Testbed testbed, Kubectl kubectl)
     public async Task<Pod[]?> FindReadyAsync()
     {
         Pod[]? ready = await Polling.TryAsync<Pod[]>(async cancellation =>
-            [.. (await Api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Where(ControlPlaneState.IsReady)]);
+        [
+            .. (await Api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Where(ControlPlaneState.IsReady)
+                .Where(static pod => pod.Metadata.Name!.StartsWith(NamePrefix, StringComparison.Ordinal)),
+        ]);
         return ready?.Length == testbed.Runtimes.Count ? ready : null;
     }
 
@@ -61,12 +64,6 @@ internal sealed class ProbePods(Testbed testbed, Kubectl kubectl)
 
         return await FindInTrafficAsync(testbed.Machines[0], pods);
     }
-
-    /// <summary>Null if logs and exec reach each of the pods through this master.</summary>
-    public async Task<string?> FindInAccessAsync(TestMachine master, Pod[] pods) => FirstOf(await Task.WhenAll(
-        from pod in pods
-        from words in (string[][])[["logs", pod.Metadata.Name!], ["exec", pod.Metadata.Name!, "--", "cat", "/tmp/name"]]
-        select CompareAsync(master, GreetingOf(pod.Spec.NodeName!), words)));
 
     /// <summary>Null if each of the pods reaches all of them, by address and by the name of their Services.</summary>
     public async Task<string?> FindInTrafficAsync(TestMachine master, Pod[] pods)
@@ -115,6 +112,12 @@ internal sealed class ProbePods(Testbed testbed, Kubectl kubectl)
             },
         };
     }
+
+    /// <summary>Null if logs and exec reach each of the pods through this master.</summary>
+    private async Task<string?> FindInAccessAsync(TestMachine master, Pod[] pods) => FirstOf(await Task.WhenAll(
+        from pod in pods
+        from words in (string[][])[["logs", pod.Metadata.Name!], ["exec", pod.Metadata.Name!, "--", "cat", "/tmp/name"]]
+        select CompareAsync(master, GreetingOf(pod.Spec.NodeName!), words)));
 
     private async Task<string?> CompareAsync(TestMachine master, string expected, params string[] words)
     {

@@ -73,6 +73,12 @@ internal sealed class Home(MemberNetwork network, int member)
         }
     }
 
+    /// <summary>Lets nothing else out, until a power loss.</summary>
+    public void AllowOnly(IPEndPoint server) => RunOnRouter(
+        "nft",
+        $"insert rule ip router forward iifname lan ip daddr . meta l4proto . th dport != "
+        + $"{{ {server.Address} . tcp . {server.Port} }} drop");
+
     private void RunOnRouter(params string[] words) =>
         Tool.Run("nsenter", [$"--net={network.PathOf(member)}", .. words]);
 }

@@ -19,6 +19,8 @@ internal sealed class MasterMachine : IApiServer, IDisposable
     private static readonly EtcdCallOptions NoRetry =
         new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(2) };
 
+    private static readonly Uri Server = new("https://kubernetes:6443");
+
     private readonly HttpMessageInvoker _http;
     private readonly EtcdChannel _store;
 
@@ -41,7 +43,7 @@ internal sealed class MasterMachine : IApiServer, IDisposable
             ConnectTimeout = TimeSpan.FromSeconds(5),
             ConnectCallback = ConnectAsync,
         });
-        Api = new ApiClient(new HttpConnection(_http, new Uri("https://kubernetes:6443"), "keelson-chaos"));
+        Api = new ApiClient(new HttpConnection(_http, Server, "keelson-chaos"));
         _store = new EtcdChannel(new EtcdChannelOptions { Endpoints = [new Uri($"unix://{folder}/store.sock")] });
     }
 
@@ -63,6 +65,14 @@ internal sealed class MasterMachine : IApiServer, IDisposable
     }
 
     public Task WaitUntilServingAsync() => Polling.UntilAsync($"{Name} serves", ServesAsync);
+
+    /// <summary>The body of the response to a GET, whatever its status.</summary>
+    public async Task<string> ReadAsync(string path, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(Server, path)) { Version = new(2, 0) };
+        using HttpResponseMessage response = await _http.SendAsync(request, cancellation);
+        return await response.Content.ReadAsStringAsync(cancellation);
+    }
 
     /// <summary>The status of its store member; null without a response.</summary>
     public Task<StatusResponse?> FindStatusAsync() => CallAsync("Status", new StatusRequest(), StatusResponse.Parser);

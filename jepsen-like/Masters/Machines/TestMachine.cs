@@ -34,6 +34,9 @@ internal sealed class TestMachine : IDisposable
     /// <summary>The address of its own interface.</summary>
     public IPAddress Address => Home is null ? _network.Members[_member].Client.Address : Home.MachineAddress;
 
+    /// <summary>Further variables of Keelson's environment, as NAME=VALUE.</summary>
+    public IReadOnlyList<string> Variables { get; set; } = [];
+
     public string DataDirectory => Path.Combine(Sandbox.Folder, Name, "data");
 
     /// <summary>A full host disk must not evict pods or remove images.</summary>
@@ -112,7 +115,7 @@ internal sealed class TestMachine : IDisposable
 
     private string[] LineOf(string[] words) =>
     [
-        .. Runtime?.CommandPrefix ?? _network.CommandPrefixOf(_member), .. _program, .. words,
+        .. Runtime?.CommandPrefix ?? _network.CommandPrefixOf(_member), "env", .. Variables, .. _program, .. words,
         $"--data-dir={DataDirectory}",
     ];
 }

@@ -18,7 +18,9 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
     private readonly List<MasterMachine> _masters = [];
     private readonly Dictionary<string, TimeSpan> _joinTimes = [];
 
-    public MemberNetwork Network { get; } = MemberNetwork.Create(MasterCount + options.Nodes);
+    public MemberNetwork Network { get; } = MemberNetwork.Create(MasterCount + options.Nodes + options.LateNodes);
+
+    public IReadOnlyList<string> Program => options.Program;
 
     /// <summary>The masters, then the nodes, as in the network.</summary>
     public IReadOnlyList<TestMachine> Machines => _machines;
@@ -57,8 +59,17 @@ internal sealed class Testbed(TestbedOptions options, RunClock clock) : IPowerSw
         line = options.Nodes > 0 ? CreateJoinArguments() : [];
         while (_machines.Count < MasterCount + options.Nodes)
         {
-            await TimeAsync(await AddMachineAsync(), "node", machine => StartNodeAsync(machine, line));
+            await AddNodeAsync(line);
         }
+    }
+
+    /// <param name="prepare">Is called before the machine joins.</param>
+    public async Task<TestMachine> AddNodeAsync(string[] line, Action<TestMachine>? prepare = null)
+    {
+        TestMachine node = await AddMachineAsync();
+        prepare?.Invoke(node);
+        await TimeAsync(node, "node", machine => StartNodeAsync(machine, line));
+        return node;
     }
 
     public async Task WaitForMastersAsync()

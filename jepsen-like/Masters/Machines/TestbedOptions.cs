@@ -17,6 +17,9 @@ internal sealed record TestbedOptions(IReadOnlyList<string> Program, int Nodes)
     /// <summary>Whether each node is in a <see cref="Home"/> of its own.</summary>
     public bool HasHomes { get; init; }
 
+    /// <summary>For how many more nodes the network has room.</summary>
+    public int LateNodes { get; init; }
+
     /// <summary>Further flags of the cluster.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 }

@@ -50,6 +50,9 @@ internal sealed class MemberNetwork : IDisposable
 
     public string Bridge => _bridge;
 
+    /// <summary>This host's address on the bridge.</summary>
+    public IPAddress Gateway => IPAddress.Parse($"{_prefix}1");
+
     public static MemberNetwork Create(int members, bool wantsCuts = true, string scheme = "http")
     {
         // The kernel removes an earlier network's namespaces with a delay, so each network needs unique names.
