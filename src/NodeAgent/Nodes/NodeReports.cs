@@ -15,6 +15,9 @@ namespace Keelson.NodeAgent.Nodes;
 /// </summary>
 internal sealed class NodeReports(AgentContext agent, NodeDescription description)
 {
+    /// <summary>The kubelet tries as often (pkg/kubelet/kubelet.go: nodeStatusUpdateRetry).</summary>
+    private const int ConflictsMax = 5;
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan RecoveryPeriod = TimeSpan.FromMilliseconds(200);
@@ -71,7 +74,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         ulong hash = Hash64.Compute(System.Text.Encoding.UTF8.GetBytes(agent.NodeName));
         await WaitAsync(Period * ((hash % 1000) / 1000.0), cancellation);
         await using var watch = new ObjectWatches(agent.Client, agent.Time);
-        while (true)
+        for (int conflicts = 0; ;)
         {
             try
             {
@@ -85,11 +88,18 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
                 await HeartbeatAsync(watch, cancellation);
                 _beatAt = start;
             }
+            catch (ApiException exception) when (exception.IsConflict && ++conflicts < ConflictsMax)
+            {
+                // A new node is written by controllers and by its pod network just when it becomes ready.
+                await Task.Delay(RecoveryPeriod, agent.Time, cancellation);
+                continue;
+            }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
                 agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
             }
 
+            conflicts = 0;
             await WaitAsync(Period, cancellation);
         }
     }
