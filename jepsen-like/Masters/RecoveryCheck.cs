@@ -65,7 +65,12 @@ internal sealed class RecoveryCheck(
         }
         catch (InvalidOperationException exception)
         {
-            return exception.Message;
+            // After a full store or disk, the status rightly says for an hour that the history has a gap.
+            string[] problems =
+                [.. exception.Message.Split('\n').Where(static line => line.Split(' ')[0] is "WARN" or "FAULT")];
+            bool arePast = problems.Length > 0 && Array.TrueForAll(
+                problems, static line => line.Contains("history lacked room within", StringComparison.Ordinal));
+            return arePast ? null : exception.Message;
         }
     }
 
