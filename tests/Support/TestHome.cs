@@ -24,6 +24,16 @@ public sealed class TestHome : IDisposable
 
     public TestLan Lan { get; } = new("192.168.1.254/24");
 
+    public static void IgnoreWithoutWireGuard()
+    {
+        NetworkNamespace.IgnoreIfImpossible();
+        string[] programs = ["/usr/bin/wg", "/usr/bin/wireguard-go", "/usr/sbin/nft", "/usr/sbin/conntrack"];
+        if (!Array.TrueForAll(programs, File.Exists))
+        {
+            Assert.Ignore("wg, wireguard-go, nft or conntrack is not installed");
+        }
+    }
+
     /// <summary>As after a restart of the router.</summary>
     public void ForgetConnections() => Lan.Router.Execute("conntrack", ["--flush"]);
 

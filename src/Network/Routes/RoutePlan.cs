@@ -245,7 +245,7 @@ internal sealed class RoutePlan
 
         if (node.Addresses.Any(address => _machine.Any(local => local.Address.Equals(address))))
         {
-            return "belongs to a node with an address of this machine";
+            return "belongs to a node with an address of this machine; behind NAT, use --pod-network wireguard";
         }
 
         IPFamily family = range.BaseAddress.Family;

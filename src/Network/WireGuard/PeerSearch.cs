@@ -115,6 +115,8 @@ internal sealed class PeerSearch
 
         if (places.Length == 0)
         {
+            // The first place that turns up is tried at once.
+            trace.TriedAt = null;
             return null;
         }
 

@@ -131,7 +131,8 @@ public sealed class RedactedPodTests
     public async Task Nodes_KeepWhatTheNetworkReads()
     {
         await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """
-            {"metadata":{"name":"mole"},"spec":{"podCIDR":"10.2.0.0/24","unschedulable":true,
+            {"metadata":{"name":"mole","annotations":{"node.keelson/wireguard-keys":"public","a":"hidden"}},
+            "spec":{"podCIDR":"10.2.0.0/24","unschedulable":true,
             "taints":[{"key":"ToBeDeletedByClusterAutoscaler","effect":"NoSchedule"}]},
             "status":{"addresses":[{"type":"InternalIP","address":"192.0.2.7"}],"images":[{"names":["hidden"]}],
             "conditions":[{"type":"Ready","status":"True","reason":"hidden"}]}}
@@ -140,7 +141,7 @@ public sealed class RedactedPodTests
             await _network.GetStringAsync("/api/v1/nodes"),
             Does.Contain("\"podCIDRs\":[\"10.2.0.0/24\"]").And.Contain("\"unschedulable\":true")
                 .And.Contain("ToBeDeleted").And.Contain("192.0.2.7").And.Contain("\"Ready\",\"status\":\"True\"")
-                .And.Not.Contain("hidden"));
+                .And.Contain("wireguard-keys\":\"public").And.Not.Contain("hidden"));
     }
 
     /// <summary>With an inherited default, a long protobuf list would stay in memory, for example.</summary>

@@ -27,7 +27,7 @@ internal sealed class WireGuardPacketTests
     [Test]
     public async Task TwoHomes_ShareServicesAndPolicies_ThroughARotation()
     {
-        PacketCluster.IgnoreIfImpossible();
+        TestHome.IgnoreWithoutWireGuard();
         using var cluster = new PacketCluster { PodNetwork = "wireguard" };
         using TestHome first = cluster.AddHome(1), second = cluster.AddHome(2);
         await cluster.WaitAsync();

@@ -64,6 +64,18 @@ public sealed class PeerSearchTests
     }
 
     [Test]
+    public void Candidate_ThatReturns_IsTriedAtOnce()
+    {
+        WantedPeer whole = _wanted;
+        Run(seconds: 1);
+        _wanted = whole with { Candidates = [] };
+        _search.Step([_wanted], _device, Now);
+        _wanted = whole;
+
+        Assert.That(Run(seconds: 1), Is.EqualTo(["1 10.0.0.1:1"]));
+    }
+
+    [Test]
     public void Peer_ThatIsOnlyAccepted_IsNotCalled()
     {
         _wanted = _wanted with { Candidates = null };

@@ -31,7 +31,7 @@ public sealed class WireGuardNetworkTests
     [SetUp]
     public async Task StartClusterAsync()
     {
-        NetworkNamespace.IgnoreIfImpossible();
+        TestHome.IgnoreWithoutWireGuard();
         _cluster = await TestCluster.StartAsync();
         _cluster.Informers.For<Node>();
         _cluster.Informers.Start();
@@ -204,13 +204,16 @@ public sealed class WireGuardNetworkTests
         thief.Network.Execute("nft", [MeshGuard.Removal]);
         thief.Network.Ip($"address add {victim.Addresses[0]}/32 dev lo");
         target.Network.Set("ipv4/conf/all/rp_filter", "0");
+        target.Network.Set("ipv4/conf/eth0/rp_filter", "0");
         string pod = target.Addresses[0];
 
         Assert.That(Arrives(thief.Network, target.Pod, pod, source: "10.244.1.0"), "from its own range");
         Assert.That(Arrives(thief.Network, target.Pod, pod, source: victim.Addresses[0]), Is.False, "from another");
 
+        _internet!.Router.Set("ipv4/conf/all/rp_filter", "0");
+        _internet.Router.Set("ipv4/conf/br0/rp_filter", "0");
         // The target would forward this to its network, if it came from anywhere else.
-        _internet!.Router.Ip("address add 192.0.2.1/32 dev lo");
+        _internet.Router.Ip("address add 192.0.2.1/32 dev lo");
         thief.Network.Ip($"route add 192.0.2.1 dev {thief.Devices.Direct}");
         thief.Wg($"set {thief.Devices.Direct} peer {KeysOf(target)!.Direct} allowed-ips 10.244.3.0/24,192.0.2.1/32");
         Assert.That(Arrives(thief.Network, _internet.Router, "192.0.2.1", source: "10.244.1.0"), Is.False, "beyond");
@@ -218,6 +221,13 @@ public sealed class WireGuardNetworkTests
         thief.Network.Ip($"route add {pod} via 198.51.100.3");
         Assert.That(Arrives(thief.Network, target.Pod, pod, source: "198.51.100.1"), "in the clear, as a machine");
         Assert.That(Arrives(thief.Network, target.Pod, pod, source: victim.Addresses[0]), Is.False, "in the clear");
+
+        // Both pass without the target's rules, which it writes again.
+        target.Network.Execute("nft", [MeshGuard.Removal]);
+        Assert.That(Arrives(thief.Network, _internet.Router, "192.0.2.1", source: "10.244.1.0"));
+        Assert.That(Arrives(thief.Network, target.Pod, pod, source: victim.Addresses[0]));
+        await UntilAsync(() => target.Network.Execute("nft", ["list tables"]).Length > 0);
+        Assert.That(Arrives(thief.Network, target.Pod, pod, source: victim.Addresses[0]), Is.False, "after a repair");
 
         // It is the oldest node, and now claims the victim's keys, address, and an address of its range.
         ApiClient stolen = _cluster!.ClientOf(thief.Name);
@@ -234,6 +244,22 @@ public sealed class WireGuardNetworkTests
 
         AssertTalk(victim, target);
         Assert.That(target.Machine.Lines, Has.Some.Contain("node1 and node2 have published the same WireGuard key"));
+    }
+
+    [Test]
+    public async Task Node_ThatWasRemoved_IsNoLongerHeard()
+    {
+        MeshMachine removed = await JoinAsync(_internet!, 1, "198.51.100.1/24");
+        MeshMachine other = await JoinAsync(_internet!, 2, "198.51.100.2/24");
+        await UntilAsync((removed, "1 direct"), (other, "1 direct"));
+        Assert.That(Arrives(removed.Pod, other.Pod, other.Addresses[0]));
+
+        removed.Stop();
+        await _cluster!.Client.DeleteAsync<Node>("", removed.Name);
+        await UntilAsync((other, "0 direct"));
+
+        Assert.That(Arrives(removed.Pod, other.Pod, other.Addresses[0]), Is.False);
+        Assert.That(other.Wg($"show {other.Devices.Relayed} peers"), Is.Empty);
     }
 
     [Test]
