@@ -41,9 +41,10 @@ internal sealed partial class RemoteNodePageTests : PageFixture
             """kubectl run near --image localhost/shell:1 --overrides '{"spec": {"nodeName": "m1"}}'""",
             "kubectl wait pod far near --for condition=Ready --timeout 100s");
 
-        const string CallApi = "timeout 3 nc -w 2 10.96.0.1 443 </dev/null";
+        const string CallApi = "busybox nc -w 2 10.96.0.1 443 -e busybox true";
         master.Await($"kubectl exec far -- sh -c '{CallApi}' && kubectl exec near -- sh -c '{CallApi}'");
-        master.Await("kubectl exec far -- ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})");
+        master.Await(
+            "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})");
         master.Await(@"keelson status | grep -E '^m2 +node +ok .* tunnel$'");
         Assert.That(node.Run("keelson status"), Does.Contain("1 of 1 ready: 203.0.113.7:6443"));
 
