@@ -52,10 +52,13 @@ internal sealed class RoutePlan
     [
         .. OwnRanges.Select(static range => new PlannedRoute(range)),
         .. _others.Values.SelectMany(static other => other.Part.Routes),
-        .. Addresses.ParseNetworks(_mode == PodNetworkMode.WireGuard ? _own.ClusterRanges.Split(',') : [])
-            .Where(all => OwnRanges.Any(own => all.PrefixLength < own.PrefixLength && all.Contains(own.BaseAddress)))
-            .Select(static all => new PlannedRoute(all)),
+        .. EncryptedRanges.Select(static all => new PlannedRoute(all)),
     ];
+
+    /// <summary>The cluster's ranges, if nothing may be sent to them in the clear.</summary>
+    public IEnumerable<IPNetwork> EncryptedRanges =>
+        Addresses.ParseNetworks(_mode == PodNetworkMode.WireGuard ? _own.ClusterRanges.Split(',') : [])
+            .Where(all => OwnRanges.Any(own => all.PrefixLength < own.PrefixLength && all.Contains(own.BaseAddress)));
 
     /// <summary>The ranges of this node, and those of others that have a route.</summary>
     public IReadOnlyCollection<IPNetwork> TakenRanges => _taken;

@@ -83,6 +83,12 @@ public sealed class NodeNetwork : IAsyncDisposable
     public static async Task<NodeNetwork> StartAsync(NodeNetworkOptions options)
     {
         var network = new NodeNetwork(options);
+        if (options.HasWireGuard)
+        {
+            // The cluster's ranges must be closed before the first pod starts, although no node is known yet.
+            network._pods.Sync([]);
+        }
+
         await network._pages.SetAsync(
             ((IPEndPoint?[])[options.HealthAddress, options.MetricsAddress]).OfType<IPEndPoint>().ToHashSet());
         network._loops = Task.WhenAll(

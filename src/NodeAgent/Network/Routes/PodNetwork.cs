@@ -29,6 +29,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private readonly PodNetworkOptions _options;
     private readonly string _dataDirectory;
     private readonly CniInstallation _files;
+    private readonly EncryptedRangesFile _encrypted;
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
     private readonly ConcurrentDictionary<string, bool> _changedNodes = new(StringComparer.Ordinal);
@@ -49,6 +50,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _options = options;
         _dataDirectory = Path.GetFullPath(Path.Combine(options.DataDirectory, "cni"));
         _files = new CniInstallation(options.CniFolders, _dataDirectory);
+        _encrypted = new EncryptedRangesFile(options.DataDirectory);
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         try
@@ -252,12 +254,14 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         RouteSettings settings = ReadSettings(problems);
         if (RoutePlan.Of(_options.NodeName, nodes, writer.ReadMachine(), settings.Mode, _isOurs) is not { } plan)
         {
+            writer.Reject(_options.Mode == PodNetworkMode.WireGuard ? _encrypted.Read() : []);
             return;
         }
 
         problems.AddRange(plan.Problems);
         writer.Write(plan.Tunnels, plan.Routes, settings);
         (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
+        _encrypted.Write(plan.EncryptedRanges);
         if (plan.OwnRanges.Count > 0)
         {
             Install(plan);
@@ -318,6 +322,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
 
         _files.RemoveConfiguration();
+        _encrypted.Write([]);
     }
 
     private RouteSettings ReadSettings(List<string> problems)

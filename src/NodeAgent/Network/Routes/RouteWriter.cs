@@ -51,6 +51,20 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             kernel.Routes.Add);
     }
 
+    /// <summary>Makes ranges unreachable, and leaves all other routes as they are.</summary>
+    /// <exception cref="IOException">The tables cannot be read, or the right to change them is missing.</exception>
+    public void Reject(IReadOnlyList<IPNetwork> ranges)
+    {
+        if (ranges.Count > 0)
+        {
+            Reconcile(
+                kernel.Routes.List().Where(route => route.Protocol == Protocol && ranges.Contains(route.Destination)),
+                RoutesOf(ranges.Select(static range => new PlannedRoute(range))),
+                kernel.Routes.Remove,
+                kernel.Routes.Add);
+        }
+    }
+
     /// <summary>Writes what changed for one node, without reading the routes to the others.</summary>
     /// <exception cref="IOException">A link is gone, or the right to change the tables is missing.</exception>
     public void Replace(NodeRoutes before, NodeRoutes after)

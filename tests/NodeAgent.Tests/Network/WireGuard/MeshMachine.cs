@@ -57,6 +57,14 @@ internal sealed class MeshMachine : IDisposable
         new PodNetwork(Machine.OptionsFor(_nodes, mode)),
         mode == PodNetworkMode.WireGuard ? new WireGuardNetwork(_options) : null);
 
+    /// <summary>Begins as after a reboot while no master answers: without routes, and knowing no node.</summary>
+    public void StartAlone()
+    {
+        Network.Execute("ip", ["-4", "route", "flush", "proto", $"{RouteWriter.Protocol}"]);
+        Network.Execute("ip", ["-6", "route", "flush", "proto", $"{RouteWriter.Protocol}"]);
+        new PodNetwork(Machine.OptionsFor(_nodes, PodNetworkMode.WireGuard)).Sync([]);
+    }
+
     public void Stop() => (_routes, _mesh) = (null, null);
 
     public Task WithdrawAsync() => new WireGuardNetwork(_options).WithdrawAsync(CancellationToken.None);

@@ -158,6 +158,28 @@ public sealed class WireGuardNetworkTests
     }
 
     [Test]
+    public async Task Node_ThatRebootsWhileNoMasterAnswers_SendsNothingInTheClear()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine hidden = await JoinAsync(AddHome(1).Lan, 1, "192.168.1.10/24");
+        await AnnotateAsync(_cluster!.Client, hub, WellKnown.ClusterRangesAnnotation, "10.244.0.0/16");
+        await UntilAsync((hub, "1 direct"), (hidden, "1 direct"));
+        await UntilAsync(() => hub.Network.Ip("route show 10.244.0.0/16").Length > 0);
+
+        hub.Stop();
+        await BreakDevicesAsync(hub);
+        hub.StartAlone();
+
+        using var capture = new PacketCapture(_internet!.Router);
+        Assert.That(Arrives(hub.Pod, hidden.Pod, hidden.Addresses[0]), Is.False);
+        Assert.That(capture.Take(), Does.Not.Contain(Secret));
+        Assert.That(hub.Network.Ip("route show 10.244.0.0/16"), Does.StartWith("unreachable"));
+
+        hub.Start(PodNetworkMode.Vxlan);
+        await UntilAsync(() => Directory.GetFiles(hub.Machine.Folder, "wireguard-ranges").Length == 0);
+    }
+
+    [Test]
     public async Task Rotation_ReplacesTheKeys_AlsoOfANodeThatWasOff()
     {
         MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
