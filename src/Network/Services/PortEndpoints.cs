@@ -20,6 +20,7 @@ internal sealed class PortEndpoints
         Candidate[] candidates =
         [
             .. all.Select(static entry => new Candidate(entry.Address, entry.Endpoint))
+                .Where(endpoint => !IsBehindAnotherNat(endpoint))
                 .OrderBy(static endpoint => endpoint.Address.ToString(), StringComparer.Ordinal)
                 .ThenByDescending(static endpoint => endpoint.IsReady)
                 .ThenByDescending(static endpoint => endpoint.IsTerminating)
@@ -48,6 +49,10 @@ internal sealed class PortEndpoints
         ToBackends((_ready.Exists(IsLocal) ? _ready : _terminating).Where(IsLocal));
 
     private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
+
+    /// <summary>A packet for such a host-network pod would reach a program on this machine instead.</summary>
+    private bool IsBehindAnotherNat(Candidate one) =>
+        one.Address.Address.Equals(_node.SharedAddress) && one.Endpoint.NodeName is not null && !IsLocal(one);
 
     /// <summary>Null unless all ready endpoints have such hints, and some are for this node or zone.</summary>
     private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> hintsOf, string location)

@@ -12,5 +12,8 @@ internal sealed record ProxyNode(string Name, IPFamily Family)
     /// <summary>Its pod network is WireGuard.</summary>
     public bool HasWireGuard { get; init; }
 
+    /// <summary>Its own address, if nodes behind other NATs may have the same.</summary>
+    public IPAddress? SharedAddress { get; init; }
+
     public IPAddress Loopback => Family == IPFamily.IPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;
 }

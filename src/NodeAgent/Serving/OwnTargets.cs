@@ -21,8 +21,11 @@ internal sealed class OwnTargets(AgentContext agent, PodWorkers workers, IPEndPo
         IPEndPoint? address = target.Pod ?? port;
         if (target.Node != agent.NodeName || address is null || (target.Pod is not null && !IsOfPod(address)))
         {
+            string advice = address is not null && Has(agent.Addresses, address.Address)
+                ? $": a pod in the host's network must declare the containerPort {address.Port}"
+                : "";
             throw new TunnelRefusedException(
-                TunnelRefusal.NotOwn, $"{address} is neither the port nor a pod of the node {agent.NodeName}");
+                TunnelRefusal.NotOwn, $"{address} is neither the port nor a pod of the node {agent.NodeName}{advice}");
         }
 
         return await TcpDialer.OpenAsync(new DnsEndPoint($"{address.Address}", address.Port), cancellation);

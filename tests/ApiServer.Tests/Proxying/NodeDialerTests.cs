@@ -5,6 +5,7 @@ using Keelson.ApiServer.Transport;
 using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.ApiServer.Transport.Webhooks;
 using Keelson.Rpc.Tunnels;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.ApiServer.Tests.Proxying;
 
@@ -72,6 +73,27 @@ internal sealed class NodeDialerTests : IDisposable
         await AddNodeAsync("one", DialerOf(Serve("one")));
         await using Stream stream = await opening;
         Assert.That(stream, Is.InstanceOf<TunnelStream>());
+    }
+
+    [Test]
+    public async Task Address_ThatIsSilent_EndsWithWhyThereWasNoTunnel()
+    {
+        var time = new FakeTimeProvider();
+        using var nodes = new NodeDialer(tls: null, time);
+        var dialled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task<Stream> opening = nodes.OpenAsync(
+            new TunnelTarget("one"),
+            async stop =>
+            {
+                dialled.SetResult();
+                return await new TaskCompletionSource<Stream>().Task.WaitAsync(stop);
+            },
+            default);
+        await dialled.Task;
+        time.Advance(TimeSpan.FromSeconds(9));
+
+        var error = await Assert.ThrowsAsync<SocketException>(() => opening);
+        Assert.That(error!.Message, Does.Contain("tunnel").And.EndsWith("i/o timeout"));
     }
 
     private static TunnelConnector DialerOf(IPEndPoint server) => async (_, stop) =>

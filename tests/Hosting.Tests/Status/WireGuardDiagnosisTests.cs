@@ -25,6 +25,16 @@ internal sealed class WireGuardDiagnosisTests
         Has.One.Items.And.All.StartsWith("Ok"));
 
     [Test]
+    public void Machine_ThatDoesNotRespond_IsNoSecondFault()
+    {
+        MachineFacts facts = Cluster(static node => node);
+        IEnumerable<ClusterMachine> machines = facts.Machines.Select(
+            static each => each.Name == "n3" ? each with { Response = ClusterSample.Silence } : each);
+
+        Assert.That(TextOf(facts with { Machines = [.. machines] }), Has.One.Items.And.All.StartsWith("Ok"));
+    }
+
+    [Test]
     public void Node_InAnotherMode_IsAFault() => Assert.That(
         TextOf(Cluster(static node => node with { HasWireGuard = node.Name != "m1" })),
         Has.Member("Fault it is not used by m1, whose pods cannot talk to those of n1, n2, n3"));

@@ -39,6 +39,17 @@ internal sealed class ServiceRuleTests
     }
 
     [Test]
+    public void Endpoint_OfAnotherNode_AtThisNodesAddress_IsNotTakenForALocalOne()
+    {
+        var node = new ProxyNode("here", IPFamily.IPv4) { SharedAddress = IPAddress.Parse(Node) };
+        PortEndpoints On(params string[] nodes) =>
+            new(nodes.Select(name => (IPEndPoint.Parse($"{Node}:80"), new Endpoint { NodeName = name })), node);
+
+        Assert.That(On("there").InCluster(), Is.Empty);
+        Assert.That(On("there", "here").OnNode(), Has.One.Items);
+    }
+
+    [Test]
     public void AClientWithAffinity_KeepsItsBackend_WhileOthersComeAndTheTableIsWrittenAgain()
     {
         Service service = Make.Service("web", "10.96.1.1");

@@ -18,6 +18,9 @@ internal sealed class NodeDialer(Func<SslClientAuthenticationOptions>? tls, Time
     /// <summary>The head start of one master over the next, and the pause between looks for a new tunnel.</summary>
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>Just below the callers' time for a connection, whose end would hide why there was no tunnel.</summary>
+    private static readonly TimeSpan DialTimeout = TimeSpan.FromSeconds(9);
+
     private readonly CancellationTokenSource _stop = new();
     private volatile Dictionary<IPEndPoint, MasterLink> _masters = [];
 
@@ -93,7 +96,8 @@ internal sealed class NodeDialer(Func<SslClientAuthenticationOptions>? tls, Time
         TunnelRefusedException refusal,
         CancellationToken cancellation)
     {
-        using var decided = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var deadline = new CancellationTokenSource(DialTimeout, time);
+        using var decided = CancellationTokenSource.CreateLinkedTokenSource(cancellation, deadline.Token);
         Task<Stream> direct = dial(decided.Token);
         Task<Stream> awaited = AwaitTunnelAsync(target, decided.Token);
         Task<Stream> first = await Task.WhenAny(direct, awaited);
@@ -113,6 +117,12 @@ internal sealed class NodeDialer(Func<SslClientAuthenticationOptions>? tls, Time
         catch (SocketException failure) when (failure.SocketErrorCode != SocketError.ConnectionRefused)
         {
             throw new SocketException((int)failure.SocketErrorCode, $"{refusal.Message}; {failure.Message}");
+        }
+        catch (OperationCanceledException)
+        {
+            // .NET knows its own timeout only by the token.
+            cancellation.ThrowIfCancellationRequested();
+            throw new SocketException((int)SocketError.TimedOut, $"{refusal.Message}; dial tcp: i/o timeout");
         }
     }
 

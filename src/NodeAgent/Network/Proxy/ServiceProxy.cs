@@ -33,7 +33,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
     private readonly HashSet<string> _failingChecks = [];
 
     /// <summary>The settings that the current plans were made for; null if they have yet to be made.</summary>
-    private (string Zone, bool HasPodNetwork)? _planned;
+    private (string Zone, string Addresses, bool HasPodNetwork)? _planned;
 
     private long? _checkedAt;
     private long? _firewallCheckedAt;
@@ -229,12 +229,20 @@ internal sealed class ServiceProxy : IAsyncDisposable
     {
         Node? node = _inputs.OwnNode;
         Health.Observe(node);
-        (string Zone, bool HasPodNetwork) now =
-            (node?.Metadata.Labels?.GetValueOrDefault(WellKnown.ZoneLabel) ?? "", _hasPodNetwork());
+        IPAddress[] shared = node is not null && _options.HasWireGuard ? [.. Addresses.OfNode(node)] : [];
+        (string Zone, string Addresses, bool HasPodNetwork) now = (
+            node?.Metadata.Labels?.GetValueOrDefault(WellKnown.ZoneLabel) ?? "",
+            string.Join<IPAddress>(' ', shared),
+            _hasPodNetwork());
         bool plansAll = _planned != now;
         foreach (KernelTable table in plansAll ? _tables : [])
         {
-            table.Reset(table.Rules.Node with { Zone = now.Zone });
+            ProxyNode own = table.Rules.Node;
+            table.Reset(own with
+            {
+                Zone = now.Zone,
+                SharedAddress = Array.Find(shared, address => address.Family == own.Family),
+            });
             _checkedAt = _firewallCheckedAt = null;
         }
 
