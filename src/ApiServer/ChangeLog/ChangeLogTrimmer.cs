@@ -36,6 +36,9 @@ internal sealed class ChangeLogTrimmer(
 
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
+    /// <summary>While nothing is recorded: whoever has made room wants to see that it was enough.</summary>
+    private static readonly TimeSpan StoppedInterval = TimeSpan.FromSeconds(5);
+
     private readonly long _startedAt = ChangeKey.TimeOf(storage.Time.GetUtcNow());
     private readonly ChangeExpiry _expiry = new(store, budget.Retention, storage.Time);
     private readonly ChangeLogLosses _losses = new(storage.Time);
@@ -59,6 +62,8 @@ internal sealed class ChangeLogTrimmer(
 
     /// <summary>Asks an external store how full it is; null if it cannot be asked.</summary>
     public Func<Task<StoreReport>>? DescribeStore { get; init; }
+
+    private bool IsStopped => budget.Bytes < budget.BytesMax && budget.Bytes <= Ledger.Bytes;
 
     /// <summary>Deletes the whole change log, as when it was turned off.</summary>
     public static async Task ClearAsync(
@@ -134,12 +139,13 @@ internal sealed class ChangeLogTrimmer(
 
             failures = status.IsOK ? 0 : failures + 1;
             Report(failures > FailuresMax ? TroubleOf(status) : FindTrouble());
+            TimeSpan pause = IsStopped && StoppedInterval < interval ? StoppedInterval : interval;
 
             // The pause lets the watch cache report the deletions, and makes a flood of writes share the next step.
             await Task.Delay(
                 status.IsOK ? RetryDelays.UntilReady : RetryDelays.AfterLastingFailure, storage.Time, cancellation);
             await using ITimer timer = storage.Time.CreateTimer(
-                _ => _woken.TrySetResult(), null, status.IsOK ? interval : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+                _ => _woken.TrySetResult(), null, status.IsOK ? pause : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
             await _woken.Task.WaitAsync(cancellation);
         }
     }
@@ -162,8 +168,7 @@ internal sealed class ChangeLogTrimmer(
 
     private HistoryTrouble? FindTrouble()
     {
-        bool isShrunk = budget.Bytes < budget.BytesMax;
-        if (isShrunk && budget.Bytes <= Ledger.Bytes)
+        if (IsStopped)
         {
             return new("the history records no changes, because the store or its disk is nearly full", MakeRoom);
         }
@@ -176,7 +181,7 @@ internal sealed class ChangeLogTrimmer(
         string size = ChangeLogBudget.InMebibytes(budget.BytesMax);
         return new(
             $"the history lacked room within the last hour: {lost}",
-            isShrunk
+            budget.Bytes < budget.BytesMax
                 ? MakeRoom
                 : $"if that recurs, raise --history-size from {size}, to an eighth of the store's quota at most");
     }

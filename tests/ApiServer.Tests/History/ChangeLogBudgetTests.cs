@@ -145,6 +145,9 @@ internal sealed class ChangeLogBudgetTests
         JsonNode page = await server.GetAsync($"{ChangesIn("default")}?at={then}");
         Assert.That($"{page["documents"]}", Does.Contain("ConfigMap"));
         Assert.That($"{page["warnings"]}", Does.Contain("may be missing"));
+
+        space.Room = space.Room with { DiskAvailableBytes = long.MaxValue };
+        await Assert.ThatAsync(() => Task.FromResult(_trouble), Does.Contain("lacked room").After(30_000, 20));
     }
 
     [Test]
