@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
@@ -8,6 +9,7 @@ namespace Keelson.Etcd;
 /// are not encoded: etcd sends no revision in responses about members, and only the revision in responses inside a
 /// transaction.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AnswerHeader(ClusterId Cluster, MemberId Member, Revision Revision, Term Term)
 {
     /// <summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Keelson.Etcd;
 
 /// <param name="Header">
@@ -5,4 +7,5 @@ namespace Keelson.Etcd;
 /// </param>
 /// <param name="Deleted">The number of deleted keys.</param>
 /// <param name="Previous">The deleted keys with their last values; empty unless requested.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DeleteRangeReply(AnswerHeader Header, long Deleted, IReadOnlyList<StoredValue> Previous);

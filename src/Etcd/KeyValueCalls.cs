@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
@@ -5,6 +6,7 @@ namespace Keelson.Etcd;
 /// <summary>
 /// The unary calls of <see cref="IKeyValueStore"/> that are the same for a server and for a store in the same process.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class KeyValueCalls
 {
     private protected KeyValueCalls()

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Keelson.Etcd;
 
 /// <summary>An operation in a transaction.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record TxnOperation
 {
     private TxnOperation()

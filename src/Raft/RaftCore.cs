@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Seams;
 using Keelson.Raft.Forwarding;
 using Keelson.Raft.Log;
@@ -23,6 +24,7 @@ namespace Keelson.Raft;
 /// <see cref="Ready.Committed"/>.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RaftCore
 {
     private readonly RaftOptions _options;

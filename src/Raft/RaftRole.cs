@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Keelson.Raft;
 
 /// <summary>The role of a member in its term.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftRole
 {
     Follower,

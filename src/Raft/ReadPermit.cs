@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Keelson.Raft;
 
 /// <summary>
@@ -6,4 +8,5 @@ namespace Keelson.Raft;
 /// </summary>
 /// <param name="Token">The token that the host gave to the read.</param>
 /// <param name="Index">The read index.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ReadPermit(long Token, LogIndex? Index);

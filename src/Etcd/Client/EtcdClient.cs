@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Keelson.Base.Identity;
@@ -8,6 +9,7 @@ namespace Keelson.Etcd.Client;
 /// <summary>
 /// A client for etcd and compatible servers. It retries calls as etcd's Go client does (<see cref="RetryRule"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
 {
     private static readonly Method<WatchRequest, WatchReply> Watch = new(

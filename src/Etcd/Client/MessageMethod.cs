@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Etcd.Messages;
@@ -5,6 +6,7 @@ using Keelson.Etcd.Messages;
 namespace Keelson.Etcd.Client;
 
 /// <summary>Creates gRPC method definitions for protobuf message classes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageMethod
 {
     /// <param name="type">Unary, or one of the kinds of streaming.</param>

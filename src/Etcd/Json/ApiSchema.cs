@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using Google.Protobuf.Reflection;
 
 namespace Keelson.Etcd.Json;
@@ -8,6 +9,7 @@ namespace Keelson.Etcd.Json;
 /// files writes the descriptors. The library's own JSON conversion finds properties by reflection, which a native
 /// program does not have.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ApiSchema
 {
     private const string Resource = "Keelson.Etcd.descriptors";

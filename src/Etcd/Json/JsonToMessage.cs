@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -11,6 +12,7 @@ namespace Keelson.Etcd.Json;
 /// and unknown fields are ignored. A field that is there twice is refused, and so are two members of a oneof: one of
 /// them would be lost.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonToMessage
 {
     /// <summary>Used in place of a field number for the oneof: no message of etcd's calls has more than one.</summary>

@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 
 namespace Keelson.Etcd.Json;
 
 /// <summary>The fields of a message type.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageSchema
 {
     private FrozenDictionary<string, MessageField> _byName = FrozenDictionary<string, MessageField>.Empty;

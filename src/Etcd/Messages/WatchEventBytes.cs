@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Codec;
 
 namespace Keelson.Etcd.Messages;
@@ -6,6 +7,7 @@ namespace Keelson.Etcd.Messages;
 /// Encodes an mvccpb.Event as a field of a WatchResponse, including tag and length. Encoded events can therefore be
 /// copied into any response without changes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WatchEventBytes
 {
     public const int EventsField = 11;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 using Keelson.Base.Identity;
 
@@ -7,6 +8,7 @@ namespace Keelson.Etcd.Mirroring;
 /// Makes a target hold the source's keys and leases: copies what exists, then repeats every change. Both can be etcd or
 /// a Keelson store. After an error, a new mirror goes on where this one stopped.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
     private const int NamedKeysMax = 5;

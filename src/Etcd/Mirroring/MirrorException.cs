@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Keelson.Etcd.Mirroring;
 
 /// <summary>A mirror cannot go on: a server refused a call, was not reached, or holds something unexpected.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MirrorException : IOException
 {
     public MirrorException(string message)

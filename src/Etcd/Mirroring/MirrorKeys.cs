@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Keelson.Etcd.Mirroring;
 
 /// <summary>
 /// The keys that a mirror copies: all that begin with <paramref name="Prefix"/>. At the target they begin with
 /// <paramref name="TargetPrefix"/> instead.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MirrorKeys(ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> TargetPrefix)
 {
     public KeyBounds Source => KeyBounds.Prefix(Prefix);

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd.Mirroring;
 
 /// <summary>What a mirror copies, and how.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MirrorOptions
 {
     public MirrorKeys Keys { get; init; }

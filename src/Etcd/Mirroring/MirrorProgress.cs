@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd.Mirroring;
@@ -5,6 +6,7 @@ namespace Keelson.Etcd.Mirroring;
 /// <summary>How far a mirror is.</summary>
 /// <param name="Revision">The revision of the source that the target has, or will have after copying.</param>
 /// <param name="Written">Changes that this mirror wrote since it began.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MirrorProgress(Revision Revision, long Written)
 {
     /// <summary>While existing keys are copied: how many of the source's were compared. Null afterwards.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Keelson.Raft.Membership;
 
@@ -6,6 +7,7 @@ namespace Keelson.Raft.Membership;
 /// Encodes a configuration entry. It has the complete configuration, so the last one in a log is sufficient. It also
 /// has a context of the host, which is returned when the entry is committed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConfigurationCodec
 {
     private const int Sets = 4;

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using Keelson.Raft.Log;
@@ -10,6 +11,7 @@ namespace Keelson.Raft.Messages;
 /// Encodes messages (docs/formats/raft-message.md). Every message has exactly one encoding. Counts and lengths are
 /// checked against the available bytes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageCodec
 {
     /// <summary>The number of bytes that <see cref="Write"/> needs.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -7,6 +8,7 @@ namespace Keelson.Rpc.Certificates;
 /// A certificate authority. Servers and clients have different ones, so that a client's certificate never passes for a
 /// server's.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Authority : IDisposable
 {
     /// <summary>id-kp-serverAuth (RFC 5280, section 4.2.1.12).</summary>

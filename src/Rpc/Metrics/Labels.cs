@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Keelson.Rpc.Metrics;
 /// treats unsorted labels as equal even if the last one differs (.NET 8 to 10, DiagnosticsHelper.CompareTags). Errors
 /// would then be counted as successes.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Labels
 {
     public static KeyValuePair<string, object?>[] Of(params KeyValuePair<string, object?>[] labels) =>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
@@ -7,6 +8,7 @@ namespace Keelson.Rpc.Metrics;
 /// The process metrics of Prometheus' client libraries, under the same names, and the runtime's under dotnet_…. They
 /// are read only when scraped.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessMetrics
 {
     public static void AddTo(Meter meter)

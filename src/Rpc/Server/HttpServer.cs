@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Headers;
@@ -14,6 +15,7 @@ namespace Keelson.Rpc.Server;
 /// An HTTP server. Kestrel listens and serves HTTP/1.1, without hosting, routing and dependency injection; HTTP/2 is
 /// this project's own (<see cref="Http2Connection"/>).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HttpServer : IAsyncDisposable
 {
     /// <summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Limits and timeouts of a server. The defaults are those of etcd, where it has one.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public record HttpServerOptions
 {
     public required IReadOnlyList<ListenAddress> Listen { get; init; }

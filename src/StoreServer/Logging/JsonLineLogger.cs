@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
@@ -11,6 +12,7 @@ namespace Keelson.StoreServer.Logging;
 /// written whole, in order, and at once: a line lost in a crash would be the one that explains it.
 /// </summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The stream belongs to the caller.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JsonLineLogger : ILogger, IDisposable
 {
     private const string TemplateKey = "{OriginalFormat}";

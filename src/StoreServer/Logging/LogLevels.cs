@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>etcd's (zap's) names of levels.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogLevels
 {
     /// <summary>Case-insensitive; an empty text means info (go.uber.org/zap, zapcore: Level.UnmarshalText).</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Keelson.StoreServer.Logging;
 
 /// <summary>--log-outputs: writes every line to each output.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogTargets : Stream
 {
     private readonly List<(Stream Stream, JournalLines? Journal)> _streams = [];

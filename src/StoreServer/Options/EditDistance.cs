@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Keelson.StoreServer.Options;
 
 /// <summary>Finds the flag that a misspelt one was meant to be.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EditDistance
 {
     /// <summary>Levenshtein's distance, with one row of its table at a time.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Keelson.Base.Input;
 using Keelson.Base.Tasks;
 
@@ -7,6 +8,7 @@ namespace Keelson.StoreServer.Options;
 /// Reads options from etcd's command line, environment and configuration file. A flag overrides the environment; with a
 /// configuration file both are ignored (etcd 3.5, etcdmain/config.go).
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OptionsReader
 {
     private const string Prefix = "ETCD_";

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.StoreServer.Options;
 
 /// <summary>The result of parsing a command line.</summary>
 [SuppressMessage("Design", "CA1034", Justification = "The closed set of outcomes reads best in one place.")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record OptionsReading
 {
     private OptionsReading()

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Text;
@@ -16,6 +17,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>Serves etcd's calls by passing them on to the members. It keeps no data.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GrpcProxy : IAsyncDisposable
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);

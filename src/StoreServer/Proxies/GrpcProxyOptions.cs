@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using Keelson.Etcd.Client;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Proxies;
 
 /// <summary>The settings of a gRPC proxy. The defaults are etcd's.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GrpcProxyOptions
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -16,6 +17,7 @@ namespace Keelson.StoreServer.Proxies;
 /// </summary>
 /// <param name="Domain">--discovery-srv.</param>
 /// <param name="Name">--discovery-srv-name; may be empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProxyDiscovery(string Domain, string Name)
 {
     private static readonly TimeSpan VerifyTimeout = TimeSpan.FromSeconds(5);

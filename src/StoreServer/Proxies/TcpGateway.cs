@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Net;
@@ -11,6 +12,7 @@ namespace Keelson.StoreServer.Proxies;
 /// Passes each connection on to one of the members, so that clients need one address only. It does not look at the
 /// bytes: TLS ends at the member.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TcpGateway : IAsyncDisposable
 {
     private const int ConnectionsMax = 10_000;

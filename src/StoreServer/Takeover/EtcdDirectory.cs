@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
@@ -9,6 +10,7 @@ using Keelson.Store.Mvcc;
 namespace Keelson.StoreServer.Takeover;
 
 /// <summary>The data directory of an etcd that has stopped. It is only read, and etcd cannot start meanwhile.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EtcdDirectory : IDisposable
 {
     /// <summary>etcd keeps everything below this name.</summary>

@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.IO.Compression;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Keelson.Processes;
@@ -13,6 +15,9 @@ public sealed class PublicApiTests
 {
     private static readonly string Folder = Path.Combine(Shell.Repository, "tests/Package.Tests/Releases");
     private static readonly string Recording = Path.Combine(Folder, "testdata/api.zip");
+
+    /// <summary>They come with Keelson.Cluster, and are public only because they once were.</summary>
+    private static readonly string[] MemberParts = ["Etcd", "Raft", "Rpc", "StoreServer"];
 
     private static readonly string[] Libraries =
     [
@@ -68,11 +73,8 @@ public sealed class PublicApiTests
     [Test]
     public void RequiredMembers_OfPublicTypes_AreThoseThatWereReleased()
     {
-        var context = new AssemblyLoadContext("today");
-        context.Resolving += (_, name) => context.LoadFromAssemblyPath($"{Today}/{name.Name}.dll");
         IEnumerable<string> required =
-            from name in Libraries
-            from type in context.LoadFromAssemblyPath($"{Today}/Keelson.{name}.dll").GetExportedTypes()
+            from type in PublicTypesOf(Libraries)
             where type.GetConstructors().Length > 0
             from property in type.GetProperties()
             where property.IsDefined(typeof(RequiredMemberAttribute), inherit: false)
@@ -86,6 +88,20 @@ public sealed class PublicApiTests
         }), "only a new type may require something");
     }
 
+    /// <summary>The messages that protoc writes take no attributes of ours.</summary>
+    [Test]
+    public void Types_OfAMembersParts_AreHiddenFromCompletion()
+    {
+        Type[] types = [.. PublicTypesOf(MemberParts).Where(static type => !type.IsNested && !IsFromProtoc(type))];
+
+        Assert.That(types, Is.Not.Empty);
+        Assert.That(types.Where(static type => !type.IsDefined(typeof(EditorBrowsableAttribute), false)), Is.Empty);
+    }
+
+    private static bool IsFromProtoc(Type type) =>
+        type.GetProperty("Descriptor", BindingFlags.Public | BindingFlags.Static) is not null
+        || (type.IsEnum && type.GetFields(BindingFlags.Public | BindingFlags.Static)[0].CustomAttributes.Any());
+
     private static Task<ProcessResult> CompareAsync(string before, string after)
     {
         string runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
@@ -98,11 +114,19 @@ public sealed class PublicApiTests
     private static void Record()
     {
         using var archive = new ZipArchive(File.Create(Recording), ZipArchiveMode.Create);
-        foreach (string name in Libraries.Select(static each => $"Keelson.{each}"))
+        foreach (string name in Libraries.Concat(MemberParts).Select(static each => $"Keelson.{each}"))
         {
             archive.CreateEntryFromFile(
                 $"{Shell.Repository}/artifacts/obj/{name}/release/ref/{name}.dll", $"{name}.dll",
                 CompressionLevel.SmallestSize);
         }
+    }
+
+    private IEnumerable<Type> PublicTypesOf(string[] libraries)
+    {
+        var context = new AssemblyLoadContext("today");
+        context.Resolving += (_, name) => context.LoadFromAssemblyPath($"{Today}/{name.Name}.dll");
+        return libraries.SelectMany(
+            name => context.LoadFromAssemblyPath($"{Today}/Keelson.{name}.dll").GetExportedTypes());
     }
 }

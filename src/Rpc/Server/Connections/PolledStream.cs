@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
 
@@ -12,6 +14,7 @@ namespace Keelson.Rpc.Server.Connections;
 /// waits without asking the kernel first. Systems without epoll have no poller: there the runtime waits, and the reader
 /// continues on the thread pool.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 {
     internal const string ClosedMessage = "the connection was closed";
@@ -79,6 +82,7 @@ public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "Stream has declared these overloads.")]
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         cancellationToken.ThrowIfCancellationRequested();
