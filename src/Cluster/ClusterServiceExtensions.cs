@@ -20,7 +20,7 @@ public static class ClusterServiceExtensions
         services.AddSingleton<IHostedService>(static provider => provider.GetRequiredService<ClusterService>());
         services.AddSingleton(static provider => provider.GetRequiredService<ClusterService>().Member);
         services.AddSingleton<IKeelsonStore>(
-            static provider => new MemberStore(provider.GetRequiredService<ClusterService>()));
+            static provider => new HostedMemberStore(provider.GetRequiredService<ClusterService>()));
         if (options.Replicas is not null)
         {
             services.AddHostedService<ReplicaSupervisor>();

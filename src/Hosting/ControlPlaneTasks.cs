@@ -4,7 +4,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Rpc.Server;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting;
 

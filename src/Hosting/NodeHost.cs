@@ -62,7 +62,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         && options.Access.Kubeconfig == Path.Combine(options.Node.DataDirectory, "node.kubeconfig");
 
     private static ApiClient Connect(ClientOptions access) =>
-        ApiClient.Connect(access).WithFieldManager(Components.NodeAgent);
+        ApiClient.Connect(access).WithFieldManager(ComponentClients.NodeAgent);
 
     private NodeCredentials? CreateCredentials() =>
         _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
@@ -72,7 +72,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         await new RuntimeCheck(_node, context.Time).RunAsync(stop);
         (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
             _node.Network, session, () => Connect(_access with { ActsAs = MachineNetwork.User }));
-        await using SharedInformers network = Components.CreateInformers(reader, context.Time, session.Logger);
+        await using SharedInformers network = ComponentClients.CreateInformers(reader, context.Time, session.Logger);
         ApiDetour detour = ReadDetour();
         await using MachineNode node = await MachineNode.StartAsync(
             _node with { Network = features, Detour = detour, Server = _node.Server is null ? null : ServerAt },

@@ -1,6 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Threads;
 
 namespace Keelson.S3;

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Keelson.Base.Codec;
-using Keelson.Store.Backup;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Threads;
 
 namespace Keelson.S3;

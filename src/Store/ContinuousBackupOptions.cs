@@ -1,5 +1,3 @@
-using Keelson.Store.Backup;
-
 namespace Keelson.Store;
 
 /// <summary>

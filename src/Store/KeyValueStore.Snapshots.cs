@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
 

@@ -1,7 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Diagnostics;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;

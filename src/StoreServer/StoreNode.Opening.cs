@@ -4,7 +4,7 @@ using Keelson.Base.Codec;
 using Keelson.Base.Seams;
 using Keelson.Store;
 using Keelson.Store.Host;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Proposals;

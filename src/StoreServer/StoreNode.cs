@@ -9,7 +9,7 @@ using Keelson.Rpc.Health;
 using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;

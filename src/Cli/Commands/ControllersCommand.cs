@@ -16,7 +16,7 @@ internal static class ControllersCommand
 
     public static Command Create()
     {
-        var options = new KubeconfigFlags(Components.Controllers);
+        var options = new KubeconfigFlags(ComponentClients.Controllers);
         var evictions = new EvictionFlags();
         var signing = new SigningFlags();
         var roots = Define.File("--root-ca-file", "CA bundle with which pods verify the API server.");

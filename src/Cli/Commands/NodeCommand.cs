@@ -9,7 +9,7 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson node</c>: this machine as a node of any API server.</summary>
 internal static class NodeCommand
 {
-    private static readonly KubeconfigFlags Connection = new(Components.NodeAgent);
+    private static readonly KubeconfigFlags Connection = new(ComponentClients.NodeAgent);
     private static readonly NodeAccessFlags Access = new();
     private static readonly NodeServerFlags Server = new();
     private static readonly NodePodFlags Pods = new(isServer: true, takesOver: true);

@@ -12,7 +12,7 @@ internal static class ProxyCommand
 {
     public static Command Create()
     {
-        var options = new KubeconfigFlags(Components.Proxy);
+        var options = new KubeconfigFlags(ComponentClients.Proxy);
         var network = new NetworkFlags(hasAll: false, hasPages: true);
         Option<string> name = Define.NodeName();
         Option<string> data =
@@ -34,7 +34,7 @@ internal static class ProxyCommand
             ApiClient reader = await MachineNetwork.RequireReaderAsync(
                 features, session.Client, () => options.Connect(session.Access with { ActsAs = MachineNetwork.User }));
             await using SharedInformers informers =
-                Components.CreateInformers(reader, session.Access.Time, session.Logger);
+                ComponentClients.CreateInformers(reader, session.Access.Time, session.Logger);
             var machine = new NodeNetworkOptions
             {
                 NodeName = node,

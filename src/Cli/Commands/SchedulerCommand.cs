@@ -11,7 +11,7 @@ internal static class SchedulerCommand
 {
     public static Command Create()
     {
-        var options = new KubeconfigFlags(Components.Scheduler);
+        var options = new KubeconfigFlags(ComponentClients.Scheduler);
         Option<string> name =
             Define.Text(
                 "--scheduler-name", SchedulerProfile.DefaultName, "Schedule pods with this spec.schedulerName.");

@@ -1,5 +1,5 @@
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;

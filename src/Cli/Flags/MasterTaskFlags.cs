@@ -4,7 +4,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.S3;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Tools.Backups;
 
 namespace Keelson.Cli.Flags;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting.Backups;
 

@@ -1,5 +1,5 @@
 using Keelson.Rpc.Certificates;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting.Backups;
 

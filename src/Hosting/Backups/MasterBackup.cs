@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Keelson.Base;
 using Keelson.Hosting.Machines;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting.Backups;
 

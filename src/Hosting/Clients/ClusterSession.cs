@@ -19,7 +19,7 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
 
     public ILogger Logger => Access.Logger;
 
-    public SharedInformers Informers { get; } = Components.CreateInformers(client, access.Time, access.Logger);
+    public SharedInformers Informers { get; } = ComponentClients.CreateInformers(client, access.Time, access.Logger);
 
     /// <summary>Runs the work, in a new session whenever it lacked an API server or a container runtime.</summary>
     public static async Task RunAsync(

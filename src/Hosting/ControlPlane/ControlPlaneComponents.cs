@@ -53,7 +53,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         _schedulerLogger = context.LoggerOf("Scheduler");
         _nodeLogger = context.LoggerOf("Node");
         // The shared caches use the admin client, because no controller's account may read every kind.
-        _informers = Components.CreateInformers(Measure(Admin, server.Meter), Time, context.LoggerOf("Caches"));
+        _informers = ComponentClients.CreateInformers(Measure(Admin, server.Meter), Time, context.LoggerOf("Caches"));
     }
 
     /// <inheritdoc cref="LeaderElectionOptions.ReadStoreTerm"/>
@@ -147,7 +147,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         var controllers = new ControllerHostOptions
         {
             ClientOf = name => Measure(
-                WriterOf($"system:serviceaccount:kube-system:{name}", Components.Controllers, elector),
+                WriterOf($"system:serviceaccount:kube-system:{name}", ComponentClients.Controllers, elector),
                 _metrics?.Controllers.Meter),
             Meter = _metrics?.Controllers.Meter,
             Informers = _informers,
@@ -180,7 +180,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         var scheduler = new PodScheduler(new SchedulerOptions
         {
             Client =
-                Measure(WriterOf("system:kube-scheduler", Components.Scheduler, elector), _metrics?.Scheduler.Meter),
+                Measure(
+                    WriterOf("system:kube-scheduler", ComponentClients.Scheduler, elector), _metrics?.Scheduler.Meter),
             Meter = _metrics?.Scheduler.Meter,
             Informers = _informers,
             Random = new SystemRandom(),
@@ -253,5 +254,5 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
     }
 
     private ApiClient ClientOfNode(string name) =>
-        ClientOf($"system:node:{name}", "system:nodes").WithFieldManager(Components.NodeAgent);
+        ClientOf($"system:node:{name}", "system:nodes").WithFieldManager(ComponentClients.NodeAgent);
 }

@@ -86,7 +86,7 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
                 await _ownInformers.DisposeAsync();
             }
 
-            _ownInformers = Components.CreateInformers(Admin, context.Time, context.LoggerOf("Node"));
+            _ownInformers = ComponentClients.CreateInformers(Admin, context.Time, context.LoggerOf("Node"));
             throw;
         }
     }

@@ -2,7 +2,7 @@ using Keelson.Hosting.Backups;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Files;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting.Installation;
 

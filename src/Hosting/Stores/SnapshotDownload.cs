@@ -4,8 +4,8 @@ using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Hosting.Stores;
 

@@ -246,7 +246,7 @@ internal sealed class PodWorker
     {
         void Note(Func<PodWorkerState, PodWorkerState> change) => ImmutableInterlocked.Update(ref _state, change);
         Pod wanted = observed.Pod;
-        Note(state => Observation.Add(state, observed));
+        Note(state => FirstSeenValues.Add(state, observed));
         bool isAsking = !observed.IsTerminating
             && !ReferenceEquals(Allocation.Of(wanted, Volatile.Read(ref _state)), wanted);
         ResizeDelay? delay = !isAsking ? null

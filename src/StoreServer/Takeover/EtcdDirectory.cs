@@ -3,9 +3,9 @@ using Google.Protobuf;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
 using Keelson.Store;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.StoreServer.Takeover;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Keelson.Etcd;
-using Keelson.Store.Backup;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.StoreServer.Takeover;
 

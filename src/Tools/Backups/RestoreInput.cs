@@ -3,7 +3,7 @@ using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
 using Keelson.S3;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Stores;
 

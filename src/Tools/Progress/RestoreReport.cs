@@ -1,5 +1,5 @@
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 
 namespace Keelson.Tools.Progress;
 

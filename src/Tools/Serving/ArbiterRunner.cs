@@ -9,7 +9,7 @@ internal static class ArbiterRunner
 {
     public static async Task<int> RunAsync(ArbiterOptions options)
     {
-        using var heap = new SmallHeap();
+        using var heap = new EarlyCollector();
         using var process = new ProcessHost("StoreServer", options.Store.LogLevel);
         try
         {

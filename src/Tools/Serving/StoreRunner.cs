@@ -13,7 +13,7 @@ internal static class StoreRunner
     public static async Task<int> RunAsync(OptionsReading.Serve serve)
     {
         var signals = new StopSignals();
-        using IDisposable heap = serve.Options.IsArbiter ? new SmallHeap() : new HeapTrimmer();
+        using IDisposable heap = serve.Options.IsArbiter ? new EarlyCollector() : new HeapTrimmer();
         await using var output = LogTargets.Open(
             serve.Options.LogOutputs,
             serve.Options.HasLogRotation ? serve.Options.LogRotationJson : null,

@@ -3,7 +3,7 @@ using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Upgrades;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Setup;

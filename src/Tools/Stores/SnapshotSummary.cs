@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text.Json;
 using Keelson.Base.Seams;
 using Keelson.Hosting.Text;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.SnapshotFiles;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Stores;

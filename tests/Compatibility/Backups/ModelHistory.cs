@@ -1,8 +1,8 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Store.Backup;
 using Keelson.Store.History;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Compatibility.Backups;
 

@@ -2,8 +2,8 @@ using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Compatibility.Processes;
 using Keelson.Simulation;
-using Keelson.Store.Backup;
 using Keelson.Store.History;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Compatibility.Backups;
 

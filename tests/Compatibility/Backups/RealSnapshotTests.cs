@@ -2,7 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Compatibility.Grpc;
 using Keelson.Compatibility.Processes;
 using Keelson.Simulation;
-using Keelson.Store.Backup;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Compatibility.Backups;
 

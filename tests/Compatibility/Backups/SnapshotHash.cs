@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Backup;
 using Keelson.Store.History;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Compatibility.Backups;
 

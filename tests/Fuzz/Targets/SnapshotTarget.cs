@@ -2,7 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Fuzz.Driver;
 using Keelson.Store;
-using Keelson.Store.Backup;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Fuzz.Targets;
 

@@ -2,9 +2,9 @@ using Google.Protobuf;
 using Keelson.Base.Codec;
 using Keelson.Fuzz.Driver;
 using Keelson.Store;
-using Keelson.Store.Backup;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
+using Keelson.Store.SnapshotFiles;
 using Wire = Keelson.Etcd;
 
 namespace Keelson.Fuzz.Targets;

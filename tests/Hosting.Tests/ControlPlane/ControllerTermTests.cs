@@ -19,7 +19,8 @@ internal sealed class ControllerTermTests : HostFixture
     {
         await using ControlPlaneHost plane = await StartAsync(Options with { HasControllers = false });
         var lists = new ListRecorder(plane.Admin.Connection);
-        await using SharedInformers informers = Components.CreateInformers(new(lists), Clock, NullLogger.Instance);
+        await using SharedInformers informers =
+            ComponentClients.CreateInformers(new(lists), Clock, NullLogger.Instance);
         var options = new ControllerHostOptions
         {
             ClientOf = _ => plane.Admin,

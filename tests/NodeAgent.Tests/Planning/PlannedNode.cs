@@ -48,7 +48,7 @@ internal sealed class PlannedNode(Pod pod)
             Now = Now,
             WallTime = WallTime,
         };
-        State = Observation.Add(State, now);
+        State = FirstSeenValues.Add(State, now);
         return PodPlanner.Plan(now with { Pod = Allocation.Of(Pod, State), State = State });
     }
 

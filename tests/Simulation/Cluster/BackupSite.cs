@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 
 namespace Keelson.Simulation.Cluster;

@@ -1,6 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Simulation.World;
-using Keelson.Store.Backup;
+using Keelson.Store;
 
 namespace Keelson.Simulation.Cluster;
 

@@ -3,8 +3,8 @@ using Keelson.Simulation.Disk;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.World;
 using Keelson.Store;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.SnapshotFiles;
 using Keelson.StoreServer.Membership;
 
 namespace Keelson.Simulation.Histories;

@@ -1,10 +1,10 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
-using Keelson.Store.Tests.Backup;
+using Keelson.Store.SnapshotFiles;
+using Keelson.Store.Tests.SnapshotFiles;
 
 namespace Keelson.Store.Tests.Host;
 

@@ -2,10 +2,10 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Tests.Host;
 

@@ -2,11 +2,11 @@ using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Tests.Host;
 

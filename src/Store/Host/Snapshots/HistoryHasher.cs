@@ -1,5 +1,5 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Backup;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
 

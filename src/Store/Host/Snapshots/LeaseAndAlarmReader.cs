@@ -1,9 +1,9 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Memory;
-using Keelson.Store.Backup;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
+using Keelson.Store.SnapshotFiles;
 using Keelson.Store.Tree;
 
 namespace Keelson.Store.Host.Snapshots;

@@ -4,10 +4,10 @@ using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
 using Keelson.Base.Seams;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
 

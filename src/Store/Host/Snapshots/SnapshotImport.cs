@@ -1,8 +1,8 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Backup;
 using Keelson.Store.History;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
 

@@ -1,9 +1,9 @@
 using Keelson.Base.Seams;
 using Keelson.Base.Tasks;
-using Keelson.Store.Backup;
 using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Threads;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
 

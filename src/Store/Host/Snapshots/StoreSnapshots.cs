@@ -1,9 +1,9 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
-using Keelson.Store.Backup;
 using Keelson.Store.Host.Order;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
 

@@ -1,7 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Memory;
-using Keelson.Store.Backup;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 using Keelson.Store.Tree;
 
 namespace Keelson.Store.Host.Snapshots;

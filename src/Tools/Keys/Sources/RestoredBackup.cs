@@ -1,6 +1,6 @@
 using Keelson.Base.Tasks;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Tools.Backups;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Stores;

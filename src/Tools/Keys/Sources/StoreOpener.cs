@@ -2,7 +2,7 @@ using Keelson.Base.Seams;
 using Keelson.Cluster;
 using Keelson.S3;
 using Keelson.Store;
-using Keelson.Store.Host.Continuous;
+using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Local;

@@ -1,0 +1,97 @@
+using Keelson.Base.Identity;
+using Keelson.Store;
+
+namespace Keelson.Cluster;
+
+/// <summary>
+/// The store of a host's member. Services receive it when they are constructed, before the host starts the member: a
+/// worker takes it in its constructor, as data protection does.
+/// </summary>
+internal sealed class HostedMemberStore(ClusterService service) : IKeelsonStore, IStoreHealth, IConfiguredStore
+{
+    public StoreOptions Options => ((IConfiguredStore)Store).Options;
+
+    public string Directory => ((IConfiguredStore)Store).Directory;
+
+    public Revision Revision => Store.Revision;
+
+    public Revision CompactRevision => Store.CompactRevision;
+
+    public StoreDamageException? Damage => ((IStoreHealth)Store).Damage;
+
+    public string? Loss => ((IStoreHealth)Store).Loss;
+
+    private IKeelsonStore Store => service.Member.Store;
+
+    public KeyValue? Get(Bytes key) => Store.Get(key);
+
+    public RangeResult Range(RangeQuery query) => Store.Range(query);
+
+    public ValueTask<KeyValue?> GetAsync(Bytes key, CancellationToken cancellationToken = default) =>
+        Store.GetAsync(key, cancellationToken);
+
+    public ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default) =>
+        Store.RangeAsync(query, cancellationToken);
+
+    public ValueTask<PutResult> PutAsync(
+        Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
+        Store.PutAsync(key, value, options, cancellationToken);
+
+    public PutResult Put(Bytes key, Bytes value, PutOptions? options = null) => Store.Put(key, value, options);
+
+    public ValueTask<ConditionalPutResult> CreateAsync(
+        Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
+        Store.CreateAsync(key, value, options, cancellationToken);
+
+    public ValueTask<ConditionalPutResult> UpdateAsync(
+        Bytes key,
+        Bytes value,
+        Revision expectedRevision,
+        PutOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        Store.UpdateAsync(key, value, expectedRevision, options, cancellationToken);
+
+    public ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default) =>
+        Store.DeleteAsync(keys, cancellationToken);
+
+    public DeleteResult Delete(KeyRange keys) => Store.Delete(keys);
+
+    public ValueTask<TransactionResult> TransactAsync(
+        Transaction transaction, CancellationToken cancellationToken = default) =>
+        Store.TransactAsync(transaction, cancellationToken);
+
+    public TransactionResult Transact(Transaction transaction) => Store.Transact(transaction);
+
+    public ValueTask CompactAsync(
+        Revision revision, bool physical = false, CancellationToken cancellationToken = default) =>
+        Store.CompactAsync(revision, physical, cancellationToken);
+
+    public IAsyncEnumerable<WatchBatch> WatchAsync(
+        KeyRange keys,
+        Revision? from = null,
+        WatchChangesOptions? options = null,
+        CancellationToken cancellation = default) =>
+        Store.WatchAsync(keys, from, options, cancellation);
+
+    public ValueTask<LeaseGrant> GrantLeaseAsync(
+        TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default) =>
+        Store.GrantLeaseAsync(timeToLive, id, cancellationToken);
+
+    public LeaseGrant GrantLease(TimeSpan timeToLive, LeaseId id = default) => Store.GrantLease(timeToLive, id);
+
+    public ValueTask RevokeLeaseAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        Store.RevokeLeaseAsync(id, cancellationToken);
+
+    public ValueTask<bool> KeepLeaseAliveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        Store.KeepLeaseAliveAsync(id, cancellationToken);
+
+    public TimeSpan? GetLeaseTimeToLive(LeaseId id) => Store.GetLeaseTimeToLive(id);
+
+    public IReadOnlyList<LeaseId> ListLeases() => Store.ListLeases();
+
+    public ValueTask<TimeSpan?> GetLeaseTimeToLiveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
+        Store.GetLeaseTimeToLiveAsync(id, cancellationToken);
+
+    public ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
+        Store.ListLeasesAsync(cancellationToken);
+}
