@@ -1,9 +1,9 @@
-using System.ComponentModel;
 using System.IO.Compression;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Loader;
 using Keelson.Processes;
+using EditorBrowsableAttribute = System.ComponentModel.EditorBrowsableAttribute;
 
 namespace Keelson.Package.Tests.Releases;
 
