@@ -116,6 +116,12 @@ internal sealed class UnitPlanner(Command root)
             own = [new(FlagNames.Runtime, socket), .. own];
         }
 
+        if (settings is { IsMaster: true, Join: { } join })
+        {
+            // Otherwise a running master would be stopped for a service that cannot start.
+            InheritedFlags.RequireOptional(UpFlags.Shared, join.Dropped);
+        }
+
         ParseResult running = _machine.Parse(MachineFlags.CommandOf(settings.Role), own);
         RequireValidAtEveryStart(running);
         FlagSet config = typed.Find(ConfigFile.Flag) is { } file ? [new(Words: [ConfigFile.Flag, file])] : [];

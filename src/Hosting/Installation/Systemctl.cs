@@ -80,14 +80,23 @@ internal sealed class Systemctl(TimeProvider time)
     {
         try
         {
-            return await new Tool("journalctl", time).RunAsync(
-                ["--unit", unit, "--lines", "8", "--output", "cat", "--quiet", "--no-pager"], CancellationToken.None);
+            string log = await new Tool("journalctl", time).RunAsync(
+                ["--unit", unit, "--lines", "60", "--output", "cat", "--quiet", "--no-pager"], CancellationToken.None);
+            return string.Concat(
+                log.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(static line => !IsAboutKeptProcess(line))
+                    .TakeLast(8).Select(static line => $"{line}\n"));
         }
         catch (IOException)
         {
             return "";
         }
     }
+
+    /// <summary>At each restart systemd writes six such lines for wireguard-go, which is meant to stay.</summary>
+    private static bool IsAboutKeptProcess(string line) =>
+        line.Contains("Found left-over process", StringComparison.Ordinal)
+        || line.Contains("usually indicates unclean termination", StringComparison.Ordinal)
+        || line.Contains("remains running after unit stopped", StringComparison.Ordinal);
 
     /// <summary>systemctl has one exit code for all its failures, so its words decide.</summary>
     private static bool LacksConnection(IOException exception) =>

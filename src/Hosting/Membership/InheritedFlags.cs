@@ -15,6 +15,18 @@ internal static class InheritedFlags
     /// <exception cref="IOException">A flag may not be dropped by one master alone.</exception>
     public static MachineFile Drop(SharedFlags shared, MachineFile master, IReadOnlyList<string> names)
     {
+        string[] flags = RequireOptional(shared, names);
+        return master with
+        {
+            Flags = [.. master.Flags.Where(flag => !flags.Contains(GivenFlag.NameOf(flag)))],
+            Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key)).ToDictionary(),
+        };
+    }
+
+    /// <returns>The names with their dashes.</returns>
+    /// <inheritdoc cref="Drop" path="/param|/exception"/>
+    public static string[] RequireOptional(SharedFlags shared, IReadOnlyList<string> names)
+    {
         string[] flags = [.. names.Select(static name => $"--{name.TrimStart('-')}")];
         if (Array.Find(flags, flag => shared.Find(flag) is not { IsOptional: true }) is { } other)
         {
@@ -23,11 +35,7 @@ internal static class InheritedFlags
                 + $"oidc-issuer-url, and not {other}");
         }
 
-        return master with
-        {
-            Flags = [.. master.Flags.Where(flag => !flags.Contains(GivenFlag.NameOf(flag)))],
-            Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key)).ToDictionary(),
-        };
+        return flags;
     }
 
     /// <summary>

@@ -50,7 +50,8 @@ internal static class ClusterDiagnosis
                 $"the state of {Finding.List(same)} is unknown: {same.Key.Error}",
                 same.Key == MachineResponse.OfEarlierRelease
                     ? "`keelson status` there shows it. Upgrade it by hand, as \"Upgrading\" in the manual says"
-                    : "`keelson status` there shows it; if that is well, open the cluster's ports between the two");
+                    : "`keelson status` there shows it; if that is well, open the cluster's ports between the two"
+                        + facts.Reconnect());
         }
     }
 

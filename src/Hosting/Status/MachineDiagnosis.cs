@@ -1,4 +1,5 @@
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
 
@@ -165,6 +166,12 @@ internal static class MachineDiagnosis
         {
             yield return server switch
             {
+                // A node behind a router may never reach that address. The masters say whether one of them is down.
+                { Error: { } error, IsStranger: false } when facts.IsNode && ready.Length > 0 => Finding.Warn(
+                    Topic,
+                    $"{server.Address} does not respond: {error}",
+                    "this node goes on with the others. If `keelson status` on that master is well, open its port, or "
+                        + $"give it a {FlagNames.PublicAddress}"),
                 { Error: { } error } =>
                     Finding.Error(Topic, $"{server.Address} does not respond: {error}", AdviceFor(server, facts)),
                 { Reason: { } reason } => Finding.Error(

@@ -108,14 +108,16 @@ internal sealed record MachineFacts
                    where member.Name != Machine?.Name
                    select member.Error,
             ];
-            return Machine is not null && !errors.Contains(null)
-                && errors.Any(static error => error!.Contains("unknown authority", StringComparison.Ordinal));
+            return Machine is not null && !errors.Contains(null) && errors.Any(IsFromStranger);
         }
     }
 
     /// <summary>From inside a container the process may not be visible.</summary>
     public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null })
         || (IsArbiter && Store is { Leader: not null });
+
+    public static bool IsFromStranger(string? error) =>
+        error?.Contains("unknown authority", StringComparison.Ordinal) == true;
 
     /// <summary>A cluster of one machine has one master, and so needs no name for it.</summary>
     public bool IsOwn(ClusterMachine other) => other.Role == (Machine?.Role ?? MachineRole.Master)
@@ -153,6 +155,9 @@ internal sealed record ServerFacts(string Address)
 
     /// <summary>Why there was no response; null if there was one.</summary>
     public string? Error { get; init; }
+
+    /// <summary>It responds with a certificate that none of this machine's CAs has signed.</summary>
+    public bool IsStranger => MachineFacts.IsFromStranger(Error);
 
     public bool IsReady { get; init; }
 

@@ -30,8 +30,9 @@ internal static class Remedies
     public static string Reconnect(this MachineFacts facts) =>
         facts is { Machine: { IsMaster: true } machine }
         && facts.Servers.FirstOrDefault(server => server.IsOwn) is { } own
+        && (machine.PublicAddress ?? facts.NewAddress ?? machine.Address) is var host
             ? "; if all masters have new addresses, run "
-                + $"{Quote(["keelson", "reconnect", WithHost(own.Address, facts.NewAddress ?? machine.Address)])} there"
+                + $"{Quote(["keelson", "reconnect", WithHost(own.Address, host)])} there"
             : "";
 
     private static string WithHost(string server, string host) =>

@@ -61,7 +61,7 @@ internal static class WireGuardDiagnosis
         {
             yield return Finding.Ok(Topic, $"relayed: {Finding.List(relayed)}");
         }
-        else if (silent.Length == 0 && reports.Length > 0)
+        else if (reports.Length > 0 && reports.All(static report => report.Peers.SilentCount == 0))
         {
             yield return Finding.Ok(Topic, "no pair of nodes needs a relay");
         }

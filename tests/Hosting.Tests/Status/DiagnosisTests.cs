@@ -165,6 +165,7 @@ internal sealed class DiagnosisTests
         Case("node refused", Node with { Unknown = "10.0.0.1:6443 does not show them (Unauthorized)" },
             "FAULT*refuse its certificate*`keelson token create`*", "WARN*not known*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
+        Case("node at home", Node with { Servers = [Server(1), Silent(2)] }, "WARN*10.0.0.2*--public-address"),
         Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
             "FAULT*Connection refused*pods keep running*if it has moved", "WARN*not known: none is ready*"),
     ];
@@ -194,7 +195,7 @@ internal sealed class DiagnosisTests
         Case("loss elsewhere", Well with { Store = Store("+++") with { Alarms = ["memberID:3 writes:LOST "] } },
             "FAULT*lost writes that are kept on m3*"),
         Case("left out", Well with { Verdict = ("rejoin", true) }, "FAULT*stays out*rejoin"),
-        Case("old scrub", Well with { Disk = new() { Scrubbed = Well.Now.AddDays(-4) } }, "WARN*whole 4 days ago*"),
+        Case("old scrub", Well with { Disk = new() { Scrubbed = Well.Now.AddDays(-4) } }, "WARN*intact 4 days ago*"),
         Case("damaged member", Well with { Store = Store("+++") with { Alarms = ["memberID:2 alarm:CORRUPT "] } },
             "FAULT*the data of m2 is damaged*`keelson leave m2 --data-dir '/var/lib/my cluster'`*"),
         Case("kms", Well with { Servers = [Server(1) with { IsReady = false, Reason = "no KMS" }] }, "FAULT*no KMS*"),
