@@ -1,5 +1,4 @@
 using Keelson.Base.Codec;
-using Keelson.Store.Host.Backups;
 
 namespace Keelson.Store.Tests.Host.Backups;
 
