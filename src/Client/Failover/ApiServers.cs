@@ -32,6 +32,9 @@ public sealed class ApiServers
     /// <summary>The servers that run now, each by its own address; empty until they have been read.</summary>
     internal IReadOnlyList<IPEndPoint> Running { get; private set; } = [];
 
+    /// <summary>The addresses at which those servers are reached through a NAT.</summary>
+    internal IReadOnlyList<IPEndPoint> Public { get; private set; } = [];
+
     /// <summary>Counts signs that connections were forgotten on their way. Clients then check theirs.</summary>
     internal int LostPaths => Volatile.Read(ref _lostPaths);
 
@@ -59,11 +62,13 @@ public sealed class ApiServers
     /// <returns>Whether <see cref="Learned"/> has changed.</returns>
     internal bool Follow(IPEndPoint[] running, Dictionary<IPAddress, IPAddress> publicAddresses)
     {
-        IEnumerable<IPEndPoint> shown =
-            from server in running
-            where publicAddresses.ContainsKey(server.Address)
-            select new IPEndPoint(publicAddresses[server.Address], server.Port);
-        bool hasLearned = Learn([.. running, .. shown]);
+        Public =
+        [
+            .. from server in running
+               where publicAddresses.ContainsKey(server.Address)
+               select new IPEndPoint(publicAddresses[server.Address], server.Port),
+        ];
+        bool hasLearned = Learn([.. running, .. Public]);
         if (hasLearned || !running.SequenceEqual(Running))
         {
             Running = running;

@@ -17,7 +17,8 @@ internal sealed class DataRemoval(string directory)
     private static readonly string[] NodeEntries =
     [
         "volumes", "plugins", "plugins_registry", "device-plugins", "device-resources", "pod-resources", "addresses",
-        "cni", "hosts-folder", "imported", "imported-digests", "importing", "logs", "masters", "pods",
+        "api-detour", "cni", "hosts-folder", "imported", "imported-digests", "importing", "logs", "wireguard-ranges",
+        "masters", "pods",
     ];
 
     /// <returns>The names of the entries that stay.</returns>

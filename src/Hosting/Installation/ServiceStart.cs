@@ -1,5 +1,6 @@
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Client.Failover;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
@@ -113,15 +114,29 @@ internal sealed class ServiceStart(string directory, HostContext context)
         }
     }
 
+    /// <summary>A node's kubeconfig names the master at which it has joined, which may be down or long gone.</summary>
+    private ApiClient Connect(MachineFile? machine, string kubeconfig)
+    {
+        if (machine is not { IsMaster: false })
+        {
+            return ApiClient.FromKubeconfig(kubeconfig);
+        }
+
+        var servers = new ApiServers(string.Join(',', HintFile.Contacts.Read(directory).Union(machine.Servers)));
+        servers.Learn(HintFile.Masters.ReadEndPoints(directory).Where(static master => master.Port > 0));
+        return ApiClient.Connect(new ClientOptions { Kubeconfig = kubeconfig, Servers = servers });
+    }
+
     private async Task<string?> FindNodeErrorAsync(string name)
     {
-        string kubeconfig = Path.Combine(
-            directory, MachineFile.Find(directory) is { IsMaster: false } ? "node.kubeconfig" : "admin.kubeconfig");
+        MachineFile? machine = MachineFile.Find(directory);
+        string kubeconfig =
+            Path.Combine(directory, machine is { IsMaster: false } ? "node.kubeconfig" : "admin.kubeconfig");
         try
         {
             using var timeout = new CancellationTokenSource(RequestTimeout, context.Time);
             Node? node = File.Exists(kubeconfig)
-                ? await ApiClient.FromKubeconfig(kubeconfig).FindAsync<Node>("", name, timeout.Token)
+                ? await Connect(machine, kubeconfig).FindAsync<Node>("", name, timeout.Token)
                 : null;
             NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
             // The former process' report says nothing about this one. The API's times are whole seconds.

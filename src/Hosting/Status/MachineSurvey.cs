@@ -90,7 +90,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
         if (facts.IsNode)
         {
-            facts = facts with { Servers = await QueryAllAsync(MastersOf(facts.Machine!), facts) };
+            facts = facts with { Servers = await QueryAsNodeAsync(facts.Machine!, facts) };
             return await ReadObjectsAsync(facts, cluster);
         }
 
@@ -258,11 +258,26 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     }
 
     /// <summary>
-    /// Prefers the masters that the node has discovered to the configured master, which may have left long ago.
+    /// Prefers the masters that the node has discovered to the configured master, which may have left long ago. But
+    /// that may be the only way: a master of 0.5.0 behind a NAT announces no public address.
     /// </summary>
-    private IReadOnlyList<string> MastersOf(MachineFile node) => HintFile.Masters.Read(directory) is [_, ..] masters
-        ? [.. masters.Union(HintFile.Detour.Read(directory))]
-        : node.Servers;
+    private async Task<ServerFacts[]> QueryAsNodeAsync(MachineFile node, MachineFacts facts)
+    {
+        if (HintFile.Masters.Read(directory) is not [_, ..] masters)
+        {
+            return await QueryAllAsync(node.Servers, facts);
+        }
+
+        string[] known = [.. masters.Union(HintFile.Detour.Read(directory))];
+        ServerFacts[] servers = await QueryAllAsync(known, facts);
+        if (servers.Any(static server => server.Error is null))
+        {
+            return servers;
+        }
+
+        ServerFacts[] configured = await QueryAllAsync(node.Servers.Except(known), facts);
+        return [.. servers, .. configured.Where(static server => server.Error is null)];
+    }
 
     private async Task<MachineFacts> QueryAsMasterAsync(MachineFacts facts, ClusterSettings cluster)
     {

@@ -17,7 +17,8 @@ internal static class WireGuardDiagnosis
             yield break;
         }
 
-        if (Array.FindAll(running, static node => !node.HasWireGuard) is [_, ..] plain)
+        NodeFacts[] plain = Array.FindAll(running, static node => !node.HasWireGuard);
+        if (plain.Length > 0)
         {
             yield return Finding.Error(
                 Topic,
@@ -61,7 +62,7 @@ internal static class WireGuardDiagnosis
         {
             yield return Finding.Ok(Topic, $"relayed: {Finding.List(relayed)}");
         }
-        else if (reports.Length > 0 && reports.All(static report => report.Peers.SilentCount == 0))
+        else if (plain.Length == 0 && reports.Length > 0 && reports.All(static each => each.Peers.SilentCount == 0))
         {
             yield return Finding.Ok(Topic, "no pair of nodes needs a relay");
         }

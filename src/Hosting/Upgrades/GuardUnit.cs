@@ -15,11 +15,26 @@ internal sealed class GuardUnit(TimeProvider time)
     private const string Folder = "/etc/systemd/system";
     private const string UnitPath = $"{Folder}/{Name}";
 
+    private static readonly string[] ProxyVariables =
+        ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy", "NO_PROXY", "no_proxy"];
+
     private readonly Systemctl _systemd = new(time);
 
+    /// <summary>The proxy's variables as a file for systemd (systemd.exec(5), EnvironmentFile).</summary>
+    public static string DescribeProxy(Func<string, string?> environment) => string.Concat(
+        from name in ProxyVariables
+        let value = environment(name)
+        where !string.IsNullOrEmpty(value)
+        select $"{name}=\"{string.Concat(value.Select(Escape))}\"\n");
+
+    /// <summary>
+    /// The guard gets this service's proxy, since it must reach the masters as the node does. That is kept out of the
+    /// unit, because its URL may have a password.
+    /// </summary>
     public async Task InstallAsync()
     {
         await _systemd.StopAsync(Name);
+        PrivateFiles.Write(UpgradeFolder.Proxy, DescribeProxy(Environment.GetEnvironmentVariable));
         PrivateFiles.Write(UnitPath, $"""
             # Written by `keelson upgrade`, and removed when that ends.
             [Unit]
@@ -29,6 +44,7 @@ internal sealed class GuardUnit(TimeProvider time)
 
             [Service]
             ExecStart={UpgradeFolder.Previous} upgrade {Flag}
+            EnvironmentFile=-{UpgradeFolder.Proxy}
             SyslogIdentifier=keelson-upgrade
             Restart=on-failure
             RestartSec=2
@@ -57,4 +73,6 @@ internal sealed class GuardUnit(TimeProvider time)
             await _systemd.RunAsync("daemon-reload");
         }
     }
+
+    private static string Escape(char letter) => letter is '"' or '\\' or '$' or '`' ? $"\\{letter}" : $"{letter}";
 }

@@ -25,6 +25,9 @@ internal static class UpgradeFolder
 
     public static string PreviousPackage => Path.Combine(Files, "previous.deb");
 
+    /// <summary>The variables by which the guard finds the service's HTTP proxy.</summary>
+    public static string Proxy => Path.Combine(Files, "proxy");
+
     /// <summary>What is needed only until the upgrade has ended.</summary>
     public static string Files => Path.Combine(Root, "files");
 

@@ -19,6 +19,9 @@ internal sealed class UpgradeFollower(
     private static readonly ExponentialBackoff Retries =
         new(RetryDelays.UntilOthersAct, RetryDelays.AfterLastingFailure);
 
+    /// <summary>If the new program breaks its tunnels, a hidden node gets no notice that it should go back.</summary>
+    private static readonly TimeSpan ReminderDelay = TimeSpan.FromMinutes(1);
+
     private readonly Troubles _troubles = new(directory, context.Warnings.WriteLine);
     private readonly UpgradeSource _source = new(directory, role, context.Time);
     private readonly Channel<bool> _wake =
@@ -60,6 +63,8 @@ internal sealed class UpgradeFollower(
             _wake.Writer.TryWrite(true);
         }
 
+        TimeSpan never = Timeout.InfiniteTimeSpan;
+        await using ITimer reminder = Time.CreateTimer(_ => _wake.Writer.TryWrite(true), null, never, never);
         while (await _wake.Reader.ReadAsync(stop))
         {
             for (TimeSpan delay = default; Exclusion is null && !await TryFollowAsync(plans, delay, stop);)
@@ -69,6 +74,10 @@ internal sealed class UpgradeFollower(
             }
 
             _troubles.Clear(Topic);
+            if (Exclusion is null && Directory.Exists(UpgradeFolder.Files))
+            {
+                reminder.Change(ReminderDelay, never);
+            }
         }
     }
 

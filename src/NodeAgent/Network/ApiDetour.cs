@@ -21,6 +21,9 @@ internal sealed class ApiDetour(IEnumerable<IPEndPoint> addresses)
     /// <summary>Empty if the Service's endpoints can be reached.</summary>
     public IReadOnlyList<IPEndPoint> Addresses => _addresses;
 
+    /// <summary>Whether this node reaches a master only at its public address, and so is in another network.</summary>
+    public bool CrossesNat { get; set; }
+
     public void Set(IEnumerable<IPEndPoint> addresses)
     {
         IPEndPoint[] next = [.. addresses.Distinct().OrderBy(static each => $"{each}", StringComparer.Ordinal)];

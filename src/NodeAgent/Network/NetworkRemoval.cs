@@ -30,6 +30,7 @@ internal sealed class NetworkRemoval(string directory, TimeProvider time, ILogge
 
         await WireGuardRemoval.RunAsync(directory, new WireGuardTools([], time), static work => work());
         RemovePodNetwork(files);
+        new EncryptedRangesFile(directory).Write([]);
         LocalAddresses.RemoveRecorded(directory);
         if (new Tool("nft", time).Find() is null)
         {

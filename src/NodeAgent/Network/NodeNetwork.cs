@@ -55,6 +55,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
             OwnerChanged = _inputs.Wake,
+            IsHidden = () => options.Detour?.CrossesNat == true,
             Time = options.Time,
             Logger = options.Logger,
         });
@@ -155,7 +156,7 @@ public sealed class NodeNetwork : IAsyncDisposable
              + "give the cluster another --service-cluster-ip-range").FirstOrDefault();
 
     private Task RunWireGuardAsync(CancellationToken stop) =>
-        _options.HasWireGuard ? _wireGuard!.RunAsync(stop) : _wireGuard?.WithdrawAsync(stop) ?? Task.CompletedTask;
+        _options.HasWireGuard ? _wireGuard!.RunAsync(stop) : _wireGuard?.StayOutAsync(stop) ?? Task.CompletedTask;
 
     /// <summary>Other nodes answer until this one listens, so it must not before it knows the services.</summary>
     private async Task StartDnsAsync(CancellationToken stop)

@@ -68,7 +68,9 @@ internal sealed class MasterEntrance(ServerAccess access)
             return null;
         }
 
-        return Last is { IsRefused: true } || IsMet(Last?.Master) ? After(Rarely)
+        // A load balancer soon leads elsewhere if the master that it gave last has dropped out of the cluster.
+        bool leadsToKnown = Last?.Master is { } last && IsMet(last) && (running.Count == 0 || running.Contains(last));
+        return Last is { IsRefused: true } || leadsToKnown ? After(Rarely)
             : After(working.Count == 0 ? WithoutTunnel : ForMissing);
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Rpc.Tunnels;
@@ -24,6 +25,9 @@ internal sealed class MasterTunnel(IPEndPoint master, TunnelSession session, Soc
     public IPEndPoint Master => master;
 
     public TunnelSession Session => session;
+
+    /// <summary>Orders the tunnels to one master.</summary>
+    public long MadeAt { get; } = Stopwatch.GetTimestamp();
 
     /// <summary>The address that was dialled; null if a proxy did that.</summary>
     public IPEndPoint? Address { get; } = isProxied ? null : socket.RemoteEndPoint as IPEndPoint;

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Net;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Connections;
@@ -23,10 +25,17 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
     /// <summary>Two machines with one name would otherwise take a tunnel from each other without a pause.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The master's ping through a replaced tunnel may overtake its response to the new one.</summary>
+    private static readonly TimeSpan VouchedAgeMax = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
     private readonly MasterDialer _dialer = new(node, connect, access.Time);
     private readonly Dictionary<MasterTunnel, Task> _tunnels = [];
     private readonly Dictionary<Uri, DialLoop> _loops = [];
+
+    /// <summary>The addresses at which the last attempt met no master.</summary>
+    private readonly ConcurrentDictionary<IPEndPoint, bool> _unreached = [];
+
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _hasReported;
 
@@ -157,6 +166,15 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
             known.IsNear = attempt.Master is not null;
         }
 
+        if (entrance.Address is { } address && attempt is { Master: null, IsRefused: false })
+        {
+            _unreached[address] = true;
+        }
+        else if (entrance.Address is { } reached)
+        {
+            _unreached.TryRemove(reached, out _);
+        }
+
         if (attempt is { Tunnel: { } tunnel, Connection: { } connection })
         {
             tunnel.IsNear = tunnel.Master.Equals(entrance.Address) ? true : null;
@@ -166,6 +184,12 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
                 {
                     // The node's other connections have taken the same way.
                     access.Servers.ReportLostPath();
+                }
+
+                if (_tunnels.Keys.Where(other => other.Master.Equals(tunnel.Master))
+                    .MaxBy(static other => other.MadeAt) is { } earlier)
+                {
+                    _ = tunnel.Session.VouchForAsync(earlier.Session, VouchedAgeMax);
                 }
 
                 _tunnels[tunnel] = Task.Run(() => ServeAsync(tunnel, connection, stop), CancellationToken.None);
@@ -239,13 +263,18 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
     /// <summary>Without evidence, as while no tunnel works, pods keep the way that they have.</summary>
     private void FollowWays(MasterTunnel[] direct)
     {
-        if (direct.Any(static tunnel => tunnel.IsNear == false))
+        bool lacksOne = direct.Length > 0 && access.Servers.Running.Any(
+            master => _unreached.ContainsKey(master) && !direct.Any(tunnel => tunnel.Master.Equals(master)));
+        if (lacksOne || direct.Any(static tunnel => tunnel.IsNear == false))
         {
             Detour.Set(direct.Select(static tunnel => tunnel.Address!));
+            Detour.CrossesNat = direct.Any(
+                tunnel => tunnel.IsNear == false && access.Servers.Public.Contains(tunnel.Address));
         }
         else if (direct.Length > 0 && direct.All(static tunnel => tunnel.IsNear == true))
         {
             Detour.Set([]);
+            Detour.CrossesNat = false;
         }
     }
 

@@ -12,4 +12,7 @@ internal enum TunnelFrameType : byte
     Reset = 7,
     Ping = 8,
     Pong = 9,
+
+    /// <summary>The sender still hears through its tunnel before this one, where its own frames may be late.</summary>
+    Vouch = 10,
 }

@@ -40,6 +40,9 @@ internal sealed class TunnelSession : IDisposable
 
     public bool HasEnded => Volatile.Read(ref _reason) is not null;
 
+    /// <summary>Told of a <see cref="TunnelFrameType.Vouch"/>.</summary>
+    public Action? Vouched { get; set; }
+
     /// <summary>The time since the last frame arrived.</summary>
     public TimeSpan Silence => _time.GetElapsedTime(Volatile.Read(ref _heardAt));
 
@@ -139,6 +142,32 @@ internal sealed class TunnelSession : IDisposable
         }
     }
 
+    /// <summary>
+    /// Tells the other end once <paramref name="earlier"/> hears from it. After an outage, TCP repeats what the earlier
+    /// tunnel had sent only after a pause as long as the outage, and a pong would wait behind that.
+    /// </summary>
+    /// <param name="recent">A frame that has arrived within this time counts.</param>
+    public async Task VouchForAsync(TunnelSession earlier, TimeSpan recent)
+    {
+        Task heard = earlier.PingAsync();
+        if (earlier.Silence > recent)
+        {
+            await heard;
+        }
+
+        if (!earlier.HasEnded)
+        {
+            _ = _writer.SendAsync(TunnelFrameType.Vouch, 0);
+        }
+    }
+
+    /// <summary>Counts as a frame from the other end.</summary>
+    public void NoteHeard()
+    {
+        Volatile.Write(ref _heardAt, _time.GetTimestamp());
+        Interlocked.Exchange(ref _answer, null)?.SetResult();
+    }
+
     /// <summary>Ends the tunnel and its streams. The first reason counts.</summary>
     public void End(string reason)
     {
@@ -168,11 +197,14 @@ internal sealed class TunnelSession : IDisposable
 
     private void Receive(TunnelFrame frame, ReadOnlySpan<byte> payload)
     {
-        Volatile.Write(ref _heardAt, _time.GetTimestamp());
-        Interlocked.Exchange(ref _answer, null)?.SetResult();
+        NoteHeard();
         if (frame.Type == TunnelFrameType.Ping)
         {
             _ = _writer.SendAsync(TunnelFrameType.Pong, 0);
+        }
+        else if (frame.Type == TunnelFrameType.Vouch)
+        {
+            Vouched?.Invoke();
         }
         else if (frame.Type == TunnelFrameType.Open)
         {

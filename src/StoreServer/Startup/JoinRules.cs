@@ -68,8 +68,10 @@ internal static class JoinRules
             let newest = replies.MaxBy(static reply => (reply.Report.Leads, reply.Report.Seen))
             let place = facts.FindPlace(newest.Report, survey)
             let hasLeader = replies.Any(static reply => reply.Report.HasLeader)
-            // A cluster that only calls may mean another machine, which had this address before.
-            where replies.Any(static reply => reply.IsNamed) || place?.Name is "" || place?.Name == facts.Options.Name
+            // A cluster that only calls may mean another machine, which had this address before. And a new machine was
+            // told which cluster to join: one that still calls it is the one that it has just left.
+            where replies.Any(static reply => reply.IsNamed)
+                || (!IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name))
             where hasLeader || !survey.Replies.Any(other => HasTakenOver(other, newest.Report))
             orderby hasLeader && (place is not null || facts.WantsRejoin) descending,
                 place is not null descending,

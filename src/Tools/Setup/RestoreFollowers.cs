@@ -119,7 +119,11 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
         }
 
         using var http = new HttpClient(ConnectToNodes());
-        bool[] told = await ManyMachines.AskAsync(nodes, node => TellAsync(http, node));
+        // Nodes behind NATs may share an address, and a response from there is that of only one of them.
+        ILookup<string?, Node> byAddress =
+            nodes.ToLookup(static node => MachineNames.AddressesOf(node).FirstOrDefault());
+        bool[] told = await ManyMachines.AskAsync(nodes, async node =>
+            await TellAsync(http, node) && byAddress[MachineNames.AddressesOf(node).First()].Count() == 1);
         string[] missed = [.. nodes.Where((_, index) => !told[index]).Select(static node => node.Metadata.Name)];
         await Console.Out.WriteLineAsync(missed.Length == 0
             ? "All nodes know the restored master."

@@ -96,6 +96,32 @@ internal sealed class NodeDialerTests : IDisposable
         Assert.That(error!.Message, Does.Contain("tunnel").And.EndsWith("i/o timeout"));
     }
 
+    [Test]
+    public async Task ReplacedTunnel_WhosePongIsLate_StaysIfTheNodeVouchesForIt([Values] bool vouches)
+    {
+        var time = new FakeTimeProvider();
+        using var tunnels = new NodeTunnels(time);
+        (_, Stream first) = await ConnectAsync();
+        (Stream ofNode, Stream second) = await ConnectAsync();
+        Task served = tunnels.ServeAsync("one", first, static () => true, _stop.Token);
+        _ = tunnels.ServeAsync("one", second, static () => true, _stop.Token);
+        using var newer = new TunnelSession(ofNode, DialerOf(_address), time);
+        _ = newer.RunAsync(_stop.Token);
+        using var earlier = new TunnelSession(Stream.Null, connect: null, time);
+        if (vouches)
+        {
+            await newer.VouchForAsync(earlier, recent: TimeSpan.FromSeconds(1));
+        }
+
+        // The master reads in order, so it has had the voucher when it has the stream.
+        await using Stream opened = await tunnels.OpenAsync(new TunnelTarget("one"), default);
+        await Task.Delay(100);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        await Task.WhenAny(served, Task.Delay(vouches ? 300 : 30_000));
+        Assert.That(served.IsCompleted, Is.EqualTo(!vouches));
+    }
+
     private static TunnelConnector DialerOf(IPEndPoint server) => async (_, stop) =>
     {
         var client = new TcpClient();
@@ -109,12 +135,18 @@ internal sealed class NodeDialerTests : IDisposable
         return Encoding.ASCII.GetString(await backend.ReadAsync(bytesMax: 100, user: null, default));
     }
 
-    private async Task AddNodeAsync(string name, TunnelConnector connect)
+    private async Task<(Stream OfNode, Stream OfMaster)> ConnectAsync()
     {
         TcpListener master = Listen();
-        Stream ofNode = await DialerOf((IPEndPoint)master.LocalEndpoint)(new(name), default);
+        Stream ofNode = await DialerOf((IPEndPoint)master.LocalEndpoint)(new("any"), default);
         var ofMaster = new NetworkStream(await master.AcceptSocketAsync(), ownsSocket: true);
         _owned.AddRange([ofNode, ofMaster]);
+        return (ofNode, ofMaster);
+    }
+
+    private async Task AddNodeAsync(string name, TunnelConnector connect)
+    {
+        (Stream ofNode, Stream ofMaster) = await ConnectAsync();
         _ = new TunnelSession(ofNode, connect, TimeProvider.System).RunAsync(_stop.Token);
         _ = _nodes.Tunnels.ServeAsync(name, ofMaster, static () => true, _stop.Token);
     }

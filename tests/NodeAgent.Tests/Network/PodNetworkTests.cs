@@ -67,6 +67,17 @@ public sealed class PodNetworkTests
         Assert.That(one.Lines, Has.One.Items.And.All.Contain("the pod network is ready"));
     }
 
+    [TestCase("192.168.1.2/24", 0)]
+    [TestCase("192.168.2.2/24", 1)]
+    public void HiddenNode_WithAPeerInAnotherNetwork_AsksForWireGuard(string other, int lines)
+    {
+        RoutedMachine hidden = Join(1, "192.168.1.1/24");
+        Join(2, other);
+        new PodNetwork(hidden.OptionsFor(Informer) with { IsHidden = static () => true }).Sync(Nodes);
+
+        Assert.That(hidden.Lines, Has.Exactly(lines).Contains("--pod-network wireguard"));
+    }
+
     [Test]
     public async Task Nodes_ThatJoinAndLeave_AreFollowed()
     {

@@ -63,6 +63,17 @@ public sealed class TunnelTests
     }
 
     [Test]
+    public async Task Node_ThatReachesOneMasterAtItsOwnAddress_SendsItsPodsOnlyThere()
+    {
+        await using TunnelCluster cluster = await TunnelCluster.StartAsync(masters: 1);
+        await cluster.StartMasterAsync(2, listen: cluster.AddressOf(12));
+        await using HiddenNode node = await HiddenNode.StartAsync(cluster, "one", cluster.AddressOf(1));
+
+        await TestWait.UntilAsync(() => node.Detour.Addresses.Count > 0, "it has missed the second master");
+        Assert.That(node.Detour.Addresses, Is.EqualTo([cluster.AddressOf(1)]));
+    }
+
+    [Test]
     public async Task Node_WhoseBalancerHidesADeadMaster_FindsAnother()
     {
         await using TunnelCluster cluster = await TunnelCluster.StartAsync(masters: 0);

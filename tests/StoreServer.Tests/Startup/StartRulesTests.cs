@@ -55,6 +55,8 @@ internal sealed class StartRulesTests
         yield return Case(
             "other token", StartCase.Forgetful, new(Flags with { InitialClusterToken = "x" }), Hears(Leader));
         yield return Case("called", StartCase.Forgetful, alone, called);
+        MemberFacts introduced = new(Flags with { InitialCluster = "", Introducers = [Url(4)] });
+        yield return Case("introduced, called by its former cluster", StartCase.NoResponse, introduced, called);
         yield return Case(
             "called by another name", StartCase.Founder, new(Flags with { Name = "x", InitialCluster = "" }), called);
         yield return Case(

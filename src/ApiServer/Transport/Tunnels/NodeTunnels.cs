@@ -12,7 +12,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     /// <summary>Three of a node's pings.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(65);
 
-    /// <summary>A node that connects again has working paths, so a tunnel that is still whole responds soon.</summary>
+    /// <summary>A node that connects again has working paths, so it soon hears through an intact tunnel.</summary>
     private static readonly TimeSpan ReplacedAnswerMax = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -110,7 +110,14 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         }
 
         // Connections that wait in a pool would hang on a dead tunnel, but a shell should outlast a short outage.
-        _ = earlier.FirstOrDefault()?.Session.EndUnlessAnsweredAsync(ReplacedAnswerMax);
+        if (earlier.FirstOrDefault()?.Session is { } replaced)
+        {
+            // The new tunnel must not keep a chain of all earlier ones alive.
+            replaced.Vouched = null;
+            added.Session.Vouched = replaced.NoteHeard;
+            _ = replaced.EndUnlessAnsweredAsync(ReplacedAnswerMax);
+        }
+
         earlier.ElementAtOrDefault(1)?.Session.End("the node has made two newer ones");
     }
 
@@ -152,6 +159,11 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             else if (Session.Silence > SilenceMax)
             {
                 Session.End("the other end is silent");
+            }
+            else if (Session.Silence > SilenceMax / 2)
+            {
+                // A node does not ping while it hears something, as from a stream that only flows to it.
+                _ = Session.PingAsync();
             }
         }
     }

@@ -252,13 +252,22 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         using var kernel = new KernelNetwork();
         var writer = new RouteWriter(kernel, problems);
         RouteSettings settings = ReadSettings(problems);
-        if (RoutePlan.Of(_options.NodeName, nodes, writer.ReadMachine(), settings.Mode, _isOurs) is not { } plan)
+        List<MachineAddress> machine = writer.ReadMachine();
+        if (RoutePlan.Of(_options.NodeName, nodes, machine, settings.Mode, _isOurs) is not { } plan)
         {
             writer.Reject(_options.Mode == PodNetworkMode.WireGuard ? _encrypted.Read() : []);
             return;
         }
 
         problems.AddRange(plan.Problems);
+        if (_options.IsHidden() && plan.Tunnels.SelectMany(static tunnel => tunnel.Peers)
+            .Any(peer => !machine.Exists(own => own.Network.Contains(peer.Node))))
+        {
+            problems.Add(
+                "a NAT lies between this node and its masters, so its pods cannot talk to those in other networks: "
+                + "give all machines --pod-network wireguard");
+        }
+
         writer.Write(plan.Tunnels, plan.Routes, settings);
         (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
         _encrypted.Write(plan.EncryptedRanges);

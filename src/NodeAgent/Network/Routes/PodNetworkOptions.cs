@@ -24,6 +24,9 @@ internal sealed record PodNetworkOptions
     /// <summary>Called when <see cref="PodNetwork.IsOurs"/> has changed.</summary>
     public Action? OwnerChanged { get; init; }
 
+    /// <summary>Whether the node is known to be behind a NAT, through which VXLAN does not pass.</summary>
+    public Func<bool> IsHidden { get; init; } = static () => false;
+
     /// <summary>What is installed as the plugin: this program, also if <c>dotnet</c> runs it.</summary>
     public string Program { get; init; } = Path.GetFileName(Environment.ProcessPath) is null or "dotnet"
         ? Path.Combine(AppContext.BaseDirectory, CniSettings.Type)

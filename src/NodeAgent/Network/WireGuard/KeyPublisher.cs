@@ -26,14 +26,24 @@ internal sealed class KeyPublisher(WireGuardOptions options, WireGuardTools tool
     {
         Keys ??= await NodeKeys.FindAsync(options, tools, cancellation);
         string? wanted = PublishedKeys.WantedRotationOf(own);
-        if (Keys is null || (wanted is not null && wanted != Keys.Published.Rotation))
+        Keys ??= await NodeKeys.CreateAsync(options, wanted ?? "", tools, cancellation);
+        string? obstacle = null;
+        try
         {
-            Keys = await NodeKeys.CreateAsync(options, wanted ?? "", tools, cancellation);
+            if (wanted is not null && wanted != Keys.Published.Rotation)
+            {
+                Keys = await NodeKeys.CreateAsync(options, wanted, tools, cancellation);
+            }
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The node must still learn the others' new keys, or a full disk would cut its pods off.
+            obstacle = $"this node keeps its old WireGuard keys: {exception.Message}";
         }
 
         if (PublishedKeys.Of(own) == Keys.Published)
         {
-            (_sent, Problem) = (null, null);
+            (_sent, Problem) = (null, obstacle);
             return;
         }
 

@@ -101,6 +101,20 @@ internal sealed class WireGuardNetwork
         Log([]);
     }
 
+    /// <summary>Withdraws now, and again whenever a restore has brought the node's former keys back.</summary>
+    public async Task StayOutAsync(CancellationToken cancellation)
+    {
+        await WithdrawAsync(cancellation);
+        while (true)
+        {
+            await _signal.WaitAsync(_clock.Now + TimeSpan.FromHours(1), cancellation);
+            if (OwnNode?.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true)
+            {
+                await WithdrawAsync(cancellation);
+            }
+        }
+    }
+
     /// <exception cref="IOException">The kernel or the file system refused.</exception>
     public Task RemoveAsync() => WireGuardRemoval.RunAsync(_options.DataDirectory, _tools, _options.OnNode);
 
@@ -165,23 +179,23 @@ internal sealed class WireGuardNetwork
     {
         MeshPaths paths = _writer.Paths;
         Dictionary<IPAddress, string> names = plan.Peers.ToDictionary(peer => peer.LinkAddress, peer => peer.Name);
+        // A relay that has left the mesh passes nothing on, although its last packets are recent.
+        Dictionary<string, string> relayed = (
+            from peer in plan.Peers
+            where paths.IsRelayed(peer, now)
+            let relay = paths.Relayed.EndpointOf(peer.Name)?.Address ?? IPAddress.Any
+            where names.ContainsKey(relay)
+            select (peer.Name, names[relay])).ToDictionary();
         string[] silent =
         [
             .. from peer in plan.Peers
-               where !paths.IsDirect(peer, now) && !paths.IsRelayed(peer, now)
+               where !paths.IsDirect(peer, now) && !relayed.ContainsKey(peer.Name)
                    && !paths.Direct.IsNew(peer.Keys!.Direct, now)
                select peer.Name,
         ];
-        (string, string)[] relayed =
-        [
-            .. from peer in plan.Peers
-               where paths.IsRelayed(peer, now)
-               let relay = paths.Relayed.EndpointOf(peer.Name)?.Address ?? IPAddress.Any
-               select (peer.Name, names.GetValueOrDefault(relay, "")),
-        ];
         return new PeerReport(
             plan.Peers.Count(peer => paths.IsDirect(peer, now)),
-            relayed.Length,
+            relayed.Count,
             silent.Length,
             relayed.Take(PeerReport.NamesMax).ToDictionary(),
             [.. silent.Take(PeerReport.NamesMax)]);
