@@ -7,6 +7,8 @@ internal sealed partial class RemoteNodePageTests : PageFixture
 {
     private const string Page = "docs/operations/machines.md";
     private const string Heading = "Nodes in other networks";
+    private const string Security = "docs/operations/security.md";
+    private const string PodNetwork = "The pod network";
 
     /// <summary>The home reaches only the public address, and the master's own network does not reach that.</summary>
     private const string Routers = """
@@ -23,6 +25,7 @@ internal sealed partial class RemoteNodePageTests : PageFixture
 
     [Test]
     [Follows(Page, Heading)]
+    [Follows(Security, PodNetwork)]
     public void Node_BehindARouter_JoinsAMasterAtItsPublicAddress()
     {
         (PageMachine master, PageMachine node) = (BootWithTunnels(), BootWithTunnels());
@@ -43,8 +46,11 @@ internal sealed partial class RemoteNodePageTests : PageFixture
 
         const string CallApi = "busybox nc -w 2 10.96.0.1 443 -e busybox true";
         master.Await($"kubectl exec far -- sh -c '{CallApi}' && kubectl exec near -- sh -c '{CallApi}'");
-        master.Await(
-            "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})");
+        const string PingNear =
+            "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})";
+        master.Await(PingNear);
+        master.Run(ManualPage.Read(Security).Section(PodNetwork).Commands);
+        master.Await(PingNear);
         master.Await(@"keelson status | grep -E '^m2 +node +ok .* tunnel$'");
         Assert.That(node.Run("keelson status"), Does.Contain("1 of 1 ready: 203.0.113.7:6443"));
 

@@ -96,9 +96,12 @@ public sealed partial class SimulatedDisk : IDisk
     private long FreeBytesLocked => Math.Clamp(
         CapacityBytes - _names.LiveInodes.Sum(inode => inode.Live.Length), 0, FreeBytesMax);
 
-    /// <summary>Fails the call with this number (see <see cref="Calls"/>).</summary>
-    public void FailCall(long number, DiskFault fault) =>
-        Faults = call => call.Number == number ? fault : DiskFault.None;
+    /// <summary>
+    /// Fails the call with this number (see <see cref="Calls"/>). If another thread has made that call meanwhile, a
+    /// power cut takes the next one: a test that writes until then would never end.
+    /// </summary>
+    public void FailCall(long number, DiskFault fault) => Faults = call =>
+        call.Number == number || (call.Number > number && fault == DiskFault.PowerCut) ? fault : DiskFault.None;
 
     public IReadOnlyList<string> List()
     {
