@@ -122,6 +122,21 @@ internal sealed class NodeDialerTests : IDisposable
         Assert.That(served.IsCompleted, Is.EqualTo(!vouches));
     }
 
+    [Test]
+    public async Task Node_ThatOnlyListens_IsPingedBeforeItCountsAsSilent()
+    {
+        var time = new FakeTimeProvider();
+        using var tunnels = new NodeTunnels(time);
+        (Stream ofNode, Stream ofMaster) = await ConnectAsync();
+        _ = tunnels.ServeAsync("one", ofMaster, static () => true, _stop.Token);
+
+        time.Advance(TimeSpan.FromSeconds(40));
+
+        byte[] frame = new byte[TunnelFrame.HeaderBytes];
+        await ofNode.ReadExactlyAsync(frame).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.That((TunnelFrameType)frame[0], Is.EqualTo(TunnelFrameType.Ping));
+    }
+
     private static TunnelConnector DialerOf(IPEndPoint server) => async (_, stop) =>
     {
         var client = new TcpClient();

@@ -59,6 +59,8 @@ public sealed class TunnelTests
         await cluster.StopMasterAsync(2);
         await cluster.StartMasterAsync(2);
         await cluster.StopMasterAsync(1);
+        await TestWait.UntilAsync(() => !node.Detour.Addresses.Contains(balancer.EndPoint), "the balancer is spared");
+        await cluster.StartMasterAsync(1);
         await TestWait.UntilAsync(() => node.Detour.Addresses.Count == 0, "the detour's end");
     }
 

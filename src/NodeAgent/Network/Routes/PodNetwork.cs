@@ -270,11 +270,12 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
         writer.Write(plan.Tunnels, plan.Routes, settings);
         (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
-        _encrypted.Write(plan.EncryptedRanges);
         if (plan.OwnRanges.Count > 0)
         {
             Install(plan);
         }
+
+        _encrypted.Write(plan.EncryptedRanges);
     }
 
     private void Install(RoutePlan plan)

@@ -69,6 +69,8 @@ internal sealed class MeshMachine : IDisposable
 
     public Task WithdrawAsync() => new WireGuardNetwork(_options).WithdrawAsync(CancellationToken.None);
 
+    public Task StayOutAsync(CancellationToken stop) => new WireGuardNetwork(_options).StayOutAsync(stop);
+
     public async Task StepAsync()
     {
         _routes?.Sync(_nodes.Lister.List());

@@ -216,6 +216,45 @@ public sealed class WireGuardNetworkTests
     }
 
     [Test]
+    public async Task Node_ThatCannotStoreNewKeys_StillLearnsThoseOfTheOthers()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine full = await JoinAsync(_internet!, 1, "198.51.100.1/24");
+        await UntilAsync((hub, "1 direct"), (full, "1 direct"));
+        File.Delete(NodeKeys.PathIn(full.Machine.Folder));
+        Directory.CreateDirectory(NodeKeys.PathIn(full.Machine.Folder));
+
+        foreach (MeshMachine machine in (MeshMachine[])[full, hub])
+        {
+            await AnnotateAsync(_cluster!.Client, machine, WellKnown.WireGuardRotationAnnotation, "second");
+        }
+
+        await UntilAsync(() => KeysOf(hub)!.Rotation == "second");
+        await UntilAsync(() => Arrives(full.Pod, hub.Pod, hub.Addresses[0], tries: 1));
+        Assert.That(full.Machine.Lines, Has.Some.Contains("keeps its old WireGuard keys"));
+    }
+
+    [Test]
+    public async Task Keys_ThatARestoreBringsBack_AreWithdrawnAgain()
+    {
+        MeshMachine node = await JoinAsync(_internet!, 1, "198.51.100.1/24");
+        await UntilAsync(() => KeysOf(node) is not null);
+        string keys = $"{KeysOf(node)}";
+        node.Stop();
+        using var stop = new CancellationTokenSource();
+        Task stayingOut = node.StayOutAsync(stop.Token);
+        await UntilAsync(() => KeysOf(node) is null);
+
+        await AnnotateAsync(_cluster!.Client, node, WellKnown.WireGuardKeysAnnotation, keys);
+        await AnnotateAsync(_cluster.Client, node, "restored", "yes");
+
+        await UntilAsync(() => KeysOf(node) is null
+            && Nodes.Lister.Find("", node.Name)!.Metadata.Annotations?.ContainsKey("restored") == true);
+        await stop.CancelAsync();
+        await Assert.CatchAsync<OperationCanceledException>(() => stayingOut);
+    }
+
+    [Test]
     public async Task StolenNode_SpeaksOnlyForItself()
     {
         MeshMachine thief = await JoinAsync(_internet!, 1, "198.51.100.1/24");
