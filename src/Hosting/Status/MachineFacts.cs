@@ -1,6 +1,7 @@
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.NodeAgent.Network.WireGuard;
+using Keelson.Objects;
 using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Status;
@@ -238,7 +239,7 @@ internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End
 
 internal sealed record NodeFacts(string Name, string Version)
 {
-    public const string MasterLabel = "node-role.kubernetes.io/control-plane";
+    public const string MasterLabel = WellKnown.MasterLabel;
 
     /// <summary>Why it is not ready; null if it is.</summary>
     public string? Error { get; init; }

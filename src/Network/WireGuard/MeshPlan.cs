@@ -1,4 +1,5 @@
 using Keelson.Network.Routes;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Network.WireGuard;
@@ -13,8 +14,6 @@ namespace Keelson.Network.WireGuard;
 internal sealed record MeshPlan(
     MeshNode Own, IReadOnlyList<MeshNode> Peers, IReadOnlyList<IPNetwork> PodNetworks, int PodMtu)
 {
-    private const string MasterLabel = "node-role.kubernetes.io/control-plane";
-
     /// <summary>What is left out and why, in sentences.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
@@ -68,7 +67,7 @@ internal sealed record MeshPlan(
         RoutedNode.IsSimulated(node), node.Spec.PodCIDR, .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node),
     ];
 
-    private static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(MasterLabel) == true;
+    private static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true;
 
     private static MeshNode? Describe(
         Node node, IReadOnlyList<IPNetwork> ranges, IReadOnlyList<MachineAddress> machine, SortedSet<IPNetwork> pods)

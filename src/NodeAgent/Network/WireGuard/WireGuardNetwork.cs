@@ -108,7 +108,7 @@ internal sealed class WireGuardNetwork
         while (true)
         {
             await _signal.WaitAsync(_clock.Now + TimeSpan.FromHours(1), cancellation);
-            if (OwnNode?.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true)
+            if (OwnNode is { } own && ShowsKeys(own))
             {
                 await WithdrawAsync(cancellation);
             }
@@ -117,6 +117,9 @@ internal sealed class WireGuardNetwork
 
     /// <exception cref="IOException">The kernel or the file system refused.</exception>
     public Task RemoveAsync() => WireGuardRemoval.RunAsync(_options.DataDirectory, _tools, _options.OnNode);
+
+    private static bool ShowsKeys(Node node) =>
+        node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true;
 
     private async Task<string?> TryWithdrawAsync(CancellationToken cancellation)
     {
@@ -131,7 +134,7 @@ internal sealed class WireGuardNetwork
             return $"WireGuard was not removed: {exception.Message}";
         }
 
-        return OwnNode is { } own && own.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true
+        return OwnNode is { } own && ShowsKeys(own)
             ? await _publisher.TryPublishAsync(own, null, cancellation)
             : null;
     }
