@@ -19,7 +19,7 @@ internal sealed class HostedMemberStore(ClusterService service) : IKeelsonStore,
 
     public StoreDamageException? Damage => ((IStoreHealth)Store).Damage;
 
-    public string? Loss => ((IStoreHealth)Store).Loss;
+    public string? Alarm => ((IStoreHealth)Store).Alarm;
 
     private IKeelsonStore Store => service.Member.Store;
 

@@ -27,9 +27,9 @@ internal sealed class StoreHealthCheck(IKeelsonStore store) : IHealthCheck
                 return HealthCheckResult.Degraded(damage.Message, damage);
             }
 
-            if (store is IStoreHealth { Loss: { } loss })
+            if (store is IStoreHealth { Alarm: { } alarm })
             {
-                return HealthCheckResult.Degraded(loss);
+                return HealthCheckResult.Degraded(alarm);
             }
 
             return HealthCheckResult.Healthy(

@@ -6,6 +6,6 @@ internal interface IStoreHealth
     /// <inheritdoc cref="KeyValueStore.Damage"/>
     StoreDamageException? Damage { get; }
 
-    /// <inheritdoc cref="Host.Engine.IStoreMember.Loss"/>
-    string? Loss { get; }
+    /// <inheritdoc cref="Host.Engine.IStoreMember.Alarm"/>
+    string? Alarm { get; }
 }

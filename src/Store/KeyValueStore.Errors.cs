@@ -15,7 +15,7 @@ public sealed partial class KeyValueStore : IStoreHealth
     /// </summary>
     public StoreDamageException? Damage => _current().Damage.First;
 
-    string? IStoreHealth.Loss => _member?.Loss;
+    string? IStoreHealth.Alarm => _member?.Alarm;
 
     private StoreOptions WithReports(StoreOptions options) => options with
     {

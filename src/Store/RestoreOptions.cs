@@ -52,6 +52,17 @@ public sealed record RestoreOptions
     /// <summary>Makes the changes that came after the backup.</summary>
     internal Action<IRestoredState>? Replay { get; init; }
 
-    /// <summary>Adds further files to the directory before it gets its name.</summary>
-    internal Action<IDisk> Finish { get; init; } = static _ => { };
+    /// <summary>False if no revision can repeat, so that the first lock need not make it jump.</summary>
+    internal bool AnnouncesJump { get; init; } = true;
+
+    /// <summary>False for a store that begins no generation, and would take its ancestors' marks for its own.</summary>
+    internal bool KeepsLineage { get; init; } = true;
+
+    /// <summary>The generation whose directory a member's restore replaces. It counts as an ancestor too.</summary>
+    internal IReadOnlyList<LineageMark> Replaced { get; init; } = [];
+
+    /// <summary>
+    /// Adds further files to the directory before it gets its name. It is given the backup's lineage.
+    /// </summary>
+    internal Action<IDisk, IReadOnlyList<LineageMark>> Finish { get; init; } = static (_, _) => { };
 }

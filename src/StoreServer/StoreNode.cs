@@ -126,8 +126,8 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 
     ContinuousBackupStatus? IStoreMember.BackupStatus => ReadBackupStatus();
 
-    string? IStoreMember.Loss =>
-        _disk.Losses is [.., var loss] ? $"{loss.Summary}; {loss.Advise(hasObjects: false)}" : null;
+    string? IStoreMember.Alarm =>
+        _disk.Losses is [.., var loss] ? $"{loss.Summary}; {loss.Advise(hasObjects: false)}" : _cluster?.Rival;
 
     long? IStoreMember.ReachedQuotaBytes => ReachedQuotaBytes;
 

@@ -33,6 +33,29 @@ public sealed class FencingTests : IDisposable
         Assert.That(tokens, Is.Ordered.And.Unique);
     }
 
+    /// <summary>A bump puts the revision ahead of the clock, and so is each backup that is taken soon after.</summary>
+    [Test]
+    public async Task Tokens_AfterRepeatedRestoresWithABump_KeepRising()
+    {
+        List<long> tokens = [await BackUpAsync()];
+        for (int restores = 0; restores < 6; restores++)
+        {
+            string directory = In($"store-{restores}");
+            await KeyValueStore.RestoreAsync(In("backup"), directory, new() { RevisionBump = 1_000_000_000 });
+            await using var store = KeyValueStore.Open(directory);
+            tokens.Add(await TakeTokenAsync(store));
+            if (restores % 2 == 1)
+            {
+                await using FileStream backup = File.Create(In("backup"));
+                await store.SnapshotAsync(backup);
+            }
+
+            tokens.Add(await TakeTokenAsync(store));
+        }
+
+        Assert.That(tokens, Is.Ordered.And.Unique);
+    }
+
     [Test]
     public async Task Jump_KeepsHistoryWatchesAndBackups()
     {

@@ -133,6 +133,15 @@ groups:
           summary: The cluster may have lost acknowledged writes, which a member has kept.
           description: '{{ $labels.instance }} has them in a folder lost-writes-* of its data directory. Look at them with `keelson store snapshot restore FOLDER --serve`; then run `keelson store acknowledge-loss DIRECTORY`.'
 
+      - alert: keelsonClusterHasARival
+        expr: keelson_rival_cluster{job=~".*(etcd|keelson).*"} == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Two clusters share an address, and clients may reach either.
+          description: 'The log of {{ $labels.instance }} names the address. Remove that machine from the cluster that it has left, or stop the cluster that you do not want.'
+
       - alert: keelsonDiskIsDamaged
         expr: keelson_disk_damaged{job=~".*(etcd|keelson).*"} == 1
         for: 5m

@@ -21,17 +21,22 @@ internal sealed class History(IReadOnlyList<Step> steps)
         var random = new Random(BitConverter.ToInt32(SHA256.HashData(BitConverter.GetBytes(seed))));
         (int size, int old) = (Sizes[random.Next(Sizes.Length)], 0);
         List<Step> drawn = [new(StepKind.Found, size, DrawVariants(StepKind.Found, random))];
-        for (int left = random.Next(StepsMin, StepsMax + 1); left > 0; left--)
+        int count = random.Next(StepsMin, StepsMax + 1);
+        // Each history meets a second cluster.
+        int meeting = random.Next(count);
+        for (int number = 0; number < count; number++)
         {
             bool hasLearner = drawn.Exists(static each => each.Has(Variants.Learner));
             StepKind[] kinds = [.. Enum.GetValues<StepKind>()
                 .SelectMany(each => Enumerable.Repeat(each, WeightOf(each, size, old, hasLearner)))];
-            StepKind kind = kinds[random.Next(kinds.Length)];
+            StepKind kind = number == meeting ? StepKind.Exchange : kinds[random.Next(kinds.Length)];
             var step = new Step(kind, 1 + random.Next(size), DrawVariants(kind, random));
             drawn.Add(step);
             (size, old) = kind switch
             {
                 StepKind.Grow => (size + 1, old),
+                StepKind.Exchange when size == 1 => (2, old),
+                StepKind.Refound => ((size / 2) + 2, old + ((size - 1) / 2)),
                 StepKind.Return => (size + 1, old - 1),
                 StepKind.Shrink => (size - 1, old + 1),
                 StepKind.Empty when step.Has(Variants.Majority) => (1, old),
@@ -66,6 +71,8 @@ internal sealed class History(IReadOnlyList<Step> steps)
         StepKind.Shrink or StepKind.Force when size > 1 => 2,
         StepKind.Restore => Math.Min(size + 1, 4),
         StepKind.Move or StepKind.Flags or StepKind.Image => 2,
+        StepKind.Drill => 4,
+        StepKind.Refound when size >= 3 => 2,
         StepKind.Restart or StepKind.Backup => 1,
         _ => 0,
     };

@@ -172,20 +172,24 @@ internal sealed partial class HistoryRun
         Retire([.. Members.Except(step.Has(Variants.Alone) ? From(step, Voters)[..1] : Voters)]);
         site.Era++;
         Machine[] restored = From(step, Members)[..(step.Has(Variants.Majority) ? Quorum : Members.Count)];
-        string[] token = step.Has(Variants.Token) ? ["--initial-cluster-token", $"restored-{site.Era}"] : [];
+        string? token = step.Has(Variants.Token) ? $"restored-{site.Era}" : null;
         foreach (Machine machine in restored)
         {
-            machine.Wipe();
-            await site.Program.RunAsync(
-            [
-                "snapshot", "restore", BackupFile, "--data-dir", machine.Data, "--name", machine.Name,
-                "--initial-cluster", ListOf(Members), "--initial-advertise-peer-urls", machine.PeerUrl, .. token,
-            ]);
+            await RestoreMemberAsync(machine, ListOf(Members), token);
         }
 
         await StartInTurnAsync(step, restored);
-        await _check.AwaitWritesAsync(restored);
+        await _check.AwaitGenerationAsync(restored);
         Start(Members.Except(restored));
+    }
+
+    private Task RestoreMemberAsync(Machine machine, string list, string? token)
+    {
+        machine.Wipe();
+        return site.Program.RunAsync(
+            "snapshot", "restore", BackupFile, "--data-dir", machine.Data, "--name", machine.Name,
+            "--initial-cluster", list, "--initial-advertise-peer-urls", machine.PeerUrl,
+            "--initial-cluster-token", token ?? Machine.DefaultToken);
     }
 
     /// <summary>The survivor is behind the others, if they can write without it.</summary>
@@ -207,7 +211,7 @@ internal sealed partial class HistoryRun
         IReadOnlyList<string> usual = survivor.MoreFlags;
         survivor.MoreFlags = [.. usual, "--force-new-cluster"];
         survivor.Start();
-        await _check.AwaitWritesAsync([survivor]);
+        await _check.AwaitGenerationAsync([survivor]);
         survivor.MoreFlags = usual;
     }
 }

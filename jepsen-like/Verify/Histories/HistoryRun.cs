@@ -40,6 +40,7 @@ internal sealed partial class HistoryRun(Site site)
                 site.Clock.Log($"{step} among [{string.Join(' ', Members.Select(static each => each.Name))}]");
                 await TakeAsync(step);
                 await _check.RunAsync();
+                await (_neighbour?._check.RunAsync(followsAdvice: false) ?? Task.CompletedTask);
             }
         }
         catch (Exception failure) when (failure is VerdictException or IOException or TimeoutException)
@@ -75,13 +76,16 @@ internal sealed partial class HistoryRun(Site site)
         StepKind.Empty or StepKind.Unmount or StepKind.SetBack =>
             Voters.Length >= 3 || (TargetOf(step).IsLearner && !step.Has(Variants.Majority)),
         StepKind.Return => Members.Count < History.MembersMax && Returnable.Length > 0,
+        StepKind.Exchange => Members.Count < History.MembersMax || Voters.Length >= 3,
+        StepKind.Drill when step.Has(Variants.Alone) => Voters.Length >= 3,
+        StepKind.Refound => Members.Count > Quorum,
         _ => true,
     };
 
     private Task TakeAsync(Step step) => step.Kind switch
     {
         StepKind.Found => FoundAsync(step),
-        StepKind.Grow => GrowAsync(step),
+        StepKind.Grow => AddAsync(step, site.AddMachine()),
         StepKind.Promote => PromoteAsync(),
         StepKind.Shrink => ShrinkAsync(step),
         StepKind.Move => MoveAsync(TargetOf(step)),
@@ -97,20 +101,33 @@ internal sealed partial class HistoryRun(Site site)
         StepKind.Restore => RestoreAsync(step),
         StepKind.Force => ForceAsync(From(step, Voters)[0]),
         StepKind.Return => ReturnAsync(step),
+        StepKind.Exchange => ExchangeAsync(step),
+        StepKind.Drill => DrillAsync(step),
+        StepKind.Refound => RefoundAsync(step),
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };
 
     private Task FoundAsync(Step step)
     {
         Members.AddRange(Enumerable.Range(0, step.Number).Select(_ => site.AddMachine()));
-        Members.ForEach(machine => machine.InitialCluster = ListOf(Members));
-        return StartInTurnAsync(step, From(step, Members));
+        return StartFoundersAsync(step, Machine.DefaultToken);
+    }
+
+    private async Task StartFoundersAsync(Step step, string token)
+    {
+        foreach (Machine machine in Members)
+        {
+            (machine.InitialCluster, machine.InitialState, machine.Token) = (ListOf(Members), "new", token);
+            (machine.IsLearner, machine.MoreFlags) = (false, []);
+        }
+
+        await StartInTurnAsync(step, From(step, Members));
+        await _check.AwaitGenerationAsync(Members);
     }
 
     /// <summary>The new machine gets the flags that <c>etcdctl member add</c> prints. The others keep theirs.</summary>
-    private async Task GrowAsync(Step step)
+    private async Task AddAsync(Step step, Machine added)
     {
-        Machine added = site.AddMachine();
         added.IsLearner = step.Has(Variants.Learner);
         var request = new MemberAddRequest { PeerURLs = { added.PeerUrl }, IsLearner = added.IsLearner };
         await ChangeAsync<MemberAddResponse>(added, own => own is null ? request : null);

@@ -10,6 +10,7 @@ internal sealed partial class Machine(string name, string address, string folder
     : IDisposable
 {
     public const int ClientPort = 12_479;
+    public const string DefaultToken = "etcd-cluster";
 
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
 
@@ -18,9 +19,12 @@ internal sealed partial class Machine(string name, string address, string folder
     private TimeSpan? _exited;
     private volatile string? _generation;
     private volatile string? _advice;
+    private volatile string? _lastResort;
     private volatile string _complaint = "";
 
     public string Name => name;
+
+    public string Address => address;
 
     public MemberCalls Calls { get; } = StoreProgram.Connect(name, $"http://{address}:{ClientPort}");
 
@@ -39,6 +43,8 @@ internal sealed partial class Machine(string name, string address, string folder
 
     public string InitialState { get; set; } = "new";
 
+    public string Token { get; set; } = DefaultToken;
+
     public IReadOnlyList<string> MoreFlags { get; set; } = [];
 
     /// <summary>As the cluster last listed it.</summary>
@@ -52,16 +58,13 @@ internal sealed partial class Machine(string name, string address, string folder
     /// <summary>What the process has logged: empty for a release without generations, null before that line.</summary>
     public string? Generation => _generation;
 
-    /// <summary>The words after <c>keelson store</c> of the command that it has printed since it is on.</summary>
-    public string? Advice => _advice;
-
     public string LastComplaint => _complaint;
 
     public void Start()
     {
         lock (_lock)
         {
-            (_advice, _complaint) = (null, "");
+            (_advice, _lastResort, _complaint) = (null, null, "");
             Launch();
         }
     }
@@ -71,7 +74,7 @@ internal sealed partial class Machine(string name, string address, string folder
         lock (_lock)
         {
             _process?.Dispose();
-            (_process, _advice) = (null, null);
+            (_process, _advice, _lastResort) = (null, null, null);
         }
     }
 
@@ -94,7 +97,14 @@ internal sealed partial class Machine(string name, string address, string folder
         }
     }
 
-    public void ForgetAdvice() => _advice = null;
+    /// <summary>
+    /// The words after <c>keelson store</c> of the command that it has printed since it is on. An alarm's command is
+    /// only for a member whose generation the operator has given up.
+    /// </summary>
+    public string? FindAdvice(string? wantedGeneration) =>
+        _advice ?? (_generation is { } own && own != wantedGeneration ? _lastResort : null);
+
+    public void ForgetAdvice() => (_advice, _lastResort) = (null, null);
 
     public void Pause() => Signal("STOP");
 
@@ -138,7 +148,7 @@ internal sealed partial class Machine(string name, string address, string folder
             $"--name={name}", $"--data-dir={Data}", $"--listen-client-urls={ClientUrl}",
             $"--advertise-client-urls={ClientUrl}", $"--listen-peer-urls={PeerUrl}",
             $"--initial-advertise-peer-urls={PeerUrl}", $"--initial-cluster={InitialCluster}",
-            $"--initial-cluster-state={InitialState}", .. MoreFlags,
+            $"--initial-cluster-state={InitialState}", $"--initial-cluster-token={Token}", .. MoreFlags,
         ];
         _process?.Dispose();
         (_process, _generation, _exited) = (null, null, null);
@@ -153,13 +163,15 @@ internal sealed partial class Machine(string name, string address, string folder
     {
         if (line.Contains("\"starting local member\"", StringComparison.Ordinal))
         {
-            _generation = GenerationField().Match(line).Groups[1].Value;
+            (_generation, _lastResort) = (GenerationField().Match(line).Groups[1].Value, null);
         }
 
         // JSON may escape backticks.
         if (PrintedCommand().Match(line.Replace("\\u0060", "`", StringComparison.Ordinal)) is { Success: true } found)
         {
-            _advice = found.Groups[1].Value;
+            bool isAlarm = line.Contains("so neither stops", StringComparison.Ordinal);
+            string command = found.Groups[1].Value;
+            (_advice, _lastResort) = isAlarm ? (_advice, command) : (command, _lastResort);
         }
 
         if (!line.Contains("\"level\":\"info\"", StringComparison.Ordinal))

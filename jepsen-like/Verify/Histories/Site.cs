@@ -6,7 +6,7 @@ using Keelson.Simulation.Model;
 
 namespace Keelson.Chaos.Histories;
 
-/// <summary>The machines of one history, on loopback addresses of their own, with a writer at each.</summary>
+/// <summary>The machines of one cluster, on loopback addresses of their own, with a writer at each.</summary>
 internal sealed class Site : IAsyncDisposable
 {
     private const int ClaimsMax = 20;
@@ -14,6 +14,7 @@ internal sealed class Site : IAsyncDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private readonly List<(Machine Machine, Task Work)> _all = [];
+    private readonly List<Site> _neighbours = [];
     private readonly CancellationTokenSource _closing = new();
     private readonly Socket _claim = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private readonly Lock _logLock = new();
@@ -46,13 +47,39 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>The machines that the operator takes for the cluster.</summary>
     public List<Machine> Members { get; } = [];
 
+    /// <summary>Members in the cluster's list whose machines belong to another cluster.</summary>
+    public List<Machine> Absent { get; } = [];
+
+    /// <summary>The generation that the operator takes for the cluster.</summary>
+    public string? Generation { get; set; }
+
+    /// <summary>Begins the names of machines and keys, so that those of two clusters differ.</summary>
+    private string Prefix { get; init; } = "";
+
     /// <summary>Counts restores and forced starts. It stands in for the generation in releases without one.</summary>
     public int Era { get; set; }
 
-    public Machine AddMachine()
+    /// <summary>The site of another cluster, which ends with this one.</summary>
+    public Site AddNeighbour()
+    {
+        string name = $"n{_neighbours.Count + 1}";
+        _neighbours.Add(new Site(Program, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName)
+        {
+            Patience = Patience,
+            Stopping = Stopping,
+            Prefix = name,
+        });
+        return _neighbours[^1];
+    }
+
+    /// <param name="same">Another cluster's stopped machine, whose name and address the new one takes.</param>
+    public Machine AddMachine(Machine? same = null)
     {
         int number = _all.Count + 1;
-        var machine = new Machine($"m{number}", $"{_subnet}{number}", Folder, Program, Clock);
+        var machine = new Machine(
+            same?.Name ?? $"{Prefix}m{number}", same?.Address ?? $"{_subnet}{number}", Folder, Program, Clock);
+        machine.PeerPort = same?.PeerPort ?? machine.PeerPort;
+        machine.Wipe();
         _all.Add((machine, AttendAsync(machine)));
         return machine;
     }
@@ -61,7 +88,7 @@ internal sealed class Site : IAsyncDisposable
     public async Task<string?> WriteAsync(Machine machine, TimeSpan? timeout = null)
     {
         (string? generation, Guid volume, int era) = (machine.Generation, machine.Volume, Era);
-        string key = $"k{Interlocked.Increment(ref _keys)}";
+        string key = $"{Prefix}k{Interlocked.Increment(ref _keys)}";
         Call call = await _recorder.CallAsync(machine.Calls, new Operation.Put(key, key), timeout);
         if (!call.Succeeded)
         {
@@ -93,6 +120,7 @@ internal sealed class Site : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await Task.WhenAll(_neighbours.Select(static neighbour => neighbour.DisposeAsync().AsTask()));
         await _closing.CancelAsync();
         _all.ForEach(static each => each.Machine.Kill());
         await Task.WhenAll(_all.Select(static each => each.Work));

@@ -8,6 +8,7 @@ namespace Keelson.Chaos.Histories;
 internal sealed class SiteCheck(Site site)
 {
     private const string LossMetric = "keelson_lost_writes";
+    private const string RivalMetric = "keelson_rival_cluster";
     private const string KeptFolders = "lost-writes-*";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
@@ -20,8 +21,9 @@ internal sealed class SiteCheck(Site site)
         (await machine.Calls.CallAsync<MemberListResponse>(
             "etcdserverpb.Cluster", new MemberListRequest { Linearizable = true }, Timeout)).Value?.Members;
 
+    /// <param name="followsAdvice">False if no member may need a command.</param>
     /// <exception cref="VerdictException">Something does not hold.</exception>
-    public async Task RunAsync()
+    public async Task RunAsync(bool followsAdvice = true)
     {
         Dictionary<string, HashSet<string>> keys = [];
         HashSet<Machine> advised = [];
@@ -32,7 +34,8 @@ internal sealed class SiteCheck(Site site)
             asking = null;
             await site.UntilAsync(Verdict.NotBack, async () =>
             {
-                asking = site.Members.Find(machine => machine.Advice is not null && advised.Add(machine));
+                asking = site.Members.Find(machine =>
+                    followsAdvice && machine.FindAdvice(site.Generation) is not null && advised.Add(machine));
                 return asking is null ? await FindAbsenceAsync(keys) : null;
             });
             if (asking is not null)
@@ -64,12 +67,32 @@ internal sealed class SiteCheck(Site site)
         }
     }
 
+    /// <summary>Waits for the cluster that these voters found, restore or force, and notes its generation.</summary>
+    public async Task AwaitGenerationAsync(IReadOnlyList<Machine> voters)
+    {
+        await AwaitWritesAsync(voters);
+        site.Generation = voters[0].Generation;
+    }
+
+    /// <summary>Waits until some member says that it has a rival, or until none does.</summary>
+    public Task AwaitAlarmAsync(bool isRaised) => site.UntilAsync(Verdict.WrongAlarm, async () =>
+    {
+        double?[] values =
+            await Task.WhenAll(site.Members.Select(static each => each.Calls.ReadMetricAsync(RivalMetric)));
+        return values.Contains(1) == isRaised ? null : $"{RivalMetric} is [{string.Join(", ", values)}]";
+    });
+
     private static string Blame(Machine machine, string what) =>
         $"{machine.Name} {what}. Its last complaint: {machine.LastComplaint}";
 
     private async Task FollowAdviceAsync(Machine machine)
     {
-        string advice = machine.Advice!;
+        if (machine.FindAdvice(site.Generation) is not { } advice)
+        {
+            // It has found its cluster meanwhile.
+            return;
+        }
+
         site.Clock.Log($"running what {machine.Name} has printed: {advice}");
         machine.Kill();
         await site.Program.RunAsync([.. advice.Split(' ', 2).Select(static word => word.Trim('\''))]);
@@ -107,7 +130,7 @@ internal sealed class SiteCheck(Site site)
             machine.IsLearner = own.IsLearner;
         }
 
-        return listed.Count == site.Members.Count
+        return listed.Count == site.Members.Count + site.Absent.Count
             ? await ReadKeysAsync(keys)
             : $"{site.Members.Count} machines are {listed.Count} members: {string.Join(", ", listed)}";
     }

@@ -21,6 +21,8 @@ internal sealed record Step(StepKind Kind, int Number, Variants Variants = Varia
         StepKind.SetBack => [[Variants.Majority, Variants.Unseen]],
         StepKind.Restore => [[Variants.Majority, Variants.Alone], [Variants.Token], [Variants.Twice], [Variants.Late]],
         StepKind.Return => [[Variants.Late, Variants.First]],
+        StepKind.Exchange => [[Variants.Copy], [Variants.Token], [Variants.Outage]],
+        StepKind.Drill => [[Variants.Alone], [Variants.Token], [Variants.Outage]],
         _ => [],
     };
 

@@ -18,4 +18,7 @@ internal enum StepKind
     Restore,
     Force,
     Return,
+    Exchange,
+    Drill,
+    Refound,
 }

@@ -32,7 +32,7 @@ internal enum Variants
     /// <summary>The start without the volume is cut short.</summary>
     Brief = 1 << 9,
 
-    /// <summary>The restore has a new token, which the units do not get.</summary>
+    /// <summary>The restore or the second cluster has a new token. After a restore, the units do not get it.</summary>
     Token = 1 << 10,
 
     /// <summary>The restored cluster has one member.</summary>
@@ -40,4 +40,10 @@ internal enum Variants
 
     /// <summary>All members were restored from the same backup just before.</summary>
     Twice = 1 << 12,
+
+    /// <summary>The second cluster was restored from the first one's backup.</summary>
+    Copy = 1 << 13,
+
+    /// <summary>A cluster is down for some seconds while the other has one of its addresses.</summary>
+    Outage = 1 << 14,
 }

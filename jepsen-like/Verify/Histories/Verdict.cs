@@ -20,6 +20,9 @@ internal enum Verdict
     /// <summary>A machine that a person removed is back without a command.</summary>
     RemovedIsBack,
 
+    /// <summary>Two clusters share an address and one raises no alarm, or the alarm outlasts its cause.</summary>
+    WrongAlarm,
+
     /// <summary>A command or a request of the operator failed.</summary>
     Refused,
 }

@@ -133,6 +133,8 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         {
             RevisionBump = bump,
             Progress = progress,
+            AnnouncesJump = false,
+            Replaced = IdentityFile.FindMarks(Path.Combine(Path.GetDirectoryName(work)!, "store")),
             Replay = state => Amend(state, new SkippedRevisions(manifest.Revision, manifest.Revision + bump)),
         };
         // The cluster gets an id that no other has, so its member refuses the old masters wherever it runs.

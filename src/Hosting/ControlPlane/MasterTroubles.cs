@@ -3,6 +3,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Network.Balancers;
 using Keelson.Scheduler;
+using Keelson.StoreServer.Logging;
 
 namespace Keelson.Hosting.ControlPlane;
 
@@ -37,6 +38,8 @@ internal static class MasterTroubles
             new("services", "restart this master with the first of these as its --service-cluster-ip-range"),
 
         // Calls to other servers.
+        [nameof(StartLogMessages.HasRival)] =
+            new("store", "decide which cluster stays") { HasSubject = false, Patience = Minute / 2 },
         [nameof(ApiLogMessages.IssuerUnreachable)] =
             new("access", Retried) { Patience = Minute, SilenceMax = 2 * Minute },
         [nameof(ApiLogMessages.ReviewFailed)] =

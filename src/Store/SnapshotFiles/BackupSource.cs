@@ -58,6 +58,16 @@ internal sealed class BackupSource : IBoltSource
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.ConsistentIndex), BigEndian(state.ConsistentIndex.Value));
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.Term), BigEndian(state.Term.Value));
         yield return (Encoding.UTF8.GetBytes(EtcdBuckets.ConfigurationState), Voters(state.Members));
+        if (state.Lineage.Length > 0)
+        {
+            yield return (Encoding.UTF8.GetBytes(EtcdBuckets.Lineage), state.Lineage);
+        }
+
+        if (state.JumpClock is { } clock)
+        {
+            yield return (Encoding.UTF8.GetBytes(EtcdBuckets.JumpClock), BigEndian(clock));
+        }
+
         if (state.CompactRevision.Value >= 0)
         {
             var revision = new byte[RevisionKey.Bytes];

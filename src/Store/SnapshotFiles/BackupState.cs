@@ -23,4 +23,10 @@ internal sealed record BackupState
     public bool HasStorageVersion { get; init; } = true;
 
     public BackupUsers Users { get; init; } = BackupUsers.None;
+
+    /// <summary>The encoded marks of the generations from which the state descends.</summary>
+    public byte[] Lineage { get; init; } = [];
+
+    /// <summary>The clock's value at the latest jump of the revision; null if the store was never restored.</summary>
+    public long? JumpClock { get; init; }
 }

@@ -31,6 +31,10 @@ internal static class EtcdBuckets
 
     public const string Term = "term";
 
+    /// <summary>Keelson's own keys in <see cref="Meta"/>, which etcd ignores.</summary>
+    public const string Lineage = "keelsonLineage";
+    public const string JumpClock = "keelsonJumpClock";
+
     /// <summary>All buckets in ascending order of their bytes, as every etcd creates them.</summary>
     public static readonly IReadOnlyList<string> All =
     [

@@ -175,6 +175,12 @@ internal sealed class SnapshotReader
 
     public Term ReadTerm() => new(ReadMetaNumber(EtcdBuckets.Term));
 
+    /// <inheritdoc cref="BackupState.Lineage"/>
+    public byte[] ReadLineage() => ReadValue(EtcdBuckets.Meta, EtcdBuckets.Lineage) ?? [];
+
+    /// <inheritdoc cref="BackupState.JumpClock"/>
+    public long? ReadJumpClock() => ReadMetaNumber(EtcdBuckets.JumpClock) is > 0 and var clock ? clock : null;
+
     public List<(byte[] Key, byte[] Value)> ReadEntries(string bucket)
     {
         List<(byte[] Key, byte[] Value)> entries = [];

@@ -28,6 +28,10 @@ internal static partial class StartLogMessages
     public static partial void RefusedForGeneration(
         this ILogger logger, string remotePeerId, string remoteGeneration, string localGeneration);
 
+    [LoggerMessage(
+        230, LogLevel.Error, "another cluster shares an address with this one, and clients may reach either")]
+    public static partial void HasRival(this ILogger logger, string reason);
+
     [LoggerMessage(127, LogLevel.Warning, "waiting for a healthy majority to replace this member")]
     public static partial void WaitsForReplacement(
         this ILogger logger, string startCase, string cause, string obstacle);

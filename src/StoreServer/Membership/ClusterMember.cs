@@ -47,6 +47,9 @@ internal sealed class ClusterMember : IAsyncDisposable
         {
             Appends = options.HasKeysV2 ? new AppendStatistics(platform.Time) : null,
         };
+        meter.CreateObservableGauge(
+            "keelson_rival_cluster", () => Rival is null ? 0L : 1, null,
+            "Whether another cluster shares an address with this member's cluster.");
     }
 
     public NodeIdentity Identity => _start.Origin.Identity;
@@ -57,6 +60,13 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     /// <summary>The last term in which this member has known a leader.</summary>
     public Term Term { get; private set; }
+
+    /// <summary>Describes another cluster that shares an address with this one; null while there is none.</summary>
+    public string? Rival
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The members in the published state.</summary>
     public MemberRoster Roster { get; private set; } = MemberRoster.Empty;
@@ -172,6 +182,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         var publisher = new MemberPublisher(_member!, Identity, _options, _platform.Time)
         {
             HasEntries = () => !_network.IsEmpty,
+            Marks = ListOwnMarks(),
         };
         await publisher.PublishAsync(_logger, stopping);
         RequireOwnDirectory(Roster);
@@ -197,6 +208,9 @@ internal sealed class ClusterMember : IAsyncDisposable
             HasPast = hasEntries,
             HasLeader = !_network.IsIsolated && _member?.Running is { Status.Leader.Value: not 0 },
             IsYoung = age < MemberReport.Youth.TotalMilliseconds,
+            Lineage = [.. roster.Lineage.Select(static mark => mark.Id)],
+            Foundable = roster.Foundable,
+            IsSuccessor = _start.IsSuccessor,
         };
     }
 
@@ -205,6 +219,11 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     /// <inheritdoc cref="PeerNetwork.MendFiles"/>
     public void MendPeerFiles() => _network.MendFiles();
+
+    /// <summary>The generation 0 has no ID of its own, so a member that knows of no mark draws one.</summary>
+    private LineageMark[] ListOwnMarks() => _start.Origin.Generation.Id == 0 && Roster.Lineage.Count == 0
+        ? [new LineageMark(_platform.Random.Next() | 1, Began: 0)]
+        : [.. _start.Origin.Generation.ToMarks(), .. _start.ForcedFrom];
 
     /// <summary>
     /// After a crash the state is that of a checkpoint until there is a leader, and may lack members and moves.
@@ -295,6 +314,12 @@ internal sealed class ClusterMember : IAsyncDisposable
         string[] urls = [.. _options.InitialAdvertisePeerUrls.Select(static url => url.ToString())];
         if (roster.Members.Count > 0)
         {
+            // A state from before this member was added may still have its predecessor under the same name.
+            if (roster.Find(Identity.Member) is null && !roster.WasRemoved(Identity.Member))
+            {
+                return null;
+            }
+
             Member? known = roster.Members.FirstOrDefault(
                 member => member.Name == _options.Name && member.PeerURLs.ToHashSet().SetEquals(urls));
             return known is null ? null : new MemberId(known.ID);

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Keelson.Base.Seams;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -8,7 +9,7 @@ namespace Keelson.StoreServer.Membership;
 /// follow from flags, as in etcd, so only this tells two such logs apart.
 /// </summary>
 /// <param name="Id">Random; 0 for <see cref="GenerationKind.Inherited"/>.</param>
-/// <param name="Began">Milliseconds since 1970.</param>
+/// <param name="Began">Milliseconds since 1970, and later than its ancestors began. It proves nothing.</param>
 /// <param name="Backup">A hash of the restored state, by which members of one restore find each other; else 0.</param>
 internal readonly record struct Generation(ulong Id, GenerationKind Kind, long Began, ulong Backup)
 {
@@ -16,6 +17,10 @@ internal readonly record struct Generation(ulong Id, GenerationKind Kind, long B
 
     public static Generation Begin(GenerationKind kind, ulong backup, TimeProvider time, IRandom random) =>
         new(random.Next() | 1, kind, time.GetUtcNow().ToUnixTimeMilliseconds(), backup);
+
+    /// <summary>Nodes compare generations by their beginnings, so those must follow ancestry on any clock.</summary>
+    public Generation After(IEnumerable<LineageMark> ancestors) =>
+        this with { Began = ancestors.Select(static each => each.Began + 1).Append(Began).Max() };
 
     public static Generation Read(ReadOnlySpan<byte> bytes) => bytes.Length < Bytes ? default : new(
         BinaryPrimitives.ReadUInt64LittleEndian(bytes),
@@ -33,7 +38,8 @@ internal readonly record struct Generation(ulong Id, GenerationKind Kind, long B
         return bytes;
     }
 
-    public bool IsLaterThan(Generation other) => (Began, Id).CompareTo((other.Began, other.Id)) > 0;
+    /// <summary>Its mark in a <see cref="Lineage"/>; none for the generation 0, whose ID is not unique.</summary>
+    public LineageMark[] ToMarks() => Id == 0 ? [] : [new LineageMark(Id, Began)];
 
     public override string ToString()
     {

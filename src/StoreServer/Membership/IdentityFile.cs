@@ -4,6 +4,7 @@ using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store;
 using Keelson.Store.Checkpoint;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.StoreServer.Membership;
 
@@ -64,6 +65,20 @@ internal static class IdentityFile
     {
         string path = Path.Combine(directory, FileName);
         return File.Exists(path) ? Parse(File.ReadAllBytes(path)) : null;
+    }
+
+    /// <summary>The mark of a directory's generation; none if the directory cannot say, for whatever reason.</summary>
+    public static LineageMark[] FindMarks(string directory)
+    {
+        try
+        {
+            return FindOrigin(directory)?.Generation.ToMarks() ?? [];
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The directory is about to be replaced, perhaps because of this.
+            return [];
+        }
     }
 
     /// <summary>False if the file is missing or damaged on the device.</summary>

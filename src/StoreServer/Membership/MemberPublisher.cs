@@ -22,6 +22,9 @@ internal sealed class MemberPublisher(
     /// <inheritdoc cref="MemberReport.HasEntries"/>
     public required Func<bool> HasEntries { get; init; }
 
+    /// <summary>What the member adds to its cluster's <see cref="Lineage"/>, so that every backup has it.</summary>
+    public IReadOnlyList<LineageMark> Marks { get; init; } = [];
+
     /// <summary>
     /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
     /// quorum (etcd 3.5, server.go: publishV3).
@@ -32,6 +35,8 @@ internal sealed class MemberPublisher(
         IEnumerable<string> urls = options.AdvertiseClientUrls.Select(url => url.ToString());
         MemberRecord.WriteClient(request, identity.Member, options.Name, urls, options.IsArbiter);
         MemberRecord.WriteVersion(request, identity.Member, EtcdVersion.Server);
+        MemberRecord.WriteFlags(request, identity.Member, NodeIdentity.Of(options).Cluster);
+        Lineage.Write(request, Marks);
         while (!stopping.IsCancellationRequested)
         {
             StoreError error = await TryAsync(request.WrittenMemory, stopping);

@@ -22,6 +22,7 @@ internal static class MemberRecord
     private const string VersionPrefix = "version/";
     private const string LowDiskPrefix = "low-disk/";
     private const string LossPrefix = "lost-writes/";
+    private const string FlagsPrefix = "flags/";
     private const string DowngradeName = "downgrade";
 
     /// <summary>
@@ -60,6 +61,12 @@ internal static class MemberRecord
     public static void WriteVersion(ProtoBuffer request, MemberId id, string version) => SettingsApplier.Write(
         request, NameOf(VersionPrefix, id), System.Text.Encoding.ASCII.GetBytes(version));
 
+    /// <summary>
+    /// Adds to a Settings request which cluster a member's flags would found, if its disk were empty.
+    /// </summary>
+    public static void WriteFlags(ProtoBuffer request, MemberId id, ClusterId founded) =>
+        SettingsApplier.Write(request, NameOf(FlagsPrefix, id), new Member { ID = founded.Value }.ToByteArray());
+
     /// <summary>Adds to a Settings request whether a member's disk has only its reserve left.</summary>
     public static void WriteLowDisk(ProtoBuffer request, MemberId id, bool isLow) => SettingsApplier.Write(
         request, NameOf(LowDiskPrefix, id), isLow ? new Member { ID = id.Value }.ToByteArray() : null);
@@ -83,6 +90,7 @@ internal static class MemberRecord
         SettingsApplier.Write(request, NameOf(PeerPrefix, id), null);
         SettingsApplier.Write(request, NameOf(ClientPrefix, id), null);
         SettingsApplier.Write(request, NameOf(VersionPrefix, id), null);
+        SettingsApplier.Write(request, NameOf(FlagsPrefix, id), null);
         WriteLoss(request, id, hasLoss: false);
         WriteLowDisk(request, id, isLow: false);
         SettingsApplier.Write(request, NameOf(RemovedPrefix, id), last.ToByteArray());
@@ -106,8 +114,9 @@ internal static class MemberRecord
     public static IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ISettings settings) =>
     [
         .. new[] { PeerPrefix, ClientPrefix, RemovedPrefix, VersionPrefix, DowngradeName, ConfigurationSetting.Prefix }
-            .Concat([DismissedPrefix, TermPrefix, LowDiskPrefix, LossPrefix])
+            .Concat([DismissedPrefix, TermPrefix, LowDiskPrefix, LossPrefix, FlagsPrefix])
             .SelectMany(prefix => settings.List(System.Text.Encoding.ASCII.GetBytes(prefix)))
+            .Concat(settings.List(Lineage.Prefix.ToArray()))
             .Select(static setting => (setting.Key, setting.Value)),
     ];
 
@@ -136,6 +145,8 @@ internal static class MemberRecord
         {
             Dismissed = [.. Select(settings, DismissedPrefix).Select(static member => new MemberId(member.ID))],
             Terms = [.. Find(settings, TermPrefix).Select(static setting => TermStart.Read(setting.Value))],
+            Foundable = [.. Select(settings, FlagsPrefix).Select(static each => new ClusterId(each.ID)).Distinct()],
+            Lineage = Lineage.Find(settings),
             SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
                 RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
             Arbiters = [.. from member in members where member.IsArbiter() select new MemberId(member.ID)],

@@ -53,13 +53,40 @@ internal sealed record MemberReport
     /// <summary>Whether the process runs a release without generations, which reports only its members.</summary>
     public bool IsOfEarlierRelease { get; init; }
 
-    /// <summary>For this long, a founded cluster gives way even to a member that has no majority.</summary>
+    /// <summary>
+    /// The IDs of the clusters that the members' flags would found on empty disks. After a change of members, or a
+    /// restore with a new token, these are not <see cref="Cluster"/>.
+    /// </summary>
+    public IReadOnlyList<ClusterId> Foundable { get; init; } = [];
+
+    /// <summary>The IDs in the <see cref="Store.Mvcc.Lineage"/> of the member's state.</summary>
+    public IReadOnlyList<ulong> Lineage { get; init; } = [];
+
+    /// <summary>
+    /// Whether a person has forced this member at its present address, or has restored it there while no cluster that
+    /// expects a member at that address was working. A member that has joined is no successor.
+    /// </summary>
+    public bool IsSuccessor { get; init; }
+
+    /// <summary>After this long, a founded cluster is in use, and is no longer taken for a false start.</summary>
     public static TimeSpan Youth => TimeSpan.FromDays(1);
+
+    public IEnumerable<Member> Voters => Members.Where(static member => !member.IsLearner);
 
     public bool IsUndecided => Cluster.Value == 0;
 
     public bool SharesGeneration(MemberReport other) =>
         Cluster == other.Cluster && Generation.Id == other.Generation.Id;
+
+    /// <summary>Whether this member's generation was restored or forced from the other's, directly or not.</summary>
+    public bool DescendsFrom(MemberReport other) => Generation.Id != 0 && !SharesGeneration(other)
+        && (other.Generation.Id == 0 ? other.Lineage.Any(Lineage.Contains) : Lineage.Contains(other.Generation.Id));
+
+    /// <summary>Whether the cluster has a member at one of these URLs that may have voted or acknowledged.</summary>
+    public bool HasRunAt(IEnumerable<string> urls) => FindAt(urls) is { } member && HasRun(member.ID);
+
+    /// <summary>Whether this cluster's members have run with flags that found a cluster with this ID.</summary>
+    public bool HasFlagsOf(ClusterId founded) => founded == Cluster || Foundable.Contains(founded);
 
     public Member? FindAt(IEnumerable<string> urls) =>
         Members.FirstOrDefault(member => PeerUrls.Overlap(member.PeerURLs, urls));

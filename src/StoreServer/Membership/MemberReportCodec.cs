@@ -26,6 +26,9 @@ internal static class MemberReportCodec
     private const int LeadsField = 118;
     private const int IsYoungField = 119;
     private const int HasPastField = 120;
+    private const int LineageField = 121;
+    private const int IsSuccessorField = 122;
+    private const int FoundableField = 123;
 
     /// <summary>Earlier releases ignore the message, which is a MemberListRequest with <c>linearizable</c>.</summary>
     public static PeerRequest Request { get; } = new(PeerRequestKind.MemberList, new byte[] { 8, 1 });
@@ -54,6 +57,9 @@ internal static class MemberReportCodec
         more.Bool(LeadsField, report.Leads);
         more.Bool(IsYoungField, report.IsYoung);
         more.Bool(HasPastField, report.HasPast);
+        more.Bytes(LineageField, Pack(report.Lineage));
+        more.Bool(IsSuccessorField, report.IsSuccessor);
+        more.Bytes(FoundableField, Pack(report.Foundable.Select(static id => id.Value)));
         byte[] message = [.. list.ToByteArray(), .. more.Written];
         more.Release();
         return new PeerResponse(RpcStatus.OK, report.Seen, message);
@@ -97,6 +103,12 @@ internal static class MemberReportCodec
         LeadsField => report with { Leads = reader.ReadBool() },
         IsYoungField => report with { IsYoung = reader.ReadBool() },
         HasPastField => report with { HasPast = reader.ReadBool() },
+        LineageField => report with { Lineage = [.. UnpackIds(reader.ReadBytes()).Select(static id => id.Value)] },
+        IsSuccessorField => report with { IsSuccessor = reader.ReadBool() },
+        FoundableField => report with
+        {
+            Foundable = [.. UnpackIds(reader.ReadBytes()).Select(static id => new ClusterId(id.Value))],
+        },
         _ => Skip(report, ref reader),
     };
 

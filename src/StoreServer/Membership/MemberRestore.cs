@@ -6,6 +6,7 @@ using Keelson.Store;
 using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
@@ -51,12 +52,15 @@ public static class MemberRestore
         new FirstMembers(first).WriteTo(settings, MemberRoster.Empty);
         // A member that joins with an empty directory learns the voters from the state alone.
         new ConfigurationSetting(default, Raft.Membership.Configuration.Of(origin.FirstMembers)).WriteTo(settings);
+        Lineage.Write(settings, options.Replaced);
         return options with { Settings = settings.WrittenMemory, Random = random, Finish = WriteFiles };
 
-        void WriteFiles(IDisk disk)
+        void WriteFiles(IDisk disk, IReadOnlyList<LineageMark> lineage)
         {
             MemberId self = origin.Identity.Member;
-            var generation = Generation.Begin(GenerationKind.Restored, StoreContent.Of(disk).Backup, time, random);
+            Generation generation = Generation
+                .Begin(GenerationKind.Restored, StoreContent.Of(disk).Backup, time, random)
+                .After([.. lineage, .. options.Replaced]);
             NoteFile.Write(disk, DirectoryIds.FileName, DirectoryIds.LinesOfNew(self, random.Next() | 1));
             if (first.Count > 1)
             {

@@ -1,6 +1,7 @@
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Store.Host.Engine;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
@@ -29,6 +30,12 @@ internal sealed record MemberRoster(
 
     /// <summary>Where the latest terms began.</summary>
     public IReadOnlyList<TermStart> Terms { get; init; } = [];
+
+    /// <inheritdoc cref="MemberReport.Foundable"/>
+    public IReadOnlyList<ClusterId> Foundable { get; init; } = [];
+
+    /// <summary>The marks of this generation and of its ancestors.</summary>
+    public IReadOnlyList<LineageMark> Lineage { get; init; } = [];
 
     public static MemberRoster Empty { get; } = new(default, [], [], null);
 

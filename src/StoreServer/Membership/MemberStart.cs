@@ -1,3 +1,4 @@
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
 
@@ -12,6 +13,12 @@ internal sealed record MemberStart(MemberOrigin Origin, IReadOnlyList<Peer> Othe
 
     /// <summary>The member drops all others.</summary>
     public bool IsForced { get; init; }
+
+    /// <summary>The generation that this start has left by force, which may not have recorded its own mark.</summary>
+    public IReadOnlyList<LineageMark> ForcedFrom { get; init; } = [];
+
+    /// <inheritdoc cref="MemberReport.IsSuccessor"/>
+    public bool IsSuccessor { get; init; }
 
     public StoreContent Content { get; init; }
 

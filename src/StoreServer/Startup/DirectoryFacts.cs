@@ -45,6 +45,7 @@ internal static class DirectoryFacts
             Peers = peers,
             HasDamage = hasDamage,
             Verdict = StartVerdict.Read(notes, origin),
+            Succession = Succession.Read(notes),
             WantsRejoin = notes.Read(RejoinRequest.FileName) is not null,
         };
         return facts with { Loss = LostLog.Read(notes) ?? FindLoss(facts) ?? directory.FindLostHalf() };

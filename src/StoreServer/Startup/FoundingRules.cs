@@ -63,9 +63,9 @@ internal static class FoundingRules
             where founder is not null && !replies.Any(reply => HasNoPlaceFor(reply.Report, self, facts.Directory))
             where !IsRestoredAgain(founder.Report, survey)
             let hasEntries = replies.Any(static reply => reply.Report.HasEntries)
-            where hasEntries || isFree || !replies.Key.IsLaterThan(facts.Own.Generation)
+            where hasEntries || isFree || RankOf(replies.Key).CompareTo(RankOf(facts.Own.Generation)) <= 0
             orderby replies.Any(static reply => reply.Report.HasLeader) descending,
-                hasEntries descending, replies.Key.Began, replies.Key.Id
+                hasEntries descending, RankOf(replies.Key)
             select founder;
         if (generations.FirstOrDefault() is not { } best || best.Report.SharesGeneration(facts.Own))
         {
@@ -120,6 +120,9 @@ internal static class FoundingRules
         facts is { Origin: null, Loss: null, Verdict: null, WantsRejoin: false }
         && (facts.Content.HasEntries || facts.Content.Backup != 0);
 
+    /// <summary>Unused generations are all alike, so any order serves on which all founders agree.</summary>
+    private static (long, ulong) RankOf(Generation generation) => (generation.Began, generation.Id);
+
     private static bool MayOnlyJoin(StoreServerOptions options) => options.InitialClusterState == "existing"
         || options.Introducers.Count > 0 || InitialClusterText.FindMismatch(options) is not null;
 
@@ -170,7 +173,7 @@ internal static class FoundingRules
         MemberReport[] fellows = [.. all.Where(member.SharesGeneration)];
         return !fellows.Any(static fellow => fellow.HasLeader) && all.Any(other =>
             other.Generation.Kind == GenerationKind.Restored && other.Cluster == member.Cluster
-            && other.Generation.IsLaterThan(member.Generation) && fellows.Any(each => each.HasRun(other.Self.Value)));
+            && !other.SharesGeneration(member) && fellows.Any(each => each.HasRun(other.Self.Value)));
     }
 
     private static bool HasNoPlaceFor(MemberReport report, MemberId self, ulong? directory) =>

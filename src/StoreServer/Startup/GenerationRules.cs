@@ -5,12 +5,13 @@ using Keelson.StoreServer.Membership;
 namespace Keelson.StoreServer.Startup;
 
 /// <summary>
-/// The part of <see cref="StartRules"/> for a member that meets another generation: which of the two gives way? The
-/// handshake keeps them apart in any case. These rules end the one that clients must no longer use.
+/// The part of <see cref="StartRules"/> for a member that meets another generation. The handshake keeps the two apart
+/// in any case. A generation that can have a majority stops only for one that provably continues or precedes it.
+/// Without such proof both keep serving, and raise an alarm.
 /// </summary>
 internal static class GenerationRules
 {
-    /// <summary>Null if the member goes on, and has nothing to say.</summary>
+    /// <summary>Null if the member keeps serving, and has nothing to say.</summary>
     /// <param name="fellows">The responses from its own generation.</param>
     /// <param name="strangers">Those from others.</param>
     public static StartDecision? Decide(MemberFacts facts, Survey survey, PeerReply[] fellows, PeerReply[] strangers)
@@ -19,24 +20,10 @@ internal static class GenerationRules
         MemberReport[] ours = [facts.Own, .. fellows.Select(static reply => reply.Report)];
         MemberReport own = facts.Own with
         {
-            Members = [.. ours.MaxBy(static report => report.Seen)!.Members.Select(each => WithOwnName(each, facts))],
+            Members = ours.MaxBy(static report => report.Seen)!.Members,
             HasLeader = Array.Exists(ours, static report => report.HasLeader),
         };
-        PeerReply? real = Array.Find(
-            strangers, other => IsFalseStart(own, other.Report, other.Urls, facts) || HasLostRace(own, other.Report));
-        if (real is not null)
-        {
-            return new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, real)) { Witness = real };
-        }
-
-        // The members of a false start learn of it only while this one responds.
-        PeerReply[] working =
-        [
-            .. strangers.Where(other => other.Report.HasLeader && !strangers.Any(each =>
-                each.Report.SharesGeneration(other.Report)
-                && IsFalseStart(each.Report, own, facts.AdvertisedUrls, facts))),
-        ];
-        if (Array.Find(working, other => Supersedes(other, own, facts)) is { } later)
+        if (Array.Find(strangers, other => Continues(other, own, facts)) is { } later)
         {
             bool isLeftOut =
                 later.Report.Generation.Kind == GenerationKind.Forced && later.Report.Removed.Contains(own.Self);
@@ -44,69 +31,64 @@ internal static class GenerationRules
             return new StartDecision(end, StartAdvice.Superseded(facts, later, end)) { Witness = later };
         }
 
-        if (own.HasLeader || facts.Options.ForceNewCluster || survey.Waited < StartRules.ListeningTime
-            || working.Length == 0)
+        if (facts.Options.InitialClusterState != "existing"
+            && Array.Find(strangers, other => IsFalseStart(own, other.Report, other.Urls, facts)) is { } real)
+        {
+            return new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, real)) { Witness = real };
+        }
+
+        // The members of a false start learn of it only while this one responds.
+        PeerReply[] rivals =
+        [
+            .. from other in strangers
+               where other.Report.HasEntries && !IsFalseStart(other.Report, own, facts.AdvertisedUrls, facts)
+               where !own.HasLeader || (own.FindAt(other.Urls) ?? facts.FindPlace(other.Report, survey)) is not null
+               orderby other.Report.HasLeader descending
+               select other,
+        ];
+        if (rivals.Length == 0 || survey.Waited < StartRules.ListeningTime)
         {
             return null;
         }
 
-        Member[] voters = [.. own.Members.Where(static member => !member.IsLearner)];
-        int taken = voters.Count(voter => working.Any(other => PeerUrls.Overlap(voter.PeerURLs, [$"{other.Url}"])));
-        return new StartDecision(
-            taken > 0 && 2 * taken >= voters.Length ? StartCase.Outnumbered : StartCase.Intact,
-            StartAdvice.Outnumbered(facts, working[0]));
+        return IsOutnumbered(own, rivals) && !facts.Options.ForceNewCluster
+            ? new StartDecision(StartCase.Outnumbered, StartAdvice.Outnumbered(facts, rivals[0]))
+            : new StartDecision(StartCase.Rivalled, StartAdvice.Rivalled(facts, own, rivals[0]));
     }
 
-    /// <summary>A member may have got entries, and lost its majority before it could publish its name.</summary>
-    private static Member WithOwnName(Member member, MemberFacts facts) =>
-        member.ID == facts.Own.Self.Value && member.Name.Length == 0 && facts.Own.HasEntries
-            ? new Member(member) { Name = facts.Options.Name }
-            : member;
+    /// <summary>Whether working clusters have so many of the voters' addresses that no majority is left.</summary>
+    private static bool IsOutnumbered(MemberReport own, PeerReply[] rivals)
+    {
+        string[] taken = [.. from other in rivals where other.Report.HasLeader select $"{other.Url}"];
+        int lost = own.Voters.Count(voter => PeerUrls.Overlap(voter.PeerURLs, taken));
+        return !own.HasLeader && lost > 0 && 2 * lost >= own.Voters.Count();
+    }
 
     /// <summary>
-    /// Whether a cluster was founded by members that had only lost their disks: another cluster has worked with one of
-    /// them, and has a member that the founders never met. Whoever changes the founded cluster's members has chosen it.
+    /// Whether a person has put a working descendant of this generation in the place of one of its members, and as
+    /// this cluster: under its ID, or with this member in its list. Masters get a new ID at each restore, but keep the
+    /// keys by which clients know them. Any other descendant is a copy, as in a restore drill.
     /// </summary>
-    /// <param name="realUrls">Where the other cluster's member is.</param>
+    private static bool Continues(PeerReply other, MemberReport own, MemberFacts facts) =>
+        other.Report is { IsSuccessor: true, HasLeader: true } later && later.DescendsFrom(own)
+        && own.HasRunAt([$"{other.Url}"])
+        && (later.Cluster == own.Cluster || later.FindAt(facts.AdvertisedUrls) is not null
+            || facts.Options.IsUnattended);
+
+    /// <summary>
+    /// Whether a cluster's founders had only lost their disks: another cluster has run with all of them, with the same
+    /// flags, and with a member that they never met. Whoever has changed the flags or the members has chosen to found.
+    /// </summary>
+    /// <param name="realUrls">Where the earlier cluster's member is.</param>
     private static bool IsFalseStart(
         MemberReport founded, MemberReport real, IEnumerable<string> realUrls, MemberFacts facts)
     {
-        bool hasMet = founded.FindAt(realUrls) is { } there && founded.HasRun(there.ID);
-        return IsAsFounded(founded, facts.Options.InitialClusterToken) && !hasMet
-            && real.HasEntries && (real.HasLeader || founded.IsYoung)
-            && founded.Members.Any(member => founded.HasRun(member.ID) && real.FindAt(member.PeerURLs) is { } former
-                && real.HasRun(former.ID) && (former.Name == member.Name || former.Name.Length == 0));
+        string token = facts.Options.InitialClusterToken;
+        MemberId[] founders = [.. founded.Members.Select(member => NodeIdentity.MemberOf(member.PeerURLs, token))];
+        Member[] started = [.. founded.Members.Where(member => founded.HasRun(member.ID))];
+        return founded is { Generation.Kind: GenerationKind.Founded, IsYoung: true, Dismissed.Count: 0 }
+            && founded.Cluster == NodeIdentity.ClusterOf(founders) && real.HasFlagsOf(founded.Cluster)
+            && started.Length > 0 && started.All(member => real.HasRunAt(member.PeerURLs))
+            && !founded.HasRunAt(realUrls) && !real.DescendsFrom(founded);
     }
-
-    /// <summary>
-    /// Whether no person has changed a cluster's members. Its ID is a hash of the founders' IDs, which are hashes of
-    /// their URLs. A founder that was replaced automatically has another ID, but the same URLs.
-    /// </summary>
-    private static bool IsAsFounded(MemberReport cluster, string token)
-    {
-        return cluster is { Generation.Kind: GenerationKind.Founded, Dismissed.Count: 0 }
-            && (Match(static each => new MemberId(each.ID))
-                || Match(each => NodeIdentity.MemberOf(each.PeerURLs, token)));
-
-        bool Match(Func<Member, MemberId> idOf) =>
-            NodeIdentity.ClusterOf([.. cluster.Members.Select(idOf)]) == cluster.Cluster;
-    }
-
-    /// <summary>Whether this member was elected just as the other founders agreed on another generation.</summary>
-    private static bool HasLostRace(MemberReport own, MemberReport other) =>
-        own is { HasEntries: true, HasLeader: false, Committed.Last.Index.Value: <= 1 } && other.HasLeader
-        && (own.Cluster, own.Generation.Backup) == (other.Cluster, other.Generation.Backup)
-        && other.Founders.Contains(own.Self) && !other.HasRun(own.Self.Value);
-
-    /// <summary>
-    /// Whether a person has restored or forced this cluster on one of its own machines. A copy that was restored
-    /// elsewhere, for a test, ends nothing, even if it calls. A restored master has another cluster ID and lists only
-    /// itself, but it can respond only with a certificate from this cluster's own CA.
-    /// </summary>
-    private static bool Supersedes(PeerReply other, MemberReport own, MemberFacts facts) =>
-        other.Report.Generation.Kind is GenerationKind.Restored or GenerationKind.Forced
-        && other.Report.Generation.IsLaterThan(own.Generation)
-        && (other.Report.Cluster == own.Cluster || other.Report.FindAt(facts.AdvertisedUrls) is not null
-            || facts.Options.IsUnattended)
-        && own.FindAt([$"{other.Url}"]) is { } former && own.HasRun(former.ID);
 }

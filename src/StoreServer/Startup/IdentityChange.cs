@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Disk;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Repairs;
@@ -15,14 +16,16 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
     {
         MemberStart start = decision.Case switch
         {
-            StartCase.Intact or StartCase.Damaged => Resume(facts.Origin!),
+            StartCase.Intact or StartCase.Rivalled or StartCase.Damaged => Resume(facts.Origin!),
             StartCase.Forced => Force(),
             StartCase.Founder => Found(decision),
             StartCase.Cofounder => Cofound(decision),
             _ => Join(decision),
         };
+        decision.Succession?.Write(Notes);
         return start with
         {
+            IsSuccessor = Succession.Read(Notes) is { } noted && PeerUrls.Overlap(noted.Urls, facts.AdvertisedUrls),
             Memory = new PeersFile(Notes, start.Known, platform.Logger, facts.Options.PeersCopy),
             Directories = new DirectoryIds(platform, start.Origin.Identity.Member, isNew: !start.Content.HasFiles),
         };
@@ -50,12 +53,14 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
     private MemberStart Force()
     {
         MemberOrigin old = facts.Origin ?? MemberOrigin.Of(facts.Options);
-        var forced = Generation.Begin(GenerationKind.Forced, 0, platform.Time, platform.Random);
-        // The former members must see that this generation follows theirs, whatever the clock says.
-        MemberOrigin origin =
-            old with { Generation = forced with { Began = Math.Max(forced.Began, old.Generation.Began + 1) } };
+        LineageMark[] parent = old.Generation.ToMarks();
+        MemberOrigin origin = old with
+        {
+            Generation = Generation.Begin(GenerationKind.Forced, 0, platform.Time, platform.Random).After(parent),
+        };
         Write(origin);
-        return new MemberStart(origin, []) { IsForced = true, Content = StoreContent.Used };
+        Succession.At(facts).Write(Notes);
+        return new MemberStart(origin, []) { IsForced = true, ForcedFrom = parent, Content = StoreContent.Used };
     }
 
     private MemberStart Found(StartDecision decision)
@@ -110,6 +115,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
             directory.Use(DamageNote.Delete);
         }
 
+        Notes.Delete(Succession.FileName);
         MemberOrigin origin = OriginOf(decision);
         Peer[] others =
             [.. decision.Witness!.Report.Members.Where(each => each != decision.Place).Select(PeerUrls.ToPeer)];

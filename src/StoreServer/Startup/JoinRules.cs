@@ -68,15 +68,18 @@ internal static class JoinRules
             let newest = replies.MaxBy(static reply => (reply.Report.Leads, reply.Report.Seen))
             let place = facts.FindPlace(newest.Report, survey)
             let hasLeader = replies.Any(static reply => reply.Report.HasLeader)
-            // A cluster that only calls may mean another machine, which had this address before. And a new machine was
-            // told which cluster to join: one that still calls it is the one that it has just left.
-            where replies.Any(static reply => reply.IsNamed)
-                || (!IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name))
+            let isNamed = replies.Any(static reply => reply.IsNamed)
+            where isNamed || IsCalledHome(facts, newest.Report, place)
             where hasLeader || !survey.Replies.Any(other => HasTakenOver(other, newest.Report))
             orderby hasLeader && (place is not null || facts.WantsRejoin) descending,
                 place is not null descending,
                 hasLeader descending,
-                newest.Report.Generation.Began descending
+                // Of two clusters that expect it, the one to which a person has added it last has not seen it run.
+                place is not null && !newest.Report.HasRun(place.ID) descending,
+                isNamed descending,
+                replies.Any(reply => reply.Url == facts.Verdict?.Witness) descending,
+                newest.Report.Lineage.Count descending,
+                newest.Report.Generation.Id
             select newest;
         return clusters.FirstOrDefault();
     }
@@ -90,10 +93,22 @@ internal static class JoinRules
     public static bool IsNewMachine(MemberFacts facts) =>
         facts is { Options.Introducers.Count: > 0, Origin: null, Loss: null };
 
+    /// <summary>
+    /// Whether a cluster that only calls is this process's own. It may mean another machine, which had the address
+    /// before. And if a person has given this machine another cluster's addresses, the caller is the one it has left.
+    /// </summary>
+    private static bool IsCalledHome(MemberFacts facts, MemberReport caller, Member? place)
+    {
+        string[] contacts = [.. facts.Contacts.Select(static url => $"{url}")];
+        bool hasLeft = contacts.Length > 0 && caller.FindAt(contacts) is null && caller.Foundable.Count > 0
+            && !caller.HasFlagsOf(NodeIdentity.Of(facts.Options).Cluster);
+        return !hasLeft && !IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name);
+    }
+
     /// <summary>Nobody should be told to force a cluster that has been restored or forced already.</summary>
     private static bool HasTakenOver(PeerReply other, MemberReport cluster) =>
-        other.Report is { HasLeader: true, Generation.Kind: GenerationKind.Restored or GenerationKind.Forced }
-        && other.Report.Generation.IsLaterThan(cluster.Generation) && cluster.FindAt([$"{other.Url}"]) is not null;
+        other.Report is { HasLeader: true, IsSuccessor: true } && other.Report.DescendsFrom(cluster)
+        && cluster.FindAt([$"{other.Url}"]) is not null;
 
     private static StartDecision DecideUnlisted(MemberFacts facts, Survey survey, PeerReply home, bool mayHaveLeader)
     {

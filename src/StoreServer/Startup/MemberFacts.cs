@@ -35,6 +35,9 @@ internal sealed record MemberFacts(StoreServerOptions Options)
 
     public StartVerdict? Verdict { get; init; }
 
+    /// <summary>Null unless the member was restored or forced, and has started since.</summary>
+    public Succession? Succession { get; init; }
+
     /// <summary>Whether a person wants the member to join anew.</summary>
     public bool WantsRejoin { get; init; }
 

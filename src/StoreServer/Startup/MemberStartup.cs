@@ -98,6 +98,7 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
                 obstacle = StartAdvice.Refused(_facts, await ApplyAsync(decision, surveyor, self.Id, stopping));
             }
 
+            obstacle += obstacle.Length > 0 ? StartAdvice.OtherCluster(_facts, survey, decision.Witness) : "";
             if (obstacle.Length > 0 && JoinRules.IsNewMachine(_facts) && survey.Waited >= IntroductionTimeout)
             {
                 throw new IOException(StartAdvice.NotIntroduced(options, obstacle));
@@ -109,9 +110,10 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         }
     }
 
+    /// <summary>A cluster that only calls must not win over one in the flags by responding first.</summary>
     private bool IsEnough(Survey survey) => survey.Echoes.Count > 0
         && StartRules.Decide(_facts, survey)
-            is { Step: StartStep.Join or StartStep.Replace, Witness.Report.Leads: true };
+            is { Step: StartStep.Join or StartStep.Replace, Witness: { Report.Leads: true, IsNamed: true } };
 
     private void Remember(StartDecision decision)
     {

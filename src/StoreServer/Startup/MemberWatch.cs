@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Rpc.Server;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -9,7 +10,7 @@ namespace Keelson.StoreServer.Startup;
 
 /// <summary>
 /// Has <see cref="StartRules"/> decide again for a running member: while it has no leader, after each election, and
-/// whenever a handshake fails. A member in a quiet cluster asks nobody.
+/// whenever a handshake fails. A member in a quiet cluster asks nobody, unless it has seen a rival.
 /// </summary>
 /// <param name="path">The directory's path, for messages.</param>
 internal sealed class MemberWatch(
@@ -21,7 +22,7 @@ internal sealed class MemberWatch(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(30);
 
-    private long? _logged;
+    private (StartCase Case, long Time)? _logged;
 
     /// <summary>
     /// Returns the decision that ends the member, or null when it is stopped. By then the member commits nothing more,
@@ -99,7 +100,7 @@ internal sealed class MemberWatch(
                 await Task.Delay(RetryDelays.UntilOthersAct, platform.Time, stopping);
             }
 
-            bool isSettled = due <= 0 && facts.Own.HasLeader && cluster.ReachesLeader;
+            bool isSettled = due <= 0 && facts.Own.HasLeader && cluster.ReachesLeader && cluster.Rival is null;
             await cluster.Network.Doubts.WaitAsync(isSettled ? Timeout.InfiniteTimeSpan : Interval, stopping);
         }
     }
@@ -159,11 +160,26 @@ internal sealed class MemberWatch(
 
     private void Warn(StartDecision decision)
     {
-        if (decision.Reason.Length > 0
-            && (_logged is not { } time || platform.Time.GetElapsedTime(time) >= LogInterval))
+        cluster.Rival = decision.Case == StartCase.Rivalled ? decision.Reason : null;
+        if (cluster.Rival is null)
         {
-            _logged = platform.Time.GetTimestamp();
+            platform.Logger.Recovered(nameof(StartLogMessages.HasRival));
+        }
+
+        if (decision.Reason.Length == 0 || (_logged is var (last, time) && last == decision.Case
+            && platform.Time.GetElapsedTime(time) < LogInterval))
+        {
+            return;
+        }
+
+        _logged = (decision.Case, platform.Time.GetTimestamp());
+        if (cluster.Rival is null)
+        {
             platform.Logger.MayBeStale(decision.Reason);
+        }
+        else
+        {
+            platform.Logger.HasRival(decision.Reason);
         }
     }
 }

@@ -14,6 +14,7 @@ internal static class ResumeRules
         return FindOwnFault(facts, fellows)
             ?? FindRemoval(facts, survey, fellows)
             ?? FindBetterStart(facts, survey, fellows)
+            ?? FindLostRace(facts, fellows, strangers)
             ?? GenerationRules.Decide(facts, survey, fellows, strangers)
             ?? DivergenceRules.Advise(facts, survey, fellows)
             ?? Resume(facts, survey);
@@ -71,11 +72,32 @@ internal static class ResumeRules
     }
 
     /// <summary>
+    /// A founder may be elected just as the others agree on another generation. It has served nobody.
+    /// </summary>
+    private static StartDecision? FindLostRace(MemberFacts facts, PeerReply[] fellows, PeerReply[] strangers)
+    {
+        MemberReport own = facts.Own;
+        if (own is not { HasEntries: true, HasLeader: false, Committed.Last.Index.Value: <= 1 }
+            || Array.Exists(fellows, static reply => reply.Report.HasLeader))
+        {
+            return null;
+        }
+
+        PeerReply? winner = Array.Find(strangers, reply => reply.Report is { HasLeader: true } other
+            && (own.Cluster, own.Generation.Backup) == (other.Cluster, other.Generation.Backup)
+            && other.Founders.Contains(own.Self) && !other.HasRun(own.Self.Value));
+        return winner is null
+            ? null
+            : new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, winner)) { Witness = winner };
+    }
+
+    /// <summary>
     /// A member without entries has promised nothing, so what it did while nobody responded is undone.
     /// </summary>
     private static StartDecision? FindBetterStart(MemberFacts facts, Survey survey, PeerReply[] fellows)
     {
-        if (facts.Own.HasEntries || Array.Exists(fellows, static reply => reply.Report.HasLeader))
+        if (facts.Own.HasEntries || facts.Own.HasLeader
+            || Array.Exists(fellows, static reply => reply.Report.HasLeader))
         {
             return null;
         }
@@ -92,7 +114,9 @@ internal static class ResumeRules
         }
 
         PeerReply? home = JoinRules.FindHome(facts, survey);
-        return home is null || home.Report.SharesGeneration(facts.Own)
+        // A machine that was added to one cluster is still called by the one that it has left.
+        bool hasLeftIt = home is { IsNamed: false } && facts.Own.Founders.Count == 0;
+        return home is null || hasLeftIt || home.Report.SharesGeneration(facts.Own)
             ? null
             : new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, home)) { Witness = home };
     }

@@ -59,7 +59,21 @@ internal static class StartAdvice
         return facts.Content.Backup != 0
             ? $"{found}: this member was restored while its cluster runs. Stop all members, and restore each. To "
                 + $"drop the backup and join the others instead, {Rejoin(facts)}"
-            : $"{found}. If this member's is stale, stop it, then {Rejoin(facts, other)}";
+            : $"{found}. If this member's is stale, stop it, then {Rejoin(facts, other)}. If this member has the data "
+                + $"that you want, stop the other cluster's members, and {facts.Options.Names.Rescue}";
+    }
+
+    public static string Rivalled(MemberFacts facts, MemberReport own, PeerReply other)
+    {
+        string found = own.FindAt(other.Urls) is { } expected
+            ? $"expected the member {new MemberId(expected.ID)} of the generation {own.Generation} at {other.Url}, "
+                + $"found the generation {other.Report.Generation}"
+            : $"this member has the generation {own.Generation}, and the generation {other.Report.Generation} at "
+                + $"{other.Url} shares an address with it";
+        return $"{found}. Nothing proves that either cluster replaces the other, so neither stops. If you want both, "
+            + "remove each machine that has moved from the cluster that it has left. If you want only this cluster, "
+            + "stop the other's members. If you want only the other, stop all members of this one, then "
+            + Rejoin(facts, other);
     }
 
     public static string NotAdded(MemberFacts facts, MemberReport cluster)
@@ -98,6 +112,16 @@ internal static class StartAdvice
 
     public static string NoLeader(MemberFacts facts) =>
         $"the others have no leader. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
+
+    /// <summary>For a member that waits for a cluster without a leader; empty unless another cluster works.</summary>
+    public static string OtherCluster(MemberFacts facts, Survey survey, PeerReply? home)
+    {
+        PeerReply[] working = [.. survey.Replies.Where(static reply => reply.Report.HasLeader)];
+        return home is null || working.Length == 0 || working.Any(reply => reply.Report.SharesGeneration(home.Report))
+            ? ""
+            : $". Another cluster works at {working[0].Url}. To join that one, stop this member, then "
+                + Rejoin(facts, working[0]);
+    }
 
     public static string NobodyResponds(MemberFacts facts, Survey survey) =>
         $"no member of its cluster responds ({string.Join("; ", survey.Failures)}). "

@@ -7,6 +7,7 @@ namespace Keelson.StoreServer.Startup;
 internal enum StartCase
 {
     Intact,
+    Rivalled,
     Damaged,
     Founder,
     Forced,

@@ -19,9 +19,12 @@ internal sealed record StartDecision(StartCase Case, string Reason = "")
     /// <summary>Whether the directory may have committed writes that the joined cluster lacks.</summary>
     public bool KeepsWrites { get; init; }
 
+    /// <summary>What a restored member has found at its first start; null at all other starts.</summary>
+    public Succession? Succession { get; init; }
+
     public StartStep Step => Case switch
     {
-        StartCase.Intact => StartStep.Resume,
+        StartCase.Intact or StartCase.Rivalled => StartStep.Resume,
         StartCase.Damaged => StartStep.Repair,
         StartCase.Founder or StartCase.Forced => StartStep.Found,
         StartCase.Cofounder or StartCase.Added or StartCase.Applicant => StartStep.Join,

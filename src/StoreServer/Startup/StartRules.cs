@@ -7,8 +7,8 @@ namespace Keelson.StoreServer.Startup;
 /// (<see cref="MemberStartup"/>), and again whenever it has cause for doubt (<see cref="MemberWatch"/>). Pure.
 /// </summary>
 /// <remarks>
-/// No rule concludes anything final from silence. A generation that was founded in silence ends when a member of the
-/// real cluster responds, and whatever a response has shown is kept as a <see cref="StartVerdict"/>.
+/// No member stops because of silence. A generation that was founded in silence ends when a member of the real cluster
+/// responds, and whatever a response has shown is kept as a <see cref="StartVerdict"/>.
 /// </remarks>
 internal static class StartRules
 {
@@ -17,7 +17,14 @@ internal static class StartRules
     /// </summary>
     public static readonly TimeSpan ListeningTime = TimeSpan.FromMilliseconds(1200);
 
-    public static StartDecision Decide(MemberFacts facts, Survey survey)
+    public static StartDecision Decide(MemberFacts facts, Survey survey) =>
+        Succession.Decide(DecideCase(facts, survey), facts, survey);
+
+    /// <summary>A replica is removed when it is not wanted, and is started only when it is wanted again.</summary>
+    public static bool GoesOnAfter(StartDecision decision, StoreServerOptions options) =>
+        decision.Step != StartStep.Stop || (decision.Case == StartCase.Removed && options.Replicas is not null);
+
+    private static StartDecision DecideCase(MemberFacts facts, Survey survey)
     {
         if (facts.Options.ForceNewCluster && !facts.IsRunning && DecideForced(facts) is { } forced)
         {
@@ -43,10 +50,6 @@ internal static class StartRules
             ?? JoinRules.Decide(facts, survey)
             ?? FoundingRules.Decide(facts, survey);
     }
-
-    /// <summary>A replica is removed when it is not wanted, and is started only when it is wanted again.</summary>
-    public static bool GoesOnAfter(StartDecision decision, StoreServerOptions options) =>
-        decision.Step != StartStep.Stop || (decision.Case == StartCase.Removed && options.Replicas is not null);
 
     /// <summary>Null for a directory that has never had a member, where the flag means nothing.</summary>
     private static StartDecision? DecideForced(MemberFacts facts)

@@ -144,6 +144,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         using BackupStream backup = engine.Snapshots.Begin([member], static state => state with
         {
             HasStorageVersion = false,
+            Lineage = [],
             ConsistentIndex = new LogIndex(First),
             Term = new Term(First),
         });

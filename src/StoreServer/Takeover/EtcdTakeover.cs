@@ -207,7 +207,13 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
 
         MemberId[] others = [.. members.Select(static member => new MemberId(member.ID)).Where(id => id != self)];
         new ConfigurationSetting(default, Configuration.Of(self) with { Learners = others }).WriteTo(settings);
-        var restore = new RestoreOptions { Settings = settings.WrittenMemory, Replay = etcd.Replay };
+        var restore = new RestoreOptions
+        {
+            Settings = settings.WrittenMemory,
+            Replay = etcd.Replay,
+            AnnouncesJump = etcd.IsJustRestored,
+            KeepsLineage = false,
+        };
         try
         {
             return SnapshotRestore.BuildIn(disk, etcd.Database, restore, stopping);

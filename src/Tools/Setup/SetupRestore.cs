@@ -4,6 +4,8 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Upgrades;
 using Keelson.Store.Host.Backups;
+using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Startup;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Setup;
@@ -146,6 +148,11 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
             .Where(flag => RestorePlan.Keeps(shared, flag.Name));
         former.Keep(FormerMachine.WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
+        if (isCopy)
+        {
+            Succession.Copy.Write(new FolderNotes(Path.Combine(_directory, "store")));
+        }
+
         HintFile.Restored.Write(_directory, isCopy ? [CopyNote] : []);
         return ExitCode.Success;
     }

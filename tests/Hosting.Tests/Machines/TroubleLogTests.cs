@@ -84,7 +84,8 @@ internal sealed class TroubleLogTests : HostFixture
     [Test]
     public void Kinds_NameMessagesThatExist_AndFitTheirColumn()
     {
-        string[] projects = ["ApiServer", "Client", "Controllers", "Hosting", "NodeAgent", "Rpc", "Scheduler"];
+        string[] projects =
+            ["ApiServer", "Client", "Controllers", "Hosting", "NodeAgent", "Rpc", "Scheduler", "StoreServer"];
         IEnumerable<string> messages =
             from project in projects
             from type in Assembly.Load($"Keelson.{project}").GetTypes()

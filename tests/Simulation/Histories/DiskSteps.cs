@@ -110,7 +110,7 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
             machine.Volume = snapshot;
         }
 
-        stage.Writes.SetBack(keys);
+        stage.Writes.SetBack(cluster.Generation, keys);
         cluster.Start(most);
         if (stage.OneIn(2))
         {

@@ -43,4 +43,10 @@ public enum HistoryCanary
 
     /// <summary>A member that is replaced drops its writes, even if the cluster lacks them.</summary>
     KeepsNothing,
+
+    /// <summary>Reports do not say from which generations a member descends, so an old majority never stops.</summary>
+    HidesTheLineage,
+
+    /// <summary>A member that was restored beside its working cluster passes for that cluster's successor.</summary>
+    CopyPassesForSuccessor,
 }

@@ -6,6 +6,9 @@ namespace Keelson.Simulation.Histories;
 /// </summary>
 internal sealed class HistoryRun
 {
+    /// <summary>A step's crash, if it has one, comes within this time.</summary>
+    public const int CrashMicrosecondsMax = 6 * Second;
+
     private const int Second = HistoryStage.Second;
 
     private readonly HistoryStage _stage;
@@ -13,6 +16,7 @@ internal sealed class HistoryRun
     private readonly RoutineSteps _routine;
     private readonly RescueSteps _rescue;
     private readonly DiskSteps _disks;
+    private readonly NeighbourSteps _neighbours;
     private readonly List<HistoryStep> _taken = [];
 
     public HistoryRun(ulong seed, HistoryCanary canary = HistoryCanary.None)
@@ -22,6 +26,7 @@ internal sealed class HistoryRun
         _routine = new RoutineSteps(_stage, _cluster);
         _rescue = new RescueSteps(_stage, _cluster, _routine);
         _disks = new DiskSteps(_stage, _cluster, _rescue);
+        _neighbours = new NeighbourSteps(_stage, _cluster, _rescue);
         Founders = _stage.Pick([1, 1, 2, 3, 3, 3, 3, 5]);
 
         // A seed that has only some kinds of steps repeats and combines those more often.
@@ -42,12 +47,15 @@ internal sealed class HistoryRun
     public static HistoryRun Plant(ulong seed, HistoryCanary canary, bool isPlanted = true) =>
         new(seed, isPlanted ? canary : HistoryCanary.None)
         {
-            Founders = canary is HistoryCanary.HidesCallers or HistoryCanary.TrustsALoneLeader ? 1 : 3,
+            Founders = canary is HistoryCanary.HidesCallers or HistoryCanary.TrustsALoneLeader
+                or HistoryCanary.HidesTheLineage or HistoryCanary.CopyPassesForSuccessor ? 1 : 3,
             Steps = canary switch
             {
                 HistoryCanary.HidesCallers => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.EmptyDisk],
                 HistoryCanary.ForceKeepsTheGeneration or HistoryCanary.IgnoresRejoin => [HistoryStep.Force],
                 HistoryCanary.TrustsALoneLeader => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.SetDiskBack],
+                HistoryCanary.HidesTheLineage => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.RestoreFounder],
+                HistoryCanary.CopyPassesForSuccessor => [HistoryStep.Grow, HistoryStep.Grow, HistoryStep.Drill],
                 HistoryCanary.NeverAsksAgain => [HistoryStep.EmptyMostDisks],
                 HistoryCanary.DismissesTheReplaced or HistoryCanary.ForgetsTheVerdict =>
                     [HistoryStep.StartWithoutVolume],
@@ -86,7 +94,8 @@ internal sealed class HistoryRun
     private void Live()
     {
         PlanCrash();
-        _routine.Found(Founders);
+        _cluster.Members.AddRange(Enumerable.Range(0, Founders).Select(_ => _stage.AddMachine()));
+        _routine.Found(_cluster.Members[0].Flags.InitialClusterToken);
         _cluster.Settle();
         foreach (HistoryStep step in Steps.Append(HistoryStep.BringBack))
         {
@@ -128,6 +137,10 @@ internal sealed class HistoryRun
         HistoryStep.SetMostDisksBack => _disks.SetMostBack(),
         HistoryStep.EmptyMostDisks => _disks.EmptyMost(),
         HistoryStep.Restore => _rescue.Restore(),
+        HistoryStep.RestoreFounder => _rescue.RestoreFounder(),
+        HistoryStep.Exchange => _neighbours.Exchange(),
+        HistoryStep.Drill => _neighbours.Drill(),
+        HistoryStep.Refound => _neighbours.Refound(),
         _ => _rescue.Force(),
     };
 
@@ -135,7 +148,7 @@ internal sealed class HistoryRun
     {
         if (_stage.OneIn(2))
         {
-            _stage.World.After(_stage.Random.Below(6 * Second), "a crash", () =>
+            _stage.World.After(_stage.Random.Below(CrashMicrosecondsMax), "a crash", () =>
             {
                 int count = _stage.OneIn(5) ? _stage.Machines.Count : 1;
                 _stage.Shuffle(_stage.Machines)[..count].ForEach(machine => machine.Crash(_stage.OneIn(2)));

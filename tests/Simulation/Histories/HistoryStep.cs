@@ -34,4 +34,16 @@ public enum HistoryStep
     EmptyMostDisks,
     Restore,
     Force,
+
+    /// <summary>The only founder is restored alone, and the old majority returns.</summary>
+    RestoreFounder,
+
+    /// <summary>Machines move between the cluster and a second one, and are removed only afterwards.</summary>
+    Exchange,
+
+    /// <summary>A backup is restored beside the working cluster.</summary>
+    Drill,
+
+    /// <summary>A new cluster reuses some of the machines, and the others boot with their old disks.</summary>
+    Refound,
 }

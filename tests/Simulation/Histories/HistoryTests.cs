@@ -14,6 +14,9 @@ public sealed class HistoryTests
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.Force, HistoryStep.Grow })]
     [TestCase(1, new[] { HistoryStep.AddLearner, HistoryStep.ChangeUrl, HistoryStep.RestartAll })]
     [TestCase(1, new[] { HistoryStep.Grow, HistoryStep.Grow, HistoryStep.SetDiskBack })]
+    [TestCase(3, new[] { HistoryStep.Exchange, HistoryStep.Drill, HistoryStep.Refound })]
+    [TestCase(1, new[] { HistoryStep.Grow, HistoryStep.Grow, HistoryStep.Drill, HistoryStep.RestoreFounder })]
+    [TestCase(3, new[] { HistoryStep.Grow, HistoryStep.Restore, HistoryStep.EmptyMostDisks })]
     [Category("Simulation")]
     public void Run_StepsThatOnceFailed_KeepsAllPromises(int founders, HistoryStep[] steps)
     {
@@ -30,10 +33,13 @@ public sealed class HistoryTests
         Steps = [HistoryStep.Grow, HistoryStep.Introduce, HistoryStep.SetDiskBack],
     });
 
-    /// <summary>A late founder; a move that is only in the survivor's log; a founder that was replaced.</summary>
+    /// <summary>
+    /// A machine that changes clusters while the new one has no name; a replaced member that starts from a state with
+    /// its predecessor; false starts after a restore with a new token, and after a move.
+    /// </summary>
     [Test]
-    public void Run_FalseStartsThatOnceLasted_End([Values(212147062UL, 212148883UL, 212149343UL)] ulong seed) =>
-        RequireKept(new HistoryRun(seed));
+    public void Run_SeedsThatOnceFailed_KeepAllPromises(
+        [Values(954311125UL, 954311246UL, 954311260UL, 954311281UL)] ulong seed) => RequireKept(new HistoryRun(seed));
 
     [Test]
     public void Run_TheSameSeedTwice_DoesTheSame()

@@ -16,8 +16,7 @@ internal sealed class HistoryWrites
     private readonly SeededRandom _random;
     private readonly Dictionary<ulong, SortedList<long, string>> _keysByRevision = [];
     private readonly Dictionary<HistoryMachine, (RunningMember Member, long Began)> _latest = [];
-    private readonly HashSet<ulong> _chosen = [];
-    private HashSet<string> _inherited = [];
+    private readonly Dictionary<ulong, HashSet<string>> _inherited = [];
 
     public HistoryWrites(HistoryStage stage)
     {
@@ -25,9 +24,6 @@ internal sealed class HistoryWrites
         _random = stage.World.RandomOf("writes");
         PlanNext();
     }
-
-    /// <summary>The generation that the operator regards as the cluster.</summary>
-    public ulong Generation { get; private set; }
 
     /// <summary>
     /// A machine whose disk was just set back. If it was the only voter then, it takes writes without asking anybody,
@@ -52,23 +48,20 @@ internal sealed class HistoryWrites
     /// <summary>
     /// Called when a founding, a restore or a forced start has made a cluster that must have these keys.
     /// </summary>
-    public void Begin(ulong generation, HashSet<string> keys)
-    {
-        _stage.Require(_chosen.Add(generation), $"a second cluster has the generation {generation:x}");
-        (Generation, _inherited) = (generation, keys);
-    }
+    public void Begin(ulong generation, HashSet<string> keys) =>
+        _stage.Require(_inherited.TryAdd(generation, keys), $"a second cluster has the generation {generation:x}");
 
     /// <summary>Called when a majority's disks were set back to a time at which the cluster had these keys.</summary>
-    public void SetBack(HashSet<string> keys)
+    public void SetBack(ulong generation, HashSet<string> keys)
     {
-        _inherited = keys;
-        KeysOf(Generation).Clear();
+        _inherited[generation] = keys;
+        KeysOf(generation).Clear();
     }
 
     /// <summary>Returns a check that a member has all that was acknowledged by now, or has named its loss.</summary>
-    public Action<HistoryMachine> PrepareCheck()
+    public Action<HistoryMachine> PrepareCheck(ulong generation)
     {
-        string[] owed = [.. _inherited, .. KeysOf(Generation).Values];
+        string[] owed = [.. _inherited[generation], .. KeysOf(generation).Values];
         return machine =>
         {
             HashSet<string> keys = ReadKeys(machine.Serving!);

@@ -30,11 +30,21 @@ internal sealed class OperatedCluster(HistoryStage stage)
     /// <summary>The machines that no longer belong to it, and still have their flags and volumes.</summary>
     public List<HistoryMachine> Former { get; } = [];
 
+    /// <summary>Voters or learners in the cluster's list whose machines belong to another cluster.</summary>
+    public List<HistoryMachine> Absent { get; } = [];
+
+    /// <summary>The generation that the operator regards as the cluster.</summary>
+    public ulong Generation { get; private set; }
+
+    /// <summary>Whether starting machines may get their network late, or lose power.</summary>
+    public bool HasMishaps { get; init; } = true;
+
     public List<HistoryMachine> Voters => [.. Members.Except(Learners)];
 
     public List<HistoryMachine> Running => Members.FindAll(static machine => machine.IsEnabled);
 
-    public string InitialCluster => string.Join(',', Members.Select(static machine => $"{machine}={machine.Url}"));
+    public string InitialCluster =>
+        string.Join(',', Members.Concat(Absent).Select(static machine => $"{machine}={machine.Url}"));
 
     public RunningMember? Leader => Running.Except(Stale).Select(static machine => machine.Serving)
         .FirstOrDefault(static member => member?.Engine.Replica.Status.Role == RaftRole.Leader);
@@ -43,8 +53,10 @@ internal sealed class OperatedCluster(HistoryStage stage)
         roster.Members.FirstOrDefault(member => member.PeerURLs.Contains($"{url}"));
 
     /// <summary>A running member without which the others are a majority; null if there is none.</summary>
-    public HistoryMachine? PickDispensable() => stage.Pick(
-        Running.Where(machine => 2 * Voters.Count(other => other != machine && other.IsEnabled) > Voters.Count));
+    public HistoryMachine? PickDispensable() => stage.Pick(Members.Where(IsDispensable));
+
+    public bool IsDispensable(HistoryMachine machine) =>
+        machine.IsEnabled && 2 * Voters.Count(other => other != machine && other.IsEnabled) > Voters.Count;
 
     /// <summary>Starts machines in any order. Some get their names or their network late, or lose power.</summary>
     public void Start(params IEnumerable<HistoryMachine> machines)
@@ -56,7 +68,7 @@ internal sealed class OperatedCluster(HistoryStage stage)
             long late = stage.World.Now + delay + stage.Random.Below(6 * Second);
             machine.Enable(delay);
             string mishap = "";
-            switch (stage.Random.Below(8))
+            switch (HasMishaps ? stage.Random.Below(8) : -1)
             {
                 case 0:
                     (machine.NamelessUntil, mishap) = (late, $", nameless until {late / 1000}");
@@ -152,7 +164,8 @@ internal sealed class OperatedCluster(HistoryStage stage)
     public void AwaitGeneration(HashSet<string> keys)
     {
         stage.Await(() => Leader is null ? "the new cluster has no leader" : null);
-        stage.Writes.Begin(Leader!.Generation, keys);
+        Generation = Leader!.Generation;
+        stage.Writes.Begin(Generation, keys);
     }
 
     /// <summary>
@@ -160,7 +173,7 @@ internal sealed class OperatedCluster(HistoryStage stage)
     /// </summary>
     public void Settle()
     {
-        Action<HistoryMachine> check = stage.Writes.PrepareCheck();
+        Action<HistoryMachine> check = stage.Writes.PrepareCheck(Generation);
         long since = stage.World.Now;
         stage.Await(() => Running.Where(machine => !AsksForRejoin(machine)).Select(FindFault).Max());
         Running.FindAll(machine => FindFault(machine) is not null).ForEach(Rejoin);
@@ -183,13 +196,14 @@ internal sealed class OperatedCluster(HistoryStage stage)
     private string? FindWrongPlace(HistoryMachine machine)
     {
         RunningMember member = machine.Serving!;
-        if (member.Generation != stage.Writes.Generation)
+        if (member.Generation != Generation)
         {
-            return $"{machine} serves the generation {member.Generation:x}, not {stage.Writes.Generation:x}";
+            return $"{machine} serves the generation {member.Generation:x}, not {Generation:x}";
         }
 
         MemberRoster roster = member.Cluster.Roster;
-        if (roster.Members.Count != Members.Count || Members.Exists(each => Find(roster, each.Url) is null))
+        if (roster.Members.Count != Members.Count + Absent.Count
+            || Members.Exists(each => Find(roster, each.Url) is null))
         {
             return $"{machine} lists {string.Join(' ', roster.Members.SelectMany(static each => each.PeerURLs))}";
         }

@@ -13,6 +13,7 @@ namespace Keelson.Simulation.Histories;
 internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, RoutineSteps routine)
 {
     private const string BackupName = "backup.db";
+    private const int DayMilliseconds = 24 * 60 * 60 * 1000;
 
     private (SimulatedDisk Disk, HashSet<string> Keys)? _backup;
     private bool _hasForgotten;
@@ -69,11 +70,63 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
         foreach (HistoryMachine machine in listed[forgotten..])
         {
             stage.Wait(HistoryStage.Second / 2);
-            Restore(machine, backup, token);
+            Restore(machine, backup, cluster.InitialCluster, token);
             cluster.Start(machine);
         }
 
         cluster.AwaitGeneration(keys);
+        return true;
+    }
+
+    /// <summary>
+    /// Restores the only founder of a cluster that has grown, alone and on any clock. The old majority returns, and
+    /// must stop for the generation that continues it.
+    /// </summary>
+    public bool RestoreFounder()
+    {
+        HistoryMachine founder = cluster.Members[0];
+        string list = $"{founder}={founder.Url}";
+        List<HistoryMachine> others = cluster.Running.FindAll(machine => machine != founder);
+        if (others.Count < 2 || founder.Serving?.Cluster.Identity.Cluster
+            != NodeIdentity.Of(founder.Flags with { InitialCluster = list }).Cluster)
+        {
+            return false;
+        }
+
+        _backup = null;
+        stage.Await(() =>
+        {
+            TakeBackup();
+            return _backup is null ? "nobody leads" : null;
+        });
+        cluster.Stop(cluster.Running);
+        cluster.Members.FindAll(machine => machine != founder).ForEach(cluster.Dismiss);
+        cluster.Learners.Clear();
+        Restore(founder, _backup!.Value.Disk, list, founder.Flags.InitialClusterToken);
+        cluster.Start(founder);
+        cluster.AwaitGeneration(_backup.Value.Keys);
+        cluster.Start(others);
+        stage.Await(() => others.Find(static each => each.Serving is not null || !each.Log.Says("is stale"))
+            is { } old ? $"{old} does not stop for the restored cluster" : null);
+        routine.SettleFormer();
+        return true;
+    }
+
+    /// <summary>Restores the backup as a second cluster; false if there is none yet.</summary>
+    public bool TryRestoreCopy(OperatedCluster copy, string token)
+    {
+        if (_backup is not var (backup, keys))
+        {
+            return false;
+        }
+
+        foreach (HistoryMachine machine in copy.Members)
+        {
+            Restore(machine, backup, copy.InitialCluster, token);
+        }
+
+        copy.Start(copy.Members);
+        copy.AwaitGeneration(keys);
         return true;
     }
 
@@ -107,12 +160,15 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
         routine.SettleFormer();
     }
 
-    private void Restore(HistoryMachine machine, SimulatedDisk backup, string token)
+    private void Restore(HistoryMachine machine, SimulatedDisk backup, string list, string token)
     {
         stage.Tell($"restore {machine} with {token}");
         machine.Volume = machine.CreateVolume();
-        var flags = machine.Flags with { InitialCluster = cluster.InitialCluster, InitialClusterToken = token };
-        var time = new SimulatedProcess(new(stage.World, "restore", ScheduleSettings.Quiet), machine.Clock);
+        var flags = machine.Flags with { InitialCluster = list, InitialClusterToken = token };
+        // The machine's clock may be wrong during the restore.
+        var clock = new SimulatedClock(stage.World);
+        clock.JumpWall(stage.OneIn(2) ? 0 : stage.Random.Below(2 * DayMilliseconds) - DayMilliseconds);
+        var time = new SimulatedProcess(new(stage.World, "restore", ScheduleSettings.Quiet), clock);
         SeededRandom random = stage.Canary == HistoryCanary.RestoreRepeatsAGeneration ? new(1) : machine.Random;
         RestoreOptions options =
             MemberRestore.Complete(new() { Tuning = machine.Settings.Tuning }, flags, time, random);

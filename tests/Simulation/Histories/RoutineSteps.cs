@@ -13,13 +13,19 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
     private const int Second = HistoryStage.Second;
 
     /// <summary>The leader adds nobody unless the running voters are a majority even with one more.</summary>
-    private bool MayGrow => cluster.Members.Count < MembersMax && (cluster.Voters.Count == 1
+    public bool MayGrow => cluster.Members.Count < MembersMax && (cluster.Voters.Count == 1
         || 2 * cluster.Voters.Count(static voter => voter.IsEnabled) > cluster.Voters.Count + 1);
 
-    public void Found(int size)
+    /// <summary>The cluster's machines must be empty.</summary>
+    public void Found(string token)
     {
-        cluster.Members.AddRange(Enumerable.Range(0, size).Select(_ => stage.AddMachine()));
-        cluster.Members.ForEach(each => each.Flags = each.Flags with { InitialCluster = cluster.InitialCluster });
+        cluster.Members.ForEach(each => each.Flags = each.Flags with
+        {
+            InitialCluster = cluster.InitialCluster,
+            InitialClusterToken = token,
+            InitialClusterState = "new",
+            IsArbiter = false,
+        });
         cluster.Start(cluster.Members);
         cluster.AwaitGeneration([]);
     }
@@ -31,7 +37,13 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
             return false;
         }
 
-        HistoryMachine machine = stage.AddMachine();
+        Add(stage.AddMachine(), isLearner, isArbiter);
+        return true;
+    }
+
+    /// <summary>The machine must be empty.</summary>
+    public void Add(HistoryMachine machine, bool isLearner = false, bool isArbiter = false)
+    {
         cluster.Change(
             PeerRequestKind.MemberAdd,
             new MemberAddRequest { PeerURLs = { $"{machine.Url}" }, IsLearner = isLearner },
@@ -49,7 +61,6 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
             IsArbiter = isArbiter,
         };
         cluster.Start(machine);
-        return true;
     }
 
     public bool Introduce()
@@ -167,13 +178,13 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
     }
 
     /// <summary>
-    /// Requires that the former members that run stay out and print a command. Some get it, and the rest are stopped.
+    /// Requires that the former members that run print a command. Some get it, and the rest are stopped.
     /// </summary>
     public void SettleFormer()
     {
         List<HistoryMachine> former = cluster.Former.FindAll(static machine => machine.IsEnabled);
         List<HistoryMachine> informed = former.FindAll(KnowsAMember);
-        stage.Await(() => informed.Find(OwesACommand) is { } silent
+        stage.Await(() => informed.Find(static each => !each.Log.Says(OperatedCluster.RejoinCommand)) is { } silent
             ? $"the former member {silent} prints no command"
             : null);
         stage.Wait(former.Count * stage.Random.Below(5 * Second));
@@ -187,11 +198,6 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
             cluster.Settle();
         }
     }
-
-    /// <summary>To an old majority, a restore with another cluster ID that omits it is an unrelated cluster.</summary>
-    private bool OwesACommand(HistoryMachine machine) => !machine.Log.Says(OperatedCluster.RejoinCommand)
-        && !(machine.Serving is { } old && cluster.Leader is { } leader
-            && old.Cluster.Identity.Cluster != leader.Cluster.Identity.Cluster);
 
     /// <summary>Nobody calls a former member, so one whose addresses are all outdated can learn nothing.</summary>
     private bool KnowsAMember(HistoryMachine machine)

@@ -49,7 +49,7 @@ internal sealed class RunningMember(HistoryStage stage, HistoryMachine machine, 
             MemberStart start = await new MemberStartup(flags, platform, directory).RunAsync(loss, _stopping.Token);
             if (start.IsForced && stage.Canary == HistoryCanary.ForceKeepsTheGeneration)
             {
-                Generation kept = start.Origin.Generation with { Id = stage.Writes.Generation };
+                Generation kept = start.Origin.Generation with { Id = start.ForcedFrom[0].Id };
                 start = start with { Origin = start.Origin with { Generation = kept } };
                 directory.Use(disk => IdentityFile.Write(disk, start.Origin));
             }

@@ -150,6 +150,8 @@ internal sealed class SimulatedLinks(HistoryStage stage, HistoryMachine machine,
         return MemberReportCodec.Encode(stage.Canary switch
         {
             HistoryCanary.HidesTheBackup => report with { Generation = report.Generation with { Backup = 0 } },
+            HistoryCanary.HidesTheLineage => report with { Lineage = [] },
+            HistoryCanary.CopyPassesForSuccessor => report with { IsSuccessor = true },
             HistoryCanary.DismissesTheReplaced => report with { Dismissed = report.Removed },
             HistoryCanary.TrustsALoneLeader when report is { Leads: true, Members.Count: 1 }
                 && machine.Serving is { } asking => report with { Members = asking.Cluster.Roster.Members },

@@ -27,6 +27,7 @@ internal sealed class StartRulesTests
 
     private static readonly MemberFacts Empty = new(Flags);
     private static readonly MemberFacts Used = FactsOf(Of(1) with { HasLeader = false });
+    private static readonly MemberFacts Working = FactsOf(Of(1));
     private static readonly MemberFacts Restored = FactsOf(Unused(1, Restore)) with { Content = new(true, false, 7) };
 
     private static readonly MemberReport Leader = Of(2) with { Leads = true };
@@ -55,6 +56,12 @@ internal sealed class StartRulesTests
         yield return Case(
             "other token", StartCase.Forgetful, new(Flags with { InitialClusterToken = "x" }), Hears(Leader));
         yield return Case("called", StartCase.Forgetful, alone, called);
+        MemberFacts moved = new(Flags with { InitialCluster = $"m1={Url(1)},m4={Url(4)}" });
+        Survey formerCalls = called with
+        {
+            Replies = [new PeerReply(Url(2), Leader with { Foundable = [Leader.Cluster] }, IsNamed: false)],
+        };
+        yield return Case("moved, called by its former cluster", StartCase.Founder, moved, formerCalls);
         MemberFacts introduced = new(Flags with { InitialCluster = "", Introducers = [Url(4)] });
         yield return Case("introduced, called by its former cluster", StartCase.NoResponse, introduced, called);
         yield return Case(
@@ -68,7 +75,9 @@ internal sealed class StartRulesTests
         yield return Case("not added", StartCase.NotAdded, joining, Hears(Without));
         yield return Case(
             "listed only by a stale member", StartCase.NotAdded, joining,
-            Hears(Without with { Generation = Force }, Of(3) with { HasLeader = false }));
+            Hears(
+                Without with { Generation = Force, Lineage = [First.Id], IsSuccessor = true },
+                Of(3) with { HasLeader = false }));
         yield return Case("an old list", StartCase.NoMajority, joining, Hears(Without with { HasLeader = false }));
         yield return Case("replica, one silent", StartCase.Listening, replica, Hears(new MemberReport()));
         yield return Case("replica, all empty", StartCase.Founder, replica, gone);
@@ -105,59 +114,104 @@ internal sealed class StartRulesTests
             "forced", StartCase.Forced, Used with { Options = Flags with { ForceNewCluster = true } }, Hears());
     }
 
-    private static IEnumerable<TestCaseData> BesideAnother()
+    private static IEnumerable<TestCaseData> BesideARestore()
     {
-        MemberReport restored = Of(2) with { Generation = Restore };
-        MemberReport earlier = restored with { Generation = Restore with { Id = 3, Began = 50 } };
-        MemberReport mistaken =
-            Of(1) with { Generation = Refounded, Members = [Started(1), Listed(2), Started(3)], IsYoung = true };
-        MemberReport theirs = mistaken with { Members = [Listed(1), Started(2), Started(3)] };
-        MemberReport survivor = Of(2) with { HasLeader = false };
-        MemberReport stranger = restored with { Cluster = new ClusterId(5), Members = [Started(2)] };
-        yield return Case("restored", StartCase.Superseded, Used, Hears(restored));
-        yield return Case("restored, not working", StartCase.Intact, Used, Hears(restored with { HasLeader = false }));
-        yield return Case("restored elsewhere", StartCase.Intact, Used, new() { Replies = [new(Url(9), restored)] });
-        yield return Case("unrelated at a peer's address", StartCase.Intact, FactsOf(Of(1)), Hears(stranger));
+        MemberReport restored = Of(2) with { Generation = Restore, Lineage = [First.Id], IsSuccessor = true };
+        MemberReport renamed = restored with { Cluster = new ClusterId(5), Members = [Started(2)] };
+        MemberFacts master = Working with { Options = Flags with { IsUnattended = true } };
+        MemberReport forced = Without with { Generation = Force, Lineage = [First.Id], IsSuccessor = true };
+        yield return Case("restored", StartCase.Superseded, Working, Hears(restored));
         yield return Case(
-            "a restored master", StartCase.Superseded,
-            FactsOf(Of(1)) with { Options = Flags with { IsUnattended = true } }, Hears(stranger));
-        yield return Case("restored by a wrong clock", StartCase.Outnumbered, Used, Hears(earlier, earlier));
+            "restored by a slow clock", StartCase.Superseded, Working,
+            Hears(restored with { Generation = Restore with { Began = 50 } }));
         yield return Case(
-            "the stale one", StartCase.Intact, FactsOf(Of(1) with { Generation = Restore }), Hears(Leader));
-        yield return Case("forced without it", StartCase.LeftOut, Used, Hears(Without with { Generation = Force }));
+            "restored twice", StartCase.Superseded, Working, Hears(restored with { Lineage = [3, First.Id] }));
+        yield return Case("a restored master", StartCase.Superseded, master, Hears(renamed));
+        yield return Case("forced without it", StartCase.LeftOut, Working, Hears(forced));
+        yield return Case("another, forced", StartCase.Rivalled, Working, Hears(forced with { Lineage = [3] }));
+        yield return Case("another's backup", StartCase.Rivalled, master, Hears(restored with { Lineage = [3] }));
+        yield return Case("a copy", StartCase.Rivalled, master, Hears(restored with { IsSuccessor = false }));
+        yield return Case("a drill with its own token", StartCase.Rivalled, Working, Hears(renamed));
+        yield return Case("not working", StartCase.Rivalled, Working, Hears(restored with { HasLeader = false }));
+        Survey elsewhere = Hears() with { Replies = [new(Url(9), renamed with { Self = Id(9) })] };
+        yield return Case("a drill elsewhere", StartCase.Intact, master, elsewhere);
+        yield return Case(
+            "the stale one", StartCase.Rivalled, FactsOf(restored with { Self = Id(1) }), Hears(Leader));
+        MemberFacts inherited = FactsOf(Of(1) with { Generation = default, Lineage = [21, 23] });
+        yield return Case("generation 0", StartCase.Superseded, inherited, Hears(restored with { Lineage = [23] }));
+        yield return Case(
+            "another's generation 0", StartCase.Rivalled, inherited, Hears(restored with { Lineage = [] }));
+        MemberReport sibling = restored with { Lineage = [] };
+        yield return Case("no proof, no majority", StartCase.Outnumbered, Used, Hears(sibling, sibling));
+    }
+
+    private static IEnumerable<TestCaseData> AmongRestored()
+    {
+        MemberReport earlier = Of(2) with { Generation = Restore with { Id = 3, Began = 50 } };
         yield return Case("same backup, earlier", StartCase.Cofounder, Restored, Hears(Unused(2, earlier.Generation)));
         yield return Case("same backup, later", StartCase.Intact, Restored, Hears(Unused(2, Restore with { Id = 99 })));
         yield return Case(
             "other backup", StartCase.Intact, Restored, Hears(Unused(2, earlier.Generation with { Backup = 9 })));
-        yield return Case("same backup, last time", StartCase.Intact, Restored, Hears(earlier));
-        MemberReport missed = earlier with { Members = theirs.Members, HasLeader = false };
-        Survey again = Hears(missed, Unused(3, Restore with { Id = 99 }));
+        yield return Case("same backup, last time", StartCase.Rivalled, Restored, Hears(earlier));
+        MemberReport missed = earlier with { Members = [Listed(1), Started(2), Started(3)], HasLeader = false };
         MemberFacts misled = FactsOf(Unused(1, earlier.Generation)) with { Content = Restored.Content };
         yield return Case("same backup, late", StartCase.Cofounder, Restored, Hears(missed));
-        yield return Case("same backup, missed last time", StartCase.Intact, Restored, again);
+        Survey again = Hears(missed, Unused(3, Restore with { Id = 99 }));
+        yield return Case("same backup, missed last time", StartCase.Rivalled, Restored, again);
         yield return Case("same backup, joined last time's", StartCase.Cofounder, misled, again);
+        Survey slow = Hears(missed, Unused(3, Restore with { Id = 99, Began = 10 }));
+        yield return Case("same backup, again by a slow clock", StartCase.Cofounder, misled, slow);
         yield return Case("restored alone", StartCase.Outnumbered, Restored, Hears(Leader, Of(3)));
-        yield return Case("founded, no entries", StartCase.FalseStart, FactsOf(Unused(1, Refounded)), Hears(survivor));
+    }
+
+    private static IEnumerable<TestCaseData> BesideAFounding()
+    {
+        MemberReport mistaken =
+            Of(1) with { Generation = Refounded, Members = [Started(1), Listed(2), Started(3)], IsYoung = true };
+        MemberFacts serving = FactsOf(mistaken);
+        MemberReport survivor = Of(2) with { HasLeader = false };
+        MemberReport other = survivor with { Cluster = new ClusterId(5) };
+        yield return Case("no entries", StartCase.FalseStart, FactsOf(Unused(1, Refounded)), Hears(survivor));
         yield return Case(
-            "founded, not named yet", StartCase.FalseStart,
-            FactsOf(mistaken with { Members = [Listed(1), Listed(2), Listed(3)] }), Hears(survivor));
-        yield return Case("founded, serving", StartCase.FalseStart, FactsOf(mistaken), Hears(survivor));
+            "not named yet", StartCase.FalseStart,
+            FactsOf(mistaken with { Members = [Listed(1), Listed(2), Listed(3)], Directories = [(Id(1), 1)] }),
+            Hears(survivor));
+        yield return Case("serving", StartCase.FalseStart, serving, Hears(survivor));
+        yield return Case("came late", StartCase.FalseStart, FactsOf(mistaken with { Founders = [] }), Hears(survivor));
         yield return Case(
-            "founded, came late", StartCase.FalseStart, FactsOf(mistaken with { Founders = [] }), Hears(survivor));
+            "with flags that the other has seen", StartCase.FalseStart, serving,
+            Hears(other with { Foundable = [mistaken.Cluster] }));
         MemberReport replaced = mistaken with { Members = [Started(1), Listed(2), new Member(Started(3)) { ID = 99 }] };
-        yield return Case("founded, one replaced", StartCase.FalseStart, FactsOf(replaced), Hears(survivor));
+        yield return Case("one replaced", StartCase.FalseStart, FactsOf(replaced), Hears(survivor));
+        yield return Case("with new flags", StartCase.Rivalled, serving, Hears(other));
         yield return Case(
-            "founded, one removed", StartCase.Intact, FactsOf(replaced with { Dismissed = [Id(3)] }), Hears(survivor));
+            "with new flags, beside a leader", StartCase.Rivalled, serving, Hears(other with { HasLeader = true }));
         yield return Case(
-            "founded long ago", StartCase.Intact, FactsOf(mistaken with { IsYoung = false }), Hears(survivor));
+            "declared existing", StartCase.Rivalled,
+            serving with { Options = Flags with { InitialClusterState = "existing" } }, Hears(survivor));
         yield return Case(
-            "founded by all", StartCase.Intact, FactsOf(mistaken with { Members = Leader.Members }), Hears(survivor));
+            "the other has only one of its machines", StartCase.Rivalled, serving,
+            Hears(Leader with { Members = [Started(2), Started(3)] }));
+        yield return Case(
+            "the other is its copy", StartCase.Rivalled, serving, Hears(survivor with { Lineage = [Refounded.Id] }));
+        yield return Case(
+            "one removed", StartCase.Rivalled, FactsOf(replaced with { Dismissed = [Id(3)] }), Hears(survivor));
+        yield return Case("long ago", StartCase.Rivalled, FactsOf(mistaken with { IsYoung = false }), Hears(Leader));
+        yield return Case(
+            "by all", StartCase.Rivalled, FactsOf(mistaken with { Members = Leader.Members }), Hears(survivor));
+        MemberReport theirs = mistaken with { Members = [Listed(1), Started(2), Started(3)] };
         yield return Case("the others' false start", StartCase.Intact, Used, Hears(theirs, theirs));
+        MemberFacts added = FactsOf(Unused(1, Refounded) with { Founders = [], Cluster = new ClusterId(5) });
+        yield return Case(
+            "just added, called by its former cluster", StartCase.Rivalled, added,
+            Hears() with { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)] });
     }
 
     [TestCaseSource(nameof(WithoutIdentity))]
     [TestCaseSource(nameof(InItsGeneration))]
-    [TestCaseSource(nameof(BesideAnother))]
+    [TestCaseSource(nameof(BesideARestore))]
+    [TestCaseSource(nameof(AmongRestored))]
+    [TestCaseSource(nameof(BesideAFounding))]
     public StartCase Decide(MemberFacts facts, Survey survey) => StartRules.Decide(facts, survey).Case;
 
     [TestCase(StartCase.Replaced, false, ExpectedResult = false)]
@@ -172,6 +226,34 @@ internal sealed class StartRulesTests
     }
 
     [Test]
+    public void Join_OfTwoClustersThatExpectIt_TakesTheOneThatHasAddedIt([Values(50, 500)] long began)
+    {
+        MemberReport adding = Expecting with { Cluster = new(5), Generation = Refounded with { Began = began } };
+        StartDecision decision = StartRules.Decide(Empty, Hears(Leader, adding));
+        Assert.That((decision.Case, decision.Witness!.Report.Cluster), Is.EqualTo((StartCase.Added, adding.Cluster)));
+    }
+
+    [Test]
+    public void FirstStart_OfARestoredMember_MakesACopyIfItsClusterWorks()
+    {
+        MemberFacts alone = FactsOf(Unused(1, Restore) with { Members = [Listed(1)], Founders = [Id(1)] })
+            with
+        { Content = Restored.Content };
+        MemberReport[] electing = [Of(2) with { HasLeader = false }, Of(3) with { HasLeader = false }];
+        bool? IsCopy(params MemberReport[] heard) => StartRules.Decide(alone, Hears(heard)).Succession?.Urls is { } urls
+            ? urls.Count == 0
+            : null;
+
+        Assert.That(StartRules.Decide(alone, Survey.None).Case, Is.EqualTo(StartCase.Listening));
+        Assert.That(IsCopy(), Is.False, "silence");
+        Assert.That(IsCopy(electing[0]), Is.False, "a survivor without a majority");
+        Assert.That(IsCopy(Without), Is.False, "a cluster that does not expect it");
+        Assert.That(IsCopy(Leader), Is.True);
+        Assert.That(IsCopy(electing), Is.True);
+        Assert.That(StartRules.Decide(alone with { Succession = Succession.Copy }, Hears()).Succession, Is.Null);
+    }
+
+    [Test]
     public void Cases_AreTheRowsOfTheManual_AndAllAreTested()
     {
         string page = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/operations/members.md");
@@ -182,7 +264,8 @@ internal sealed class StartRulesTests
             select $"{cells[3].Split("**")[1]} {cells[4].Trim('`')}";
         StartCase[] all = Enum.GetValues<StartCase>();
         Assert.That(rows, Is.EqualTo(all.Select(static each => $"{new StartDecision(each).Step} {each}")));
-        IEnumerable<TestCaseData> tests = [.. WithoutIdentity(), .. InItsGeneration(), .. BesideAnother()];
+        IEnumerable<TestCaseData> tests =
+            [.. WithoutIdentity(), .. InItsGeneration(), .. BesideARestore(), .. AmongRestored(), .. BesideAFounding()];
         Assert.That(tests.Select(static test => test.ExpectedResult).Distinct(), Is.EquivalentTo(all));
     }
 

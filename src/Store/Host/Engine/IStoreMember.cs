@@ -12,8 +12,8 @@ internal interface IStoreMember
     /// <summary>Null without a continuous backup.</summary>
     ContinuousBackupStatus? BackupStatus => null;
 
-    /// <summary>Names writes that the cluster has lost, and what to do; null once a person has seen to it.</summary>
-    string? Loss => null;
+    /// <summary>Names lost writes or a rival cluster, and what to do; null once a person has seen to it.</summary>
+    string? Alarm => null;
 
     /// <summary>The quota, while the store has no room within it; otherwise null.</summary>
     long? ReachedQuotaBytes => null;

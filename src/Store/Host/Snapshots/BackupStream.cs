@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Store.Mvcc;
 using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Host.Snapshots;
@@ -32,6 +33,8 @@ internal sealed class BackupStream : IDisposable
                 Leases = small.ReadLeases(),
                 Alarms = small.ReadAlarms(),
                 Users = UserTransfer.Read(snapshot),
+                Lineage = Lineage.Encode(Lineage.Find(snapshot.ReadSettings(Lineage.Prefix))),
+                JumpClock = RevisionJump.ReadClock(snapshot.ReadSettings(RevisionJump.LastClock)),
             };
             state = adapt?.Invoke(state) ?? state;
             _writer = new BoltWriter(new BackupSource(state, () => SnapshotHistory.KeptByCompaction(snapshot)));

@@ -59,6 +59,13 @@ internal sealed class Snapshot : IDisposable
     /// <exception cref="StoreException">Stopped.</exception>
     public EpochPin Enter() => _readers.Enter();
 
+    /// <summary>The settings whose names begin with <paramref name="prefix"/>.</summary>
+    public IReadOnlyList<(byte[] Name, byte[] Value)> ReadSettings(ReadOnlySpan<byte> prefix)
+    {
+        using EpochPin pin = Enter();
+        return SettingsApplier.Read(new TreeCursor(Pages), State.Settings, prefix);
+    }
+
     /// <summary>Call it after each step: if it returns, the data read so far is complete.</summary>
     /// <exception cref="StoreException">Compacted: the step took too long.</exception>
     public void Renew()

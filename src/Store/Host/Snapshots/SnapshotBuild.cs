@@ -44,6 +44,7 @@ internal sealed class SnapshotBuild : IDisposable
     public RestoreResult Run(CancellationToken cancellationToken)
     {
         RestoreVersions(cancellationToken);
+        LineageMark[] lineage = _options.KeepsLineage ? Lineage.Decode(_snapshot.ReadLineage()) : [];
         long leases;
         using (_parts.Epochs.Enter())
         {
@@ -52,8 +53,8 @@ internal sealed class SnapshotBuild : IDisposable
             // Compaction may have removed the last versions; etcd's revision is then the compact revision.
             _state.MoveTo(compact > _state.Revision ? compact : _state.Revision);
             _state.CompactRevision = compact.Value;
+            RestoreSettings(lineage);
             Bump();
-            RestoreSettings();
         }
 
         _options.Replay?.Invoke(new RestoredState(_parts, _state, _load, EndBatch(default)));
@@ -65,7 +66,7 @@ internal sealed class SnapshotBuild : IDisposable
         StateInstallation.BeginLog(
             _parts.Disk, state, new HardStateRecord(state.AppliedTerm, default), new StoreOptions().LogSegmentBytes,
             (_options.Random ?? new SystemRandom()).Next());
-        _options.Finish(_parts.Disk);
+        _options.Finish(_parts.Disk, lineage);
         return new RestoreResult(
             state.Revision,
             new Revision(state.CompactRevision),
@@ -80,15 +81,17 @@ internal sealed class SnapshotBuild : IDisposable
         _parts.Dispose();
     }
 
-    private void RestoreSettings()
+    private void RestoreSettings(LineageMark[] lineage)
     {
         var settings = new ProtoBuffer();
         UserTransfer.Write(settings, _snapshot.ReadUsers());
         settings.Write(_options.Settings.Span);
-        // A takeover replays etcd's log, and so loses no revision.
-        if (_options.Replay is null)
+        Lineage.Write(settings, lineage);
+        if (_options.AnnouncesJump)
         {
             RevisionJump.Announce(settings);
+            // Without a recorded jump, the revision before the bump is a lower bound for the clock at the last one.
+            RevisionJump.WriteClock(settings, _snapshot.ReadJumpClock() ?? _state.Revision.Value);
         }
 
         StoreError error = new SettingsApplier(_state).Apply(settings.Written);

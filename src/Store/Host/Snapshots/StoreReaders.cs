@@ -173,7 +173,10 @@ internal sealed partial class StoreReaders(
         }
 
         _wasRestored = true;
-        return LockKey.IsPutBy(new TxnRequest(txn)) ? RevisionJump.Encode(current, DateTimeOffset.UtcNow) : null;
+        return LockKey.IsPutBy(new TxnRequest(txn))
+            ? RevisionJump.Encode(
+                current, RevisionJump.ReadClock(Settings(RevisionJump.LastClock)), DateTimeOffset.UtcNow)
+            : null;
     }
 
     /// <summary>Reads settings from one consistent state. The result must not refer to their memory.</summary>

@@ -1,0 +1,166 @@
+using Keelson.Etcd;
+using Keelson.StoreServer.Peers;
+
+namespace Keelson.Simulation.Histories;
+
+/// <summary>
+/// Steps in which a second cluster lives beside the first for a while. Neither may stop the other. Each step returns
+/// false if it does not fit the cluster.
+/// </summary>
+internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster, RescueSteps rescue)
+{
+    private const int Second = HistoryStage.Second;
+
+    /// <summary>
+    /// Machines change clusters under their names and addresses, before anybody has removed them. The neighbour is
+    /// unrelated, or was restored from the cluster's backup.
+    /// </summary>
+    public bool Exchange()
+    {
+        AwaitCalm();
+        var neighbour = new OperatedCluster(stage);
+        neighbour.Members.AddRange(Enumerable.Range(0, stage.Pick([1, 3, 3])).Select(_ => stage.AddMachine()));
+        string token = stage.OneIn(2) ? "neighbour" : cluster.Members[0].Flags.InitialClusterToken;
+        if (stage.OneIn(2) || !rescue.TryRestoreCopy(neighbour, token))
+        {
+            new RoutineSteps(stage, neighbour).Found(token);
+        }
+
+        neighbour.Settle();
+        List<OperatedCluster> both = stage.Shuffle([cluster, neighbour]);
+        bool hasMoved = Move(both[0], both[1]);
+        hasMoved |= Move(both[1], both[0]);
+        neighbour.Stop(neighbour.Running);
+        return hasMoved;
+    }
+
+    /// <summary>
+    /// A backup is tried while the cluster works: on new machines whose list names one of the cluster's, or on one of
+    /// its own machines, with its token.
+    /// </summary>
+    public bool Drill()
+    {
+        AwaitCalm();
+        HistoryMachine? lent = stage.OneIn(3) ? null : PickFounderOrOther();
+        Volume? kept = lent?.Volume;
+        var flags = lent?.Flags;
+        var drill = new OperatedCluster(stage) { HasMishaps = false };
+        if (lent is null)
+        {
+            drill.Members.AddRange([stage.AddMachine(), stage.AddMachine()]);
+            drill.Absent.Add(stage.Pick(cluster.Running)!);
+        }
+        else
+        {
+            Withdraw(lent, cluster);
+            drill.Members.Add(lent);
+        }
+
+        bool isRestored = rescue.TryRestoreCopy(drill, cluster.Members[0].Flags.InitialClusterToken);
+        if (isRestored)
+        {
+            RequireBothServe(cluster, drill);
+            drill.Stop(drill.Running);
+        }
+
+        if (lent is not null)
+        {
+            (lent.Volume, lent.Flags) = (kept!, flags!);
+            cluster.Absent.Remove(lent);
+            cluster.Members.Add(lent);
+            cluster.Start(lent);
+        }
+
+        return isRestored;
+    }
+
+    /// <summary>A new cluster with its own token reuses some machines. The others boot with their old disks.</summary>
+    public bool Refound()
+    {
+        if (cluster.Members.Count < 2)
+        {
+            return false;
+        }
+
+        cluster.Stop(cluster.Running);
+        List<HistoryMachine> old =
+            stage.Shuffle(cluster.Members)[(1 + stage.Random.Below(cluster.Members.Count - 1))..];
+        old.ForEach(cluster.Dismiss);
+        cluster.Learners.Clear();
+        cluster.Stale.Clear();
+        cluster.Members.ForEach(static machine => machine.Volume = machine.CreateVolume());
+        cluster.Members.Add(stage.AddMachine());
+        var routine = new RoutineSteps(stage, cluster);
+        routine.Found($"token-{stage.World.Now}");
+        cluster.Settle();
+        cluster.Start(old);
+        routine.SettleFormer();
+        return true;
+    }
+
+    /// <summary>Restored alone, the first founder may have the cluster's own ID.</summary>
+    private HistoryMachine? PickFounderOrOther() =>
+        cluster.IsDispensable(cluster.Members[0]) && stage.OneIn(2) ? cluster.Members[0] : cluster.PickDispensable();
+
+    /// <summary>A cluster that is down when a machine starts cannot be told from one that is gone.</summary>
+    private void AwaitCalm()
+    {
+        stage.Wait(HistoryRun.CrashMicrosecondsMax);
+        cluster.Settle();
+    }
+
+    private bool Move(OperatedCluster from, OperatedCluster to)
+    {
+        var receiver = new RoutineSteps(stage, to);
+        if (!receiver.MayGrow || from.PickDispensable() is not { } machine || machine.Flags.IsArbiter)
+        {
+            return false;
+        }
+
+        stage.Tell($"{machine} changes clusters");
+        ulong id = from.IdOf(machine);
+        Withdraw(machine, from);
+        from.Learners.Remove(machine);
+        machine.Volume = machine.CreateVolume();
+        machine.Flags = machine.Flags with { InitialClusterToken = to.Members[0].Flags.InitialClusterToken };
+        receiver.Add(machine);
+        RequireBothServe(from, to);
+        from.Change(
+            PeerRequestKind.MemberRemove,
+            new MemberRemoveRequest { ID = id },
+            roster => OperatedCluster.Find(roster, machine.Url) is null);
+        from.Absent.Remove(machine);
+        from.Settle();
+        stage.Await(() => from.Running.Concat(to.Running).FirstOrDefault(HasAlarm) is { } alarmed
+            ? $"{alarmed} still raises its alarm"
+            : null);
+        return true;
+    }
+
+    private static void Withdraw(HistoryMachine machine, OperatedCluster from)
+    {
+        from.Stop(machine);
+        from.Members.Remove(machine);
+        from.Absent.Add(machine);
+        from.Settle();
+    }
+
+    /// <summary>Both keep serving, also after an outage of either, and both raise an alarm.</summary>
+    private void RequireBothServe(OperatedCluster one, OperatedCluster other)
+    {
+        OperatedCluster[] both = [one, other];
+        Array.ForEach(both, static each => each.Settle());
+        stage.Wait(stage.Random.Below(5 * Second));
+        foreach (OperatedCluster each in both.Where(_ => stage.OneIn(2)))
+        {
+            new RoutineSteps(stage, each).RestartAll();
+        }
+
+        Array.ForEach(both, static each => each.Settle());
+        stage.Await(() => Array.Find(both, static each => !each.Running.Exists(HasAlarm)) is { } quiet
+            ? $"the cluster of {quiet.Members[0]} raises no alarm"
+            : null);
+    }
+
+    private static bool HasAlarm(HistoryMachine machine) => machine.Serving?.Cluster.Rival is not null;
+}
