@@ -130,6 +130,31 @@ public sealed class EtcdDirectoryTests
 
     [Test]
     [RetryOnTakenPort]
+    public void FencingTokens_AfterRestoresByEtcdutl_KeepRising()
+    {
+        using ClusterProcesses cluster = StartOne();
+        string data = cluster.DirectoryOf(0);
+        long TakeToken() => long.Parse(
+            cluster.Etcdctl("lock", "name", "printenv", "ETCD_LOCK_REV").RequireSuccess(), CultureInfo.InvariantCulture);
+
+        Run(cluster, $"snapshot save {data}.db");
+        List<long> tokens = [TakeToken(), TakeToken()];
+        cluster.Program = Ours;
+        for (int restores = 0; restores < 2; restores++)
+        {
+            cluster.Kill(0);
+            cluster.Empty(0);
+            RunningCommand.Run(PeerPrograms.Etcdutl, ["snapshot", "restore", $"{data}.db", "--data-dir", data])
+                .RequireSuccess();
+            cluster.Start(0);
+            tokens.Add(TakeToken());
+        }
+
+        Assert.That(tokens, Is.Ordered.And.Unique);
+    }
+
+    [Test]
+    [RetryOnTakenPort]
     public void Survivor_BesideAForcedMember_SaysHowToJoin_AndDoes()
     {
         string[] peers = ClusterProcesses.FreeEndpoints(3);

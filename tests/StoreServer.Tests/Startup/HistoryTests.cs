@@ -1,9 +1,12 @@
 using Keelson.Base.Identity;
 using Keelson.Rpc;
 using Keelson.Store;
+using Keelson.Store.Host;
+using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Tests.Repairs;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.StoreServer.Tests.Startup;
 
@@ -36,6 +39,50 @@ internal sealed class HistoryTests
     }
 
     [Test]
+    public async Task Drill_OnAMembersMachine_StopsNobody_AndRaisesAnAlarm()
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync();
+        string backup = await SaveAsync(cluster);
+        DiskMember drill = cluster[2];
+        await drill.StopAsync();
+        Directory.Delete(drill.Folder, recursive: true);
+        // Masters know each other by their keys, so their restores replace a cluster under any ID.
+        foreach (DiskMember member in cluster.Members[..2])
+        {
+            member.Options = member.Options with { IsUnattended = true };
+        }
+
+        await StopAsync(cluster.Members);
+        await Task.WhenAll(cluster[0].StartAsync(), cluster[1].StartAsync());
+        drill.Options = drill.Options with { InitialCluster = drill.Options.InitialCluster.Split(',')[2] };
+        await MemberRestore.RunAsync(backup, drill.Folder, new RestoreOptions(), drill.Options, default);
+        await drill.StartAsync();
+        await StopAsync(cluster.Members[..2]);
+        await Task.WhenAll(cluster[0].StartAsync(), cluster[1].StartAsync());
+
+        ExpectAlarm(cluster[0], 1);
+        ExpectAlarm(drill, 1);
+        await PutAsync(cluster[0], "in production");
+        await PutAsync(drill, "in production");
+        await drill.StopAsync();
+        ExpectAlarm(cluster[0], 0);
+    }
+
+    [Test]
+    public async Task Restore_OnAClockThatIsBehind_BeginsAfterItsAncestors()
+    {
+        await using DiskCluster cluster = await DiskCluster.StartAsync(size: 1);
+        Generation founded = IdentityFile.FindOrigin(cluster[0].Folder)!.Generation;
+        string folder = $"{cluster.Root}/restored";
+        var clock = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(founded.Began).AddHours(-1));
+        RestoreOptions options = MemberRestore.Complete(new(), cluster[0].Options, clock, new SystemRandom());
+
+        await SnapshotRestore.RunAsync(await SaveAsync(cluster), folder, options, default);
+
+        Assert.That(IdentityFile.FindOrigin(folder)!.Generation.Began, Is.GreaterThan(founded.Began));
+    }
+
+    [Test]
     public async Task Member_ThatStartedOnceWithoutItsVolume_ReturnsWithIt()
     {
         await using DiskCluster cluster = await DiskCluster.StartAsync();
@@ -61,6 +108,9 @@ internal sealed class HistoryTests
         first.Options = first.Options with { InitialCluster = first.Options.InitialCluster.Split(',')[0] };
         if (areOthersLate)
         {
+            // Like the founder of a cluster that has grown, it has run with these flags.
+            await first.RestartAsync(static () => { });
+            await cluster.ExpectWholeAsync();
             await StopAsync(cluster.Members);
             await first.RestartAsync(() => first.Delete("*"));
             await PutAsync(first, "in the empty store");
@@ -112,6 +162,9 @@ internal sealed class HistoryTests
         await member.ExpectAsync(key, "");
         Assert.That(await member.PutAsync(key, "yes"), Is.EqualTo(RpcStatus.OK));
     }
+
+    private static void ExpectAlarm(DiskMember member, int value) => Assert.That(
+        () => member.PageAsync("/metrics"), Does.Contain($"keelson_rival_cluster {value}\n").After(60_000, 100));
 
     private static void AssertKeeps(DiskMember member, string key)
     {
