@@ -145,11 +145,6 @@ public sealed partial class KeyValueStore : ILocalStore
     private async ValueTask<Revision> ServeTxnAsync(ProtoBuffer request, ProtoBuffer response, StoreCaller caller)
     {
         Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits, out _));
-        if (PrepareJump(request) is { } jump)
-        {
-            await ProposeAsync(RequestKind.Jump, jump, response: null, caller);
-        }
-
         return (await ProposeAsync(RequestKind.Txn, request, response, caller)).Revision;
     }
 }

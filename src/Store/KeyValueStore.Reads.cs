@@ -153,18 +153,6 @@ public sealed partial class KeyValueStore
         return Engine;
     }
 
-    private ProtoBuffer? PrepareJump(ProtoBuffer txn)
-    {
-        try
-        {
-            return Engine.Readers.PrepareJump(txn.Written);
-        }
-        catch (Exception cause) when (cause is DiskException or StoreDamageException || IsStopped(cause))
-        {
-            throw IsStopped(cause) ? Stopped() : ReportRead(cause);
-        }
-    }
-
     private void CatchUpIfWanted()
     {
         if (IsReplicated)

@@ -300,11 +300,6 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         transaction.Write(request);
         WarnOfPrefix(transaction.FindLikelyPrefix());
         Refuse(RequestValidator.CheckTxn(request.Written, Engine.Limits, out int plainPuts));
-        if (PrepareJump(request) is { } jump)
-        {
-            await ProposeAsync(RequestKind.Jump, jump, response: null, caller);
-        }
-
         if (plainPuts > 0)
         {
             // The results are known, so no response is encoded and decoded.
@@ -548,7 +543,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         StoreEngine engine, RequestKind kind, ReadOnlyMemory<byte> message, ProtoBuffer? response, StoreCaller caller)
     {
         // Authentication applies only to servers: whoever can open the directory may do everything.
-        (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected && kind != RequestKind.Jump
+        (RequestKind proposed, ReadOnlyMemory<byte> bytes) = engine.State.IsProtected
             ? (RequestKind.Conditional, ConditionalRequest.Of(kind, message.Span))
             : (kind, message);
         Refuse(bytes.Length > _requestBytesMax ? StoreError.RequestTooLarge : StoreError.None);

@@ -17,9 +17,9 @@ public sealed record RestoreOptions
     public bool SkipChecksum { get; init; }
 
     /// <summary>
-    /// Raises the newest revision by this number and compacts everything before it; 0 for none. Choose more than the
-    /// number of writes since the backup. Clients that have seen later revisions are then told to start over, instead
-    /// of waiting for ever (etcdutl's --bump-revision with --mark-compacted).
+    /// Raises the newest revision by this number and compacts everything before it (etcdutl's --bump-revision with
+    /// --mark-compacted). Choose more than the number of writes since the backup. With 0, the store keeps its history,
+    /// and its first write raises the revision to a number taken from the clock.
     /// </summary>
     public long RevisionBump { get; init; }
 
@@ -52,8 +52,8 @@ public sealed record RestoreOptions
     /// <summary>Makes the changes that came after the backup.</summary>
     internal Action<IRestoredState>? Replay { get; init; }
 
-    /// <summary>False if no revision can repeat, so that the first lock need not make it jump.</summary>
-    internal bool AnnouncesJump { get; init; } = true;
+    /// <summary>A revision bump postpones the jump to the first lock.</summary>
+    internal JumpTime Jump { get; init; } = JumpTime.FirstWrite;
 
     /// <summary>False for a store that begins no generation, and would take its ancestors' marks for its own.</summary>
     internal bool KeepsLineage { get; init; } = true;

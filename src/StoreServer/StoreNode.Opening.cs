@@ -97,29 +97,8 @@ public sealed partial class StoreNode
             await _member!.BumpRevisionAsync(ahead > 0 ? ahead : _options.ForcedRevisionBump);
             _logger.BumpedRevision(Engine.State.Revision.Value);
         }
-        else if (_cluster.Replication.ForcesNewCluster)
-        {
-            await AnnounceJumpAsync(stopping);
-        }
 
         await ServeAsync(stopping);
-    }
-
-    /// <summary>Like a restore, a forced start gives up writes, and with them perhaps fencing tokens.</summary>
-    private async Task AnnounceJumpAsync(CancellationToken stopping)
-    {
-        var request = new ProtoBuffer();
-        RevisionJump.Announce(request);
-        var timeout = new ProposalTimeout(_options.RequestTimeoutMilliseconds, stopping);
-        RequestOutcome outcome = await Engine.ProposeAsync(
-            RequestKind.Settings, request.WrittenMemory, null, ContinuesOn.OwnThread, timeout);
-        stopping.ThrowIfCancellationRequested();
-        if (outcome.Error != StoreError.None)
-        {
-            throw new IOException(
-                $"the forced start's first write ended with {outcome.Error}: check the disk, and start with the same "
-                + "flags again");
-        }
     }
 
     /// <summary>Awaits a part of the start that would wait for ever for a store that has failed.</summary>

@@ -135,7 +135,8 @@ public sealed class EtcdDirectoryTests
         using ClusterProcesses cluster = StartOne();
         string data = cluster.DirectoryOf(0);
         long TakeToken() => long.Parse(
-            cluster.Etcdctl("lock", "name", "printenv", "ETCD_LOCK_REV").RequireSuccess(), CultureInfo.InvariantCulture);
+            cluster.Etcdctl("lock", "name", "printenv", "ETCD_LOCK_REV").RequireSuccess(),
+            CultureInfo.InvariantCulture);
 
         Run(cluster, $"snapshot save {data}.db");
         List<long> tokens = [TakeToken(), TakeToken()];

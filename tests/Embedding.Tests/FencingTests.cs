@@ -110,6 +110,24 @@ public sealed class FencingTests : IDisposable
     }
 
     [Test]
+    public async Task FirstWrite_AfterARestore_RepeatsNoRevision_AndEndsWatchesThatSawLostWrites()
+    {
+        long lost = await BackUpAsync();
+        RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), In("store"));
+        await using var store = KeyValueStore.Open(In("store"));
+        Task<WatchBatch> resumed = store.WatchAsync(KeyRange.All, new Revision(lost + 1)).FirstAsync().AsTask();
+        Task<WatchBatch> intact = store.WatchAsync(KeyRange.All, restored.Revision.Value + 1).FirstAsync().AsTask();
+        await store.TransactAsync(new Transaction { Then = [Operation.Get("key")] });
+        Assert.That(store.Revision, Is.EqualTo(restored.Revision), "reads change nothing");
+
+        Revision written = (await store.PutAsync("key", "new")).Revision;
+
+        Assert.That(written.Value, Is.GreaterThan(lost));
+        Assert.That((await intact).Changes[0].KeyValue.ModRevision, Is.EqualTo(written));
+        await Assert.ThatAsync(() => resumed, Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted));
+    }
+
+    [Test]
     [RetryOnTakenPort]
     [Category("Long")]
     public async Task Tokens_OfReplicasThatBeginFromABackup_KeepRising([Values] bool isRemote)

@@ -40,7 +40,10 @@ internal sealed partial class HistoryRun(Site site)
                 site.Clock.Log($"{step} among [{string.Join(' ', Members.Select(static each => each.Name))}]");
                 await TakeAsync(step);
                 await _check.RunAsync();
-                await (_neighbour?._check.RunAsync(followsAdvice: false) ?? Task.CompletedTask);
+                if (_neighbour is not null)
+                {
+                    await _neighbour._check.RunAsync(followsAdvice: false);
+                }
             }
         }
         catch (Exception failure) when (failure is VerdictException or IOException or TimeoutException)

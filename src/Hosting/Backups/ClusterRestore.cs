@@ -133,7 +133,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         {
             RevisionBump = bump,
             Progress = progress,
-            AnnouncesJump = false,
+            Jump = JumpTime.Never,
             Replaced = IdentityFile.FindMarks(Path.Combine(Path.GetDirectoryName(work)!, "store")),
             Replay = state => Amend(state, new SkippedRevisions(manifest.Revision, manifest.Revision + bump)),
         };

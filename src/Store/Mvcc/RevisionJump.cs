@@ -1,13 +1,15 @@
 using System.Buffers.Binary;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
+using Keelson.Store.Requests;
 using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
 /// <summary>
-/// Keeps fencing tokens from going back. A restored store has the revisions of its backup, and would give out the
-/// later ones again. So the restore leaves a mark, and the first lock makes the revision jump past all that were lost.
+/// Keeps revisions from repeating. A restored store has the revisions of its backup, and would give out the later ones
+/// again: watches would skip events, and fencing tokens would go back. So the restore leaves a mark, which makes the
+/// revision jump past all that were lost.
 /// </summary>
 internal static class RevisionJump
 {
@@ -26,7 +28,8 @@ internal static class RevisionJump
     public static ReadOnlySpan<byte> LastClock => "jumped"u8;
 
     /// <summary>Adds the mark to a request for settings.</summary>
-    public static void Announce(ProtoBuffer settings) => SettingsApplier.Write(settings, Mark, [1]);
+    public static void Announce(ProtoBuffer settings, JumpTime time) =>
+        SettingsApplier.Write(settings, Mark, [(byte)time]);
 
     /// <summary>Adds <see cref="LastClock"/> to a request for settings.</summary>
     public static void WriteClock(ProtoBuffer settings, long clock)
@@ -36,9 +39,40 @@ internal static class RevisionJump
         SettingsApplier.Write(settings, LastClock, value);
     }
 
-    /// <param name="found">The settings whose names begin with <see cref="LastClock"/>.</param>
-    public static long? ReadClock(IReadOnlyList<(byte[] Name, byte[] Value)> found) =>
-        found is [var setting] ? BinaryPrimitives.ReadInt64BigEndian(setting.Value) : null;
+    /// <summary>Keeps the state in step with a setting that has changed. A removed one has an empty value.</summary>
+    public static void Follow(WorkingState state, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+    {
+        if (name.SequenceEqual(Mark))
+        {
+            state.Jump = value is [var time] ? (JumpTime)time : JumpTime.Never;
+        }
+        else if (name.SequenceEqual(LastClock))
+        {
+            state.JumpClock = value.Length == sizeof(long) ? BinaryPrimitives.ReadInt64BigEndian(value) : null;
+        }
+    }
+
+    /// <summary>The same for a state that was just opened.</summary>
+    public static void ReadSettings(WorkingState state)
+    {
+        Read(Mark);
+        Read(LastClock);
+
+        void Read(ReadOnlySpan<byte> name) => Follow(
+            state, name, SettingsApplier.TryFind(state.Cursor, state.Settings.Root, name) ? state.Cursor.Payload : []);
+    }
+
+    /// <summary>Whether the revision must jump before a validated request is proposed.</summary>
+    public static bool MustPrecede(JumpTime time, RequestKind kind, ReadOnlySpan<byte> request) =>
+        time != JumpTime.Never && kind switch
+        {
+            RequestKind.Conditional => ConditionalRequest.TryParse(request, out ConditionalRequest conditional)
+                && MustPrecede(time, conditional.Kind, conditional.Request),
+            RequestKind.Txn when time == JumpTime.FirstLock => LockKey.IsPutBy(new TxnRequest(request)),
+            RequestKind.Txn => !RequestValidator.IsReadOnly(new TxnRequest(request)),
+            RequestKind.Put or RequestKind.DeleteRange or RequestKind.LeaseRevoke => time == JumpTime.FirstWrite,
+            _ => false,
+        };
 
     /// <summary>
     /// The jump leads to the time in microseconds. No store keeps up half a million revisions a second, so that is also
@@ -48,13 +82,14 @@ internal static class RevisionJump
     /// A restore's revision bump can put the revision ahead of the clock. The jump is then half the time since the last
     /// one, so that it still grows from one restore of a backup to the next, and the clock still catches up.
     /// </remarks>
-    public static ProtoBuffer Encode(Revision current, long? lastClock, DateTimeOffset now)
+    public static ProtoBuffer Encode(StoreState state, DateTimeOffset now)
     {
         long clock = (now - Epoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        long elapsed = clock - (lastClock ?? current.Value);
+        long elapsed = clock - (state.JumpClock ?? state.Revision.Value);
+        long distance = elapsed > 1 ? elapsed / 2 : DistanceMin;
         var request = new ProtoBuffer();
-        request.Int64(RevisionField, Math.Max(clock, current.Value + (elapsed > 1 ? elapsed / 2 : DistanceMin)));
-        request.Int64(ClockField, Math.Max(clock, lastClock ?? 0));
+        request.Int64(RevisionField, Math.Max(clock, state.Revision.Value + distance));
+        request.Int64(ClockField, Math.Max(clock, state.JumpClock ?? 0));
         return request;
     }
 
@@ -68,8 +103,8 @@ internal static class RevisionJump
             return StoreError.Malformed;
         }
 
-        // Of several first locks at once, one jumps.
-        if (!SettingsApplier.TryFind(state.Cursor, state.Settings.Root, Mark))
+        // Of several first writes at once, one jumps.
+        if (state.Jump == JumpTime.Never)
         {
             return StoreError.None;
         }

@@ -40,6 +40,7 @@ internal sealed class SettingsApplier(WorkingState state)
                 state.IsProtected = hasValue;
             }
 
+            RevisionJump.Follow(state, name, value);
             state.HasAuthChanges |= name.StartsWith(AuthSettings.Prefix);
         }
 

@@ -161,7 +161,15 @@ internal sealed class StateMachine
             _state.Skipped = RevisionGap.Decode(_state.Cursor.Payload);
         }
 
-        return opened with { IsProtected = _state.IsProtected, AuthIndex = _state.AuthIndex, Skipped = _state.Skipped };
+        RevisionJump.ReadSettings(_state);
+        return opened with
+        {
+            IsProtected = _state.IsProtected,
+            AuthIndex = _state.AuthIndex,
+            Skipped = _state.Skipped,
+            Jump = _state.Jump,
+            JumpClock = _state.JumpClock,
+        };
     }
 
     /// <summary>Writes a slice of the large deletions, in a store that has no readers yet.</summary>

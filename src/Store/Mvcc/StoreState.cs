@@ -82,6 +82,12 @@ internal sealed record StoreState
     /// <summary>Null unless the revision has jumped. It follows from the settings.</summary>
     public RevisionGap? Skipped { get; init; }
 
+    /// <summary>When the revision must jump. It follows from the settings.</summary>
+    public JumpTime Jump { get; init; }
+
+    /// <summary>The value of <see cref="RevisionJump.LastClock"/>; null if there is no such setting.</summary>
+    public long? JumpClock { get; init; }
+
     /// <summary>Whether a read with this <see cref="AccessPermit"/> may see this state.</summary>
     public bool Admits(long permit) => !IsProtected || permit == AuthIndex.Value || permit == AccessPermit.Owner;
 }

@@ -44,7 +44,7 @@ internal sealed class WorkingState
         Alarms = state.Alarms;
         IsProtected = state.IsProtected;
         AuthIndex = state.AuthIndex;
-        Skipped = state.Skipped;
+        (Skipped, Jump, JumpClock) = (state.Skipped, state.Jump, state.JumpClock);
         pages.Revisions.Add(state.Revision, pages.Batch - 1);
     }
 
@@ -101,6 +101,12 @@ internal sealed class WorkingState
 
     /// <inheritdoc cref="StoreState.Skipped"/>
     public RevisionGap? Skipped { get; set; }
+
+    /// <inheritdoc cref="StoreState.Jump"/>
+    public JumpTime Jump { get; set; }
+
+    /// <inheritdoc cref="StoreState.JumpClock"/>
+    public long? JumpClock { get; set; }
 
     /// <summary>Whether the batch changes <see cref="AuthSettings"/>.</summary>
     public bool HasAuthChanges { get; set; }
@@ -383,6 +389,8 @@ internal sealed class WorkingState
             IsProtected = IsProtected,
             AuthIndex = AuthIndex,
             Skipped = Skipped,
+            Jump = Jump,
+            JumpClock = JumpClock,
         };
         return _published;
     }

@@ -118,6 +118,14 @@ internal sealed partial class WatchHub
         Queue(watcher.Stream, new WatchItem.Compacted(watcher.Id, Acknowledged, watchableFrom) { Reason = reason });
     }
 
+    private void EndIfAfterLostWrite(Watcher watcher)
+    {
+        if (Skipped?.IsAfterLostWrite(watcher.Next) == true)
+        {
+            End(watcher, new Revision(Math.Max(Skipped.To, CompactRevision.Value)), reason: "");
+        }
+    }
+
     private void PromoteFuture()
     {
         while (_future.TryPeek(out Watcher? watcher, out long start) && start <= _next)
@@ -126,6 +134,7 @@ internal sealed partial class WatchHub
             if (watcher.State == WatcherState.Future)
             {
                 Enter(watcher);
+                EndIfAfterLostWrite(watcher);
             }
             else
             {

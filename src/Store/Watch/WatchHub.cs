@@ -141,11 +141,7 @@ internal sealed partial class WatchHub
         stream.Watchers.Add(watcher.Id, watcher);
         Queue(stream, new WatchItem.Created(watcher.Id, Acknowledged));
         Enter(watcher);
-        if (Skipped?.IsAfterLostWrite(watcher.Next) == true)
-        {
-            End(watcher, new Revision(Math.Max(Skipped.To, CompactRevision.Value)), reason: "");
-        }
-
+        EndIfAfterLostWrite(watcher);
         return watcher.Id;
     }
 

@@ -35,14 +35,8 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         var txn = new Store.Requests.TxnRequest(request.Span);
         if (!RequestValidator.IsReadOnly(txn))
         {
-            if (store.Options.IsReadOnly)
-            {
-                return new ValueTask<RpcStatus>(ClientGate.OnlyAView);
-            }
-
-            // The restore of a master raises the revision by itself.
-            return !store.Options.IsUnattended && store.Engine.Readers.PrepareJump(request.Span) is { } jump
-                ? JumpAndWriteAsync(jump, call, request, response)
+            return store.Options.IsReadOnly
+                ? new ValueTask<RpcStatus>(ClientGate.OnlyAView)
                 : Write(call, request, response);
         }
 
@@ -56,15 +50,6 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         gates.IsWideWrite(RequestedKeyCount.Of(new Store.Requests.TxnRequest(request.Span)))
             ? _admitted.ProposeAsync(call, RequestKind.Txn, request, response)
             : store.ProposeAsync(call, RequestKind.Txn, request, response);
-
-    private async ValueTask<RpcStatus> JumpAndWriteAsync(
-        ProtoBuffer jump, RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
-    {
-        StoreError error = (await store.ProposeAsync(RequestKind.Jump, jump.WrittenMemory, body: null)).Error;
-        return error == StoreError.None
-            ? await Write(call, request, response)
-            : ErrorStatus.Of(error, RequestKind.Txn, store.Replica);
-    }
 
     private async ValueTask<RpcStatus> ReadLaterAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)

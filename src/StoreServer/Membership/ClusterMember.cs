@@ -183,6 +183,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         {
             HasEntries = () => !_network.IsEmpty,
             Marks = ListOwnMarks(),
+            IsForced = _start.IsForced,
         };
         await publisher.PublishAsync(_logger, stopping);
         RequireOwnDirectory(Roster);

@@ -25,6 +25,9 @@ internal sealed class MemberPublisher(
     /// <summary>What the member adds to its cluster's <see cref="Lineage"/>, so that every backup has it.</summary>
     public IReadOnlyList<LineageMark> Marks { get; init; } = [];
 
+    /// <inheritdoc cref="MemberStart.IsForced"/>
+    public bool IsForced { get; init; }
+
     /// <summary>
     /// Returns when the record is committed, which also proves that the log can be written. Retries while there is no
     /// quorum (etcd 3.5, server.go: publishV3).
@@ -37,6 +40,12 @@ internal sealed class MemberPublisher(
         MemberRecord.WriteVersion(request, identity.Member, EtcdVersion.Server);
         MemberRecord.WriteFlags(request, identity.Member, NodeIdentity.Of(options).Cluster);
         Lineage.Write(request, Marks);
+        if (IsForced && options.ForcedRevisionBump == 0)
+        {
+            // Like a restore, a forced start gives up writes.
+            RevisionJump.Announce(request, JumpTime.FirstWrite);
+        }
+
         while (!stopping.IsCancellationRequested)
         {
             StoreError error = await TryAsync(request.WrittenMemory, stopping);

@@ -80,6 +80,7 @@ public sealed class EtcdDirectory : IDisposable
         options = options with { SkipChecksum = true };
         return !ReadLog("") ? options : options with
         {
+            Jump = JumpTime.Never,
             Replay = state =>
             {
                 Replay(state);

@@ -8,6 +8,7 @@ using Keelson.Store.Checkpoint;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Log;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -211,7 +212,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
         {
             Settings = settings.WrittenMemory,
             Replay = etcd.Replay,
-            AnnouncesJump = etcd.IsJustRestored,
+            Jump = etcd.IsJustRestored ? JumpTime.FirstWrite : JumpTime.Never,
             KeepsLineage = false,
         };
         try

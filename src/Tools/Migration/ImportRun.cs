@@ -3,6 +3,7 @@ using Keelson.Hosting.Stores;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Takeover;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
@@ -104,6 +105,8 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
             SkipChecksum = SkipsChecksum,
             Progress = new RestoreProgress(),
             LeaseSecondsMin = server is null ? 0 : LeaseSecondsMin,
+            // The source's clients resume their watches here, and a mirror continues with the same revisions.
+            Jump = JumpTime.FirstLock,
         };
         return etcd?.Complete(options) ?? options;
     }

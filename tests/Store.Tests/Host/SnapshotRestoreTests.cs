@@ -5,6 +5,7 @@ using Keelson.Simulation.Disk;
 using Keelson.Store.Host.Checks;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
+using Keelson.Store.Mvcc;
 using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Store.Tests.Host;
@@ -64,7 +65,8 @@ public sealed class SnapshotRestoreTests : IDisposable
         LeaseGrant lease = await source.GrantLeaseAsync(LeaseTime);
         await source.PutAsync("leased", "1", new PutOptions { Lease = lease.Id });
         await SaveAsync(source);
-        await KeyValueStore.RestoreAsync(Backup, Target);
+        // Without the jump, both stores give their next changes the same revisions.
+        await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Jump = JumpTime.Never });
         await using (KeyValueStore target = KeyValueStore.Open(Target, Options))
         {
             Assert.That(target.GetLeaseTimeToLive(lease.Id), Is.EqualTo(LeaseTime).Within(TimeSpan.FromMinutes(1)));
@@ -207,7 +209,7 @@ public sealed class SnapshotRestoreTests : IDisposable
             SparseTreeSegmentBytesMin = long.MaxValue,
         };
 
-        await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning });
+        await KeyValueStore.RestoreAsync(Backup, Target, new RestoreOptions { Tuning = tuning, Jump = JumpTime.Never });
 
         // The files have all pages that were written. The trees alone have about 100 KB.
         Assert.That(new DirectoryInfo(Target).GetFiles("tree-*").Sum(static file => file.Length), Is.LessThan(150_000));
@@ -255,7 +257,7 @@ public sealed class SnapshotRestoreTests : IDisposable
             }
         }
 
-        Assert.That(seen, Is.EqualTo(new[] { "2 False 1", "3 True 0", "4 False 1", "5 False 2" }));
+        Assert.That(seen, Is.EqualTo(new[] { "2 False 1", "3 True 0", "4 False 1", $"{target.Revision} False 2" }));
     }
 
     [Test]

@@ -49,13 +49,14 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     private readonly LateResponder _lateResponder;
     private readonly ILogWriters _logWriters;
     private readonly ClusterClock _clock;
+    private readonly IClock _wallClock;
     private readonly MaintenanceLoop _maintenance;
     private readonly DiskReserve _reserve;
     private readonly GrowthLimits _limits;
 
     private StoreEngine(StoreOptions options, StoreParts parts, EngineDependencies dependencies)
     {
-        IClock clock = dependencies.Clock;
+        IClock clock = _wallClock = dependencies.Clock;
         _options = options.SurvivingFailure();
         _parts = parts;
         Damage = new KnownDamage(parts.Disk, options.Damaged);
@@ -228,7 +229,36 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         ReadOnlyMemory<byte> request,
         ProtoBuffer? response,
         ContinuesOn continuesOn = ContinuesOn.OwnThread,
-        ProposalTimeout? timeout = null)
+        ProposalTimeout? timeout = null) => RevisionJump.MustPrecede(State.Jump, kind, request.Span)
+        ? JumpAndProposeAsync(kind, request, response, continuesOn, timeout)
+        : Enqueue(kind, request, response, continuesOn, timeout);
+
+    /// <summary>
+    /// The request waits for the jump, because a change of leader could otherwise drop only the jump.
+    /// </summary>
+    private async ValueTask<RequestOutcome> JumpAndProposeAsync(
+        RequestKind kind,
+        ReadOnlyMemory<byte> request,
+        ProtoBuffer? response,
+        ContinuesOn continuesOn,
+        ProposalTimeout? timeout)
+    {
+        ProtoBuffer jump = RevisionJump.Encode(State, _wallClock.Now);
+        RequestOutcome outcome =
+            await Enqueue(RequestKind.Jump, jump.WrittenMemory, null, ContinuesOn.OwnThread, timeout);
+        // This is no longer the thread that waits.
+        continuesOn = continuesOn == ContinuesOn.WaitingThread ? ContinuesOn.OwnThread : continuesOn;
+        return outcome.Error == StoreError.None
+            ? await Enqueue(kind, request, response, continuesOn, timeout)
+            : outcome;
+    }
+
+    private ValueTask<RequestOutcome> Enqueue(
+        RequestKind kind,
+        ReadOnlyMemory<byte> request,
+        ProtoBuffer? response,
+        ContinuesOn continuesOn,
+        ProposalTimeout? timeout)
     {
         Proposal proposal = _proposals.Rent();
         proposal.Begin(kind, request, response, continuesOn, timeout ?? ProposalTimeout.Unlimited);

@@ -171,9 +171,9 @@ internal sealed class WatchService
     {
         StoreState state = Volatile.Read(ref _latest);
         StoreState whole = state.Whole;
+        hub.Skipped = state.Skipped;
         hub.Publish(whole.Revision, new Revision(whole.CompactRevision));
         hub.Acknowledged = state.Revision;
-        hub.Skipped = state.Skipped;
     }
 
     /// <summary>Calls the hub for a stream; returns the default value if the stream has ended.</summary>

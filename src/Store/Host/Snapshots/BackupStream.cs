@@ -34,7 +34,7 @@ internal sealed class BackupStream : IDisposable
                 Alarms = small.ReadAlarms(),
                 Users = UserTransfer.Read(snapshot),
                 Lineage = Lineage.Encode(Lineage.Find(snapshot.ReadSettings(Lineage.Prefix))),
-                JumpClock = RevisionJump.ReadClock(snapshot.ReadSettings(RevisionJump.LastClock)),
+                JumpClock = snapshot.State.JumpClock,
             };
             state = adapt?.Invoke(state) ?? state;
             _writer = new BoltWriter(new BackupSource(state, () => SnapshotHistory.KeptByCompaction(snapshot)));

@@ -87,9 +87,10 @@ internal sealed class SnapshotBuild : IDisposable
         UserTransfer.Write(settings, _snapshot.ReadUsers());
         settings.Write(_options.Settings.Span);
         Lineage.Write(settings, lineage);
-        if (_options.AnnouncesJump)
+        if (_options.Jump != JumpTime.Never)
         {
-            RevisionJump.Announce(settings);
+            bool isBumped = _options.RevisionBump > 0 || _import.EndsWithBump;
+            RevisionJump.Announce(settings, isBumped ? JumpTime.FirstLock : _options.Jump);
             // Without a recorded jump, the revision before the bump is a lower bound for the clock at the last one.
             RevisionJump.WriteClock(settings, _snapshot.ReadJumpClock() ?? _state.Revision.Value);
         }

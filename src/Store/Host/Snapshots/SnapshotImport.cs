@@ -17,6 +17,9 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
     /// <summary>The versions restored so far.</summary>
     public long Versions { get; private set; }
 
+    /// <summary>Whether etcdutl has raised the revision, and nothing was written since.</summary>
+    public bool EndsWithBump { get; private set; }
+
     /// <summary>Restores one version, which must be later than all versions before it.</summary>
     public void Restore(SnapshotVersions version)
     {
@@ -27,7 +30,8 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
         }
 
         // etcdutl's --bump-revision leaves an empty value under the raised revision: no change, only a revision.
-        if (!version.KeyValue.IsEmpty)
+        EndsWithBump = version.KeyValue.IsEmpty;
+        if (!EndsWithBump)
         {
             if (!KeyValueView.TryRead(version.KeyValue, out KeyValueView keyValue) || keyValue.Key.IsEmpty)
             {

@@ -23,8 +23,6 @@ internal sealed partial class StoreReaders(
     private readonly RemainingCountCache _counts = new();
     private ReadTools? _spare;
     private int _closed;
-    private volatile bool _needsNoJump;
-    private volatile bool _wasRestored;
 
     /// <summary>
     /// A compare over at least this many keys is evaluated early, so that it does not block other requests.
@@ -153,30 +151,6 @@ internal sealed partial class StoreReaders(
     {
         using StateRead read = Begin();
         return read.Complete(SettingsApplier.Read(read.Tools.Cursor, read.State.Settings, prefix));
-    }
-
-    /// <summary>The <see cref="RevisionJump"/> that must precede a validated transaction; null for none.</summary>
-    public ProtoBuffer? PrepareJump(ReadOnlySpan<byte> txn)
-    {
-        // The mark is set only before a store serves, so one look suffices for most stores.
-        if (_needsNoJump || (_wasRestored && !LockKey.IsPutBy(new TxnRequest(txn))))
-        {
-            return null;
-        }
-
-        // The revision is read first, so that it is from before the jump of another caller.
-        Revision current = published().Revision;
-        if (Settings(RevisionJump.Mark).Count == 0)
-        {
-            _needsNoJump = true;
-            return null;
-        }
-
-        _wasRestored = true;
-        return LockKey.IsPutBy(new TxnRequest(txn))
-            ? RevisionJump.Encode(
-                current, RevisionJump.ReadClock(Settings(RevisionJump.LastClock)), DateTimeOffset.UtcNow)
-            : null;
     }
 
     /// <summary>Reads settings from one consistent state. The result must not refer to their memory.</summary>

@@ -330,8 +330,10 @@ public sealed class ContinuousBackupTests : IDisposable
 
         await UntilAsync(() => Directory.GetFiles(own, "*.base").Length == TimelineListing.BasesPerRetention + 1);
         Assert.That(Files("*"), Is.SupersetOf(earlier.Append(strangers)));
-        Assert.That(await RefusalOfAsync(new()), Does.Contain("Name the one"));
-        Assert.That(await RefusalOfAsync(new() { AtRevision = store.Revision }), Does.Contain("Name the one"));
+        // A restored store repeats no revision, so its timeline is plainly the later one.
+        string expected = isRestored ? "restored: anew" : "Name the one";
+        Assert.That(await RefusalOfAsync(new()), Does.Contain(expected));
+        Assert.That(await RefusalOfAsync(new() { AtRevision = store.Revision }), Does.Contain(expected));
         Assert.That(await ReadAsync(new(), own), Is.EqualTo("anew"));
         Assert.That(await ReadAsync(new(), Path.GetDirectoryName(earlier[0])), Is.EqualTo("later"));
     }
