@@ -1,4 +1,5 @@
 using Keelson.Network.Policies;
+using Keelson.Network.Routes;
 using Keelson.Network.Rules;
 using Keelson.Network.Services;
 using Keelson.Objects.CoreV1;
@@ -13,7 +14,9 @@ internal sealed class FamilyRules
     private TableItem[] _serviceRanges = [];
     private List<TableItem> _policies = [];
     private TableItem[] _dnsFailover = [];
+    private TableItem[] _vxlanGuard = [];
     private DnsPeers? _dnsPeers;
+    private bool _guardsVxlan;
     private bool _masqueradesPods;
 
     public FamilyRules(ProxyNode node)
@@ -32,7 +35,7 @@ internal sealed class FamilyRules
     public ServiceTable Services { get; }
 
     /// <summary>False for a family that the cluster does not use, and which the kernel may lack.</summary>
-    public bool IsNeeded => _masqueradesPods || !Services.IsEmpty || _policies.Count > 0;
+    public bool IsNeeded => _masqueradesPods || _guardsVxlan || !Services.IsEmpty || _policies.Count > 0;
 
     public void SetPodRanges(PodNetworks pods)
     {
@@ -49,6 +52,15 @@ internal sealed class FamilyRules
         Table.Replace(
             _serviceRanges,
             _serviceRanges = [NamedSet.OfNetworks(ServiceChains.ServiceRanges, Node.Family, virtualOnly)]);
+    }
+
+    /// <param name="vxlan">Null if the node makes no VXLAN links.</param>
+    /// <param name="nodes">The addresses of all nodes, which are the only ones that may send to those links.</param>
+    public void SetVxlan(RouteSettings? vxlan, IReadOnlyList<IPAddress> nodes)
+    {
+        _guardsVxlan = vxlan is not null && nodes.Any(address => address.Family == Node.Family);
+        Table.Replace(
+            _vxlanGuard, _vxlanGuard = vxlan is null ? [] : [.. TunnelGuard.OfVxlan(Node.Family, vxlan, nodes)]);
     }
 
     public void SetService(string ns, string name, Service? service, IReadOnlyList<EndpointSlice> slices) =>

@@ -6,6 +6,8 @@ namespace Keelson.Network.Routes;
 /// <summary>The settings that must be the same on all nodes. The vxlan defaults are flannel's.</summary>
 internal sealed record RouteSettings(PodNetworkMode Mode, int Vni = 1, int Port = 8472)
 {
+    public bool MayUseVxlan => Mode is PodNetworkMode.Auto or PodNetworkMode.Vxlan;
+
     /// <summary>Takes flannel's backend, unless a mode was chosen (flannel, Documentation/backends.md).</summary>
     /// <param name="json">The text of net-conf.json.</param>
     /// <exception cref="FormatException">The text is not understood.</exception>

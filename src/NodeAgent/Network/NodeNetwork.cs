@@ -45,7 +45,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         PodNetworkMode mode = Enum.Parse<PodNetworkMode>(options.PodNetwork, ignoreCase: true);
         SharedInformer<Node> nodes = mode != PodNetworkMode.None ? options.Informers.For<Node>()
             : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
-        _inputs = new ProxyInputs(options, nodes);
+        _inputs = new ProxyInputs(options, nodes) { FindVxlan = () => _pods!.Vxlan };
         _dns = options.NameServer is { } address ? PrepareDns(address) : null;
         _pods = new PodNetwork(new PodNetworkOptions
         {
@@ -54,7 +54,8 @@ public sealed class NodeNetwork : IAsyncDisposable
             Nodes = nodes,
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
-            OwnerChanged = _inputs.Wake,
+            Changed = _inputs.Wake,
+            WhenGuarded = () => _proxy!.Written,
             IsHidden = () => options.Detour?.CrossesNat == true,
             Time = options.Time,
             Logger = options.Logger,

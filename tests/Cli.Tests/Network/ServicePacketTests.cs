@@ -52,6 +52,33 @@ internal sealed class ServicePacketTests
     }
 
     [Test]
+    public async Task Vxlan_IsTakenOnlyFromNodes()
+    {
+        using Socket server =
+            FirstPod.Run(static () => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
+        server.Bind(new IPEndPoint(IPAddress.Any, 0));
+        var inner = new IPEndPoint(IPAddress.Parse(_pods[0].Addresses[0]), ((IPEndPoint)server.LocalEndPoint!).Port);
+        await UntilAnsweredAsync(_pods[2].Network, _pods[0].Addresses[0], PacketPod.Port, "a ");
+        void Send(NetworkNamespace from, string to, char mark)
+        {
+            using Socket client =
+                from.Run(static () => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp));
+            client.SendTo(VxlanOf(_pods[2].Addresses[0], inner, mark), new IPEndPoint(IPAddress.Parse(to), 8472));
+        }
+
+        Send(_cluster.Outside, _nodes[0].Addresses[0], 's');
+        Send(FirstPod, _nodes[0].Addresses[0], 'o');
+        Send(_pods[1].Network, _nodes[0].Addresses[0], 'm');
+        Send(_pods[1].Network, "10.244.1.0", 'r');
+        Send(_nodes[2].Machine, _nodes[0].Addresses[0], 'n');
+
+        byte[] first = new byte[1];
+        server.ReceiveTimeout = (int)Calls.AnswerTimeout.TotalMilliseconds;
+        server.Receive(first);
+        Assert.That(((char)first[0], server.Available), Is.EqualTo(('n', 0)));
+    }
+
+    [Test]
     public async Task AConnection_BegunBeforeItsService_IsMadeWhenTheRulesCome([Values(0, 1)] int family)
     {
         string[] addresses = [$"10.96.0.10{family}", $"fd96::10{family}"];
@@ -270,6 +297,23 @@ internal sealed class ServicePacketTests
         await honest.SendToAsync(new byte[2], target);
 
         Assert.That(await receiver.ReceiveAsync(new byte[2]).WaitAsync(TimeSpan.FromSeconds(30)), Is.EqualTo(2));
+    }
+
+    /// <summary>A frame for the first node's VXLAN link, with a UDP datagram of one byte.</summary>
+    private static byte[] VxlanOf(string source, IPEndPoint target, char mark)
+    {
+        byte[] ip =
+        [
+            0x45, 0, 0, 29, 0, 0, 0, 0, 64, 17, 0, 0,
+            .. IPAddress.Parse(source).GetAddressBytes(), .. target.Address.GetAddressBytes(),
+        ];
+        int checksum = 0xFFFF - (ip.Chunk(2).Sum(static word => (word[0] << 8) + word[1]) % 0xFFFF);
+        (ip[10], ip[11]) = ((byte)(checksum >> 8), (byte)(checksum & 0xFF));
+        return
+        [
+            .. Convert.FromHexString("0800000000000100" + "026B0AF40100" + "020000000009" + "0800"), .. ip,
+            .. Convert.FromHexString($"0FA0{target.Port:X4}00090000"), (byte)mark,
+        ];
     }
 
     private Task UntilAnsweredAsync(NetworkNamespace client, string address, int port, string pattern) =>

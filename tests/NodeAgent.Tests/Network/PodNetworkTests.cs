@@ -67,6 +67,22 @@ public sealed class PodNetworkTests
         Assert.That(one.Lines, Has.One.Items.And.All.Contain("the pod network is ready"));
     }
 
+    [Test]
+    public void Tunnel_IsMadeOnlyOnceItIsGuarded()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24");
+        Join(2, "192.168.2.2/24");
+        var guard = new TaskCompletionSource();
+        var network = new PodNetwork(one.OptionsFor(Informer) with { WhenGuarded = () => guard.Task });
+
+        network.Sync(Nodes);
+        Assert.That((network.Vxlan?.Port, one.Network.Ip("link show type vxlan")), Is.EqualTo((8472, "")));
+
+        guard.SetResult();
+        network.Sync(Nodes);
+        Assert.That(one.State, Does.Contain("10.244.2.0/24 via 10.244.2.0 dev vxlan.keelson"));
+    }
+
     [TestCase("192.168.1.2/24", 0)]
     [TestCase("192.168.2.2/24", 1)]
     public void HiddenNode_WithAPeerInAnotherNetwork_AsksForWireGuard(string other, int lines)

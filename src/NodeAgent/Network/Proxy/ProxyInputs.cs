@@ -60,6 +60,9 @@ internal sealed class ProxyInputs
     /// <summary>The kernel takes the rules of <see cref="DnsFailover"/>. Set before the first plan.</summary>
     public bool HasDnsFailover { get; set; }
 
+    /// <summary>Returns the settings of the node's VXLAN links, or null if it makes none.</summary>
+    public Func<RouteSettings?> FindVxlan { get; init; } = static () => null;
+
     public PendingTriggers Triggers { get; }
 
     /// <summary>Null if the API server does not have the node.</summary>
@@ -139,6 +142,7 @@ internal sealed class ProxyInputs
             {
                 rules.SetPodRanges(ranges);
                 rules.SetServiceRanges(ReadServiceRanges(), nodes);
+                rules.SetVxlan(FindVxlan(), nodes);
                 rules.SetDnsPeers(
                     hasPodNetwork && HasDnsFailover ? DnsPeers.Of(rules.Node, _nodes.Lister.List()) : null);
             }

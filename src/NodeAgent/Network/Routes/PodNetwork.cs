@@ -40,6 +40,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     private volatile bool _needsFullSync;
     private volatile bool _isOurs;
+    private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
     private bool _hasLeft;
     private volatile bool _hasEnded;
@@ -56,6 +57,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         try
         {
             _isOurs = options.Mode != PodNetworkMode.None && _files.FindOther() is null;
+            _vxlan = (_isOurs || options.Mode == PodNetworkMode.Vxlan) && ReadSettings([]) is { MayUseVxlan: true } used
+                ? used
+                : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -65,6 +69,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     /// <summary>Whether pods get their interfaces from our plugin. It is known before the node has a range.</summary>
     public bool IsOurs => _isOurs;
+
+    /// <summary>The settings of the VXLAN links that the node has or may get; null if it makes none.</summary>
+    public RouteSettings? Vxlan => _vxlan;
 
     /// <summary>
     /// Returns if the mode is None; otherwise runs until cancelled. What it has set up stays, so that pods do not
@@ -159,6 +166,11 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     {
         await _options.Nodes.WaitForVersionAsync(0, cancellation);
         RequestFullSync();
+        if (_options.WhenGuarded() is { IsCompleted: false } guard)
+        {
+            await guard.WaitAsync(cancellation);
+            RequestFullSync();
+        }
     }
 
     private void RequestFullSync()
@@ -239,7 +251,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         if (_isOurs != (_options.Mode != PodNetworkMode.None && other is null))
         {
             _isOurs = !_isOurs;
-            _options.OwnerChanged?.Invoke();
+            _options.Changed?.Invoke();
         }
 
         if (!_isOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
@@ -250,8 +262,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
         _files.KeepOrder();
         using var kernel = new KernelNetwork();
-        var writer = new RouteWriter(kernel, problems);
+        var writer = new RouteWriter(kernel, problems) { MayAddTunnels = _options.WhenGuarded().IsCompleted };
         RouteSettings settings = ReadSettings(problems);
+        SetVxlan(settings.MayUseVxlan ? settings : null);
         List<MachineAddress> machine = writer.ReadMachine();
         if (RoutePlan.Of(_options.NodeName, nodes, machine, settings.Mode, _isOurs) is not { } plan)
         {
@@ -269,13 +282,22 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
 
         writer.Write(plan.Tunnels, plan.Routes, settings);
-        (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
+        (_hasWritten, _written) = (true, problems.Count == 0 && writer.MayAddTunnels ? plan : null);
         if (plan.OwnRanges.Count > 0)
         {
             Install(plan);
         }
 
         _encrypted.Write(plan.EncryptedRanges);
+    }
+
+    private void SetVxlan(RouteSettings? settings)
+    {
+        if (_vxlan != settings)
+        {
+            _vxlan = settings;
+            _options.Changed?.Invoke();
+        }
     }
 
     private void Install(RoutePlan plan)
@@ -313,6 +335,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             Withdraw(kernel);
         }
 
+        SetVxlan(null);
         _hasLeft = true;
         _hasEnded = _options.Mode == PodNetworkMode.None;
         if (other is not null)

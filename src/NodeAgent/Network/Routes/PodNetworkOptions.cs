@@ -21,8 +21,11 @@ internal sealed record PodNetworkOptions
     /// <summary>The node's own; the plugin gets the folder <c>cni</c> in it.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Called when <see cref="PodNetwork.IsOurs"/> has changed.</summary>
-    public Action? OwnerChanged { get; init; }
+    /// <summary>Called when <see cref="PodNetwork.IsOurs"/> or <see cref="PodNetwork.Vxlan"/> changes.</summary>
+    public Action? Changed { get; init; }
+
+    /// <summary>Returns a task that completes when the kernel accepts VXLAN only from nodes.</summary>
+    public Func<Task> WhenGuarded { get; init; } = static () => Task.CompletedTask;
 
     /// <summary>Whether the node is known to be behind a NAT, through which VXLAN does not pass.</summary>
     public Func<bool> IsHidden { get; init; } = static () => false;

@@ -16,6 +16,9 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
     /// <summary>Above the defaults of both families: a route that somebody has made by hand wins, and stays.</summary>
     private const int Metric = 2048;
 
+    /// <summary>False while a new VXLAN link would take datagrams from anybody. Existing links stay.</summary>
+    public bool MayAddTunnels { get; init; } = true;
+
     /// <summary>The machine's addresses, except those of the pod network itself, and those that lead nowhere.</summary>
     public List<MachineAddress> ReadMachine()
     {
@@ -107,7 +110,7 @@ internal sealed class RouteWriter(KernelNetwork kernel, List<string> problems)
             link = null;
         }
 
-        if (tunnel is null)
+        if (tunnel is null || (link is null && !MayAddTunnels))
         {
             return;
         }
