@@ -166,6 +166,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         MasterKeys.PrepareNewCluster(_options);
         CertificateFiles certificates =
             _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
+        PodNetworkChoice.RecordFirstStart(Directory, _options.Cluster.Flags);
         if (_options.ExternalStore is { } external)
         {
             // That store has its own quota.
@@ -364,6 +365,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private void SaveMachineFile(Uri server)
     {
         HintFile.Flags.Write(Directory, _options.Cluster.Flags.ToWords());
+        PodNetworkChoice.EndFirstStart(Directory);
         ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
         if (_options.IsRealMachine)
         {

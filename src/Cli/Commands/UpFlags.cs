@@ -91,14 +91,18 @@ internal static class UpFlags
         new(ReadDirectory(flags), IsMaster: true, flags.ReadGiven());
 
     /// <summary>
-    /// The flags of a first master, with the default ranges for IPv6 if its cluster has those, and with its name so far
-    /// if its host has another now. Under a new name its node would end its pods.
+    /// The flags of a first master, with the default ranges for IPv6 and with WireGuard if its cluster has those, and
+    /// with its name so far if its host has another now. Under a new name its node would end its pods.
     /// </summary>
     public static ParseResult WithOwnDefaults(ParseResult flags)
     {
         FlagSet given = flags.ReadGiven();
         IPAddress address = ApiAddressFlags.ReadAdvertised(flags) ?? ApiAddressFlags.ReadBound(flags);
-        FlagSet defaults = ClusterFamily.FindRanges(ReadDirectory(flags), given, address);
+        FlagSet defaults =
+        [
+            .. ClusterFamily.FindRanges(ReadDirectory(flags), given, address),
+            .. PodNetworkChoice.FindDefault(ReadDirectory(flags), given),
+        ];
         if (MachineDirectory.FindName(ReadDirectory(flags)) is { } name && name != MachineSettings.HostName)
         {
             defaults = [.. defaults, new(FlagNames.NodeName, name)];

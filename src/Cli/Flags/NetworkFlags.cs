@@ -45,7 +45,8 @@ internal sealed class NetworkFlags
         _podNetwork = Define.Text(
             FlagNames.PodNetwork,
             hasAll ? "auto" : NetworkFeatures.NoPodNetwork,
-            "Pod network backend: auto, routes, vxlan, wireguard, or none to use another CNI plugin.")
+            "Pod network backend: auto, routes, vxlan, wireguard, or none to use another CNI plugin. A new cluster "
+            + $"with {FlagNames.PublicAddress} uses wireguard.")
             .Accepting(
                 static text => text is "auto" or "routes" or "vxlan" or "wireguard" or "none",
                 "auto, routes, vxlan, wireguard or none")

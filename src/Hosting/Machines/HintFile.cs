@@ -31,6 +31,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The shared flags of the last start, for backups: a single machine has no machine.json.</summary>
     public static HintFile Flags { get; } = new("flags");
 
+    /// <summary>Empty. It says that a new cluster uses WireGuard, until <see cref="Flags"/> is written.</summary>
+    public static HintFile BeginsEncrypted { get; } = new("begins-encrypted");
+
     /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
     public static HintFile Applied { get; } = new("applied");
 
@@ -77,7 +80,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
-            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation,
+            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation, BeginsEncrypted,
         ],
         static file => file.Name);
 

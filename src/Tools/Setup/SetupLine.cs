@@ -48,6 +48,11 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
             flags = [.. flags, new(FlagNames.BindAddress, "0.0.0.0")];
         }
 
+        if (role == "up")
+        {
+            flags = [.. flags, .. PodNetworkChoice.FindDefault(former.Directory, chosen)];
+        }
+
         return new SetupLine(flags, kept, former);
     }
 
