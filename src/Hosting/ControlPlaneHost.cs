@@ -385,6 +385,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 HasJoined = _options.HasJoined,
                 Name = _options.Name,
                 Address = $"{address}",
+                LacksAddress = IPAddress.IsLoopback(address)
+                    && _options.AddressTracking?.Origin == AddressOrigin.DefaultRoute,
                 PublicAddress = _options.PublicAddress?.ToString(),
                 PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],

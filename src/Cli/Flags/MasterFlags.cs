@@ -46,8 +46,11 @@ internal static class MasterFlags
     /// <summary>Listening on all addresses implies that other machines, and their pods, are meant to connect.</summary>
     public static IPAddress? FindAdvertised(ParseResult flags) => ApiAddressFlags.ReadAdvertised(flags)
         ?? (ApiAddressFlags.ReadBound(flags).GetAddressBytes().Any(static part => part != 0)
-            ? null : IPText.Parse(AddressChoice.FindDefault(FindFamilies(flags))));
+            ? null : IPText.Parse(AddressChoice.FindFirst(FindFamilies(flags), FindRecorded(flags))));
 
     public static IReadOnlyList<AddressFamily> FindFamilies(ParseResult flags) =>
         ClusterFamily.Of(flags.GetRequiredValue<string>(FlagNames.DataDirectory), ServiceRangeFlags.Read(flags)[0]);
+
+    private static string? FindRecorded(ParseResult flags) =>
+        MachineFile.Find(flags.GetRequiredValue<string>(FlagNames.DataDirectory))?.Address;
 }

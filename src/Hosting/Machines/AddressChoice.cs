@@ -16,6 +16,13 @@ internal static class AddressChoice
     /// <summary>Only a default route leads to this address for documentation (RFC 3849).</summary>
     private static readonly IPAddress Elsewhere = IPText.Parse("2001:db8:ffff:ffff::1");
 
+    /// <summary>The same for IPv4: the former anycast address of 6to4, which no network has (RFC 7526).</summary>
+    private static readonly IPAddress ElsewhereInIPv4 = IPText.Parse("192.88.99.1");
+
+    /// <summary>How the links of container runtimes, pod networks and hypervisors are usually named.</summary>
+    private static readonly string[] InnerLinks =
+        ["br-", "cali", "cni", "docker", "flannel", "keel", "lxc", "lxd", "podman", "veth", "virbr", "vxlan", "wgkeel"];
+
     /// <summary>In the order of preference.</summary>
     public static IReadOnlyList<AddressFamily> BothFamilies { get; } =
         [AddressFamily.InterNetwork, AddressFamily.InterNetworkV6];
@@ -41,14 +48,44 @@ internal static class AddressChoice
         : FindByRoute(machine, directory) ?? machine.Address;
 
     /// <summary>
+    /// The address with which a machine that has not joined starts. It keeps its recorded one while that is on a link
+    /// with a gateway, so that of two routes the order at boot does not decide. In a network without a gateway it takes
+    /// its recorded address or its only one.
+    /// </summary>
+    /// <param name="recorded">The address of its last start; null for none.</param>
+    public static string FindFirst(IReadOnlyList<AddressFamily> families, string? recorded)
+    {
+        string routed = FindDefault(families);
+        if (!families.Contains(AddressFamily.InterNetwork) || routed.Contains(':'))
+        {
+            return routed;
+        }
+
+        (string Link, bool HasGateway, string Address)[] own = [.. ListIPv4()];
+        if (own.Any(each => each.Address == recorded && (each.HasGateway || IsLoopback(routed))))
+        {
+            return recorded!;
+        }
+
+        // A machine whose recorded address comes late must not settle on that of another network.
+        return IsLoopback(routed) && (recorded is null || IsLoopback(recorded))
+            && Array.FindAll(own, static each => !IsInner(each.Link)) is [var only]
+            ? only.Address
+            : routed;
+    }
+
+    /// <summary>
     /// For a machine that has not joined: its address, or the default one once that is lost. At boot, the preferred
     /// family may come later than the other, so the machine moves to it, and never back.
     /// </summary>
-    public static string Follow(string current, IReadOnlyList<AddressFamily> families)
+    /// <param name="recorded">As for <see cref="FindFirst"/>.</param>
+    public static string Follow(string current, IReadOnlyList<AddressFamily> families, string? recorded)
     {
         AddressFamily own = IPText.Parse(current).AddressFamily;
         IEnumerable<AddressFamily> better = families.TakeWhile(family => family != own);
-        string found = FindDefault(IsLoopback(current) ? families : IsOwn(current) ? better : better.Append(own));
+        string found = IsLoopback(current)
+            ? FindFirst(families, recorded)
+            : FindDefault(IsOwn(current) ? better : better.Append(own));
         return IsLoopback(found) || (IsMakeshift(IPText.Parse(found)) && own != AddressFamily.InterNetwork)
             ? current
             : found;
@@ -101,14 +138,31 @@ internal static class AddressChoice
         .. machine.Servers,
     ];
 
+    private static bool IsInner(string link) =>
+        InnerLinks.Any(prefix => link.StartsWith(prefix, StringComparison.Ordinal));
+
+    private static IEnumerable<(string Link, bool HasGateway, string Address)> ListIPv4()
+    {
+        // The columns begin with the link, the destination and the gateway.
+        const string Table = "/proc/thread-self/net/route";
+        HashSet<string> routed =
+        [
+            .. from line in File.Exists(Table) ? File.ReadAllLines(Table) : []
+               let words = line.Split('\t')
+               where words is [_, _, not "00000000", ..]
+               select words[0],
+        ];
+        return from nic in NetworkInterface.GetAllNetworkInterfaces()
+               where nic.OperationalStatus != OperationalStatus.Down
+                   && nic.NetworkInterfaceType != NetworkInterfaceType.Loopback
+               from own in nic.GetIPProperties().UnicastAddresses
+               where own.Address.AddressFamily == AddressFamily.InterNetwork && !IsMakeshift(own.Address)
+               select (nic.Name, routed.Contains(nic.Name), $"{own.Address}");
+    }
+
+    /// <summary>The kernel knows the routes' metrics, and those that have no gateway. Nothing is sent.</summary>
     private static IPAddress? FindIPv4() =>
-        (from nic in NetworkInterface.GetAllNetworkInterfaces()
-         where nic.OperationalStatus == OperationalStatus.Up
-             && nic.NetworkInterfaceType != NetworkInterfaceType.Loopback
-             && nic.GetIPProperties().GatewayAddresses.Count > 0
-         from address in nic.GetIPProperties().UnicastAddresses
-         where address.Address.AddressFamily == AddressFamily.InterNetwork
-         select address.Address).FirstOrDefault();
+        HostAddresses.SourceFor(ElsewhereInIPv4) is { } source && !source.IsWildcard() ? source : null;
 
     /// <summary>The default route's own source may be a temporary address, which changes daily (RFC 8981).</summary>
     private static IPAddress? FindIPv6()

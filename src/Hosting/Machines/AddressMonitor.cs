@@ -33,10 +33,10 @@ internal sealed class AddressMonitor : IAsyncDisposable
         null => null,
         (var directory, AddressOrigin.Joined) when MachineFile.Find(directory) is { } machine =>
             new(directory, machine.Address, _ => AddressChoice.Choose(machine, directory), context),
-        (var directory, AddressOrigin.DefaultRoute) => new(
+        (var directory, AddressOrigin.DefaultRoute) when MachineFile.Find(directory)?.Address is var recorded => new(
             directory,
-            AddressChoice.FindDefault(tracking.Families),
-            current => AddressChoice.Follow(current, tracking.Families),
+            AddressChoice.FindFirst(tracking.Families, recorded),
+            current => AddressChoice.Follow(current, tracking.Families, recorded),
             context),
         _ => new(tracking.Directory, "", static same => same, context),
     };

@@ -31,6 +31,10 @@ internal sealed record MachineFile
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PreferredAddress { get; init; }
 
+    /// <summary>The master accepts other machines, but has found no address of its own except loopback.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LacksAddress { get; init; }
+
     /// <summary>Where a 1:1 NAT offers a master to other networks; null for nowhere.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PublicAddress { get; init; }

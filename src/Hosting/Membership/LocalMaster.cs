@@ -13,6 +13,10 @@ namespace Keelson.Hosting.Membership;
 /// <param name="Admin">A client of its API server.</param>
 internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiClient Admin, TimeProvider Time)
 {
+    /// <summary>Why there is no join command while <see cref="MachineFile.LacksAddress"/> holds.</summary>
+    public const string NoAddress = "this master has no default route, and no single address that others could reach "
+        + $"it at. Connect it to its network, or name its address there with {FlagNames.AdvertiseAddress}";
+
     private static readonly TimeSpan VirtualAddressTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Otherwise the store is a cluster of its own, such as an etcd.</summary>
@@ -53,6 +57,11 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         if (HintFile.RotationKey.IsIn(Directory))
         {
             throw new IOException("a rotation of the cluster's keys is under way: finish it with `keelson rotate`");
+        }
+
+        if (Machine.LacksAddress)
+        {
+            throw new IOException(NoAddress);
         }
 
         MasterSecrets? secrets = role == MachineRole.Node ? null : await ReadSecretsAsync(shared, role);

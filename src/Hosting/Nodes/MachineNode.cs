@@ -71,7 +71,7 @@ internal sealed class MachineNode : IAsyncDisposable
         MachineNodeOptions options, NodeClients clients, HostContext context, CancellationToken stop)
     {
         var node = new MachineNode(options, context);
-        string address = options.Address ?? AddressChoice.FindDefault();
+        string address = options.Address ?? AddressChoice.FindFirst(AddressChoice.BothFamilies, recorded: null);
         try
         {
             IReadOnlyList<string> imported = await new NodeImages(options, node._runtime, context).PrepareAsync(stop);

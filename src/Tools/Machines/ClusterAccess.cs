@@ -34,9 +34,8 @@ internal static class ClusterAccess
         if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
         {
             await Console.Error.WriteLineAsync(
-                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "
-                + "machine has no default gateway in the IP family of --service-cluster-ip-range, with its address as "
-                + "--advertise-address.");
+                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and without a "
+                + "loopback address as --advertise-address.");
         }
 
         var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };

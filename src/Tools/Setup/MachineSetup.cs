@@ -285,6 +285,10 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
                 "\nA rotation of the cluster's keys is under way. Machines can join once `keelson status` no longer "
                 + "shows it.");
         }
+        else if (machine is { LacksAddress: true })
+        {
+            await Console.Out.WriteLineAsync($"\nNo other machine can join yet: {LocalMaster.NoAddress}.");
+        }
         else if (plan.Role == "up" && machine is not null)
         {
             string join = await LocalMaster.Open(_directory, TimeProvider.System)

@@ -41,7 +41,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
                 + "each master --backup-dir or --continuous-backup s3; a backup does not carry those flags.");
         }
 
-        if (MachineFile.Find(_directory) is null)
+        if (MachineFile.Find(_directory) is null or { LacksAddress: true })
         {
             return;
         }
