@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Keelson.Base;
 using Keelson.Hosting.Machines;
+using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
 
@@ -48,7 +49,20 @@ internal static class UpgradeFolder
     public static string CreateTrialPath()
     {
         PrivateFiles.CreateDirectory(Root);
+        RequireRunnable(Root);
         return Path.Combine(Root, TrialFile);
+    }
+
+    /// <summary>The new program is tried from here, and the previous one guards the upgrade from here.</summary>
+    /// <exception cref="IOException">The folder's mount forbids that.</exception>
+    public static void RequireRunnable(string folder)
+    {
+        if (NativeFiles.ForbidsPrograms(folder))
+        {
+            throw new IOException(
+                $"an upgrade runs programs from {folder}, which is mounted noexec: allow that with "
+                + $"`mount --bind {folder} {folder} && mount -o remount,bind,exec {folder}`, and repeat the upgrade");
+        }
     }
 
     /// <summary>Null if there is none, or it is damaged: the next upgrade then checks the machine anew.</summary>

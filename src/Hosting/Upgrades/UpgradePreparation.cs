@@ -49,6 +49,7 @@ internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time
 
         try
         {
+            UpgradeFolder.RequireRunnable(UpgradeFolder.Root);
             ReleaseFile.Unpack(UpgradeFolder.PathOf(own.Hash), UpgradeFolder.Next);
             return await CheckAsync(state with { Package = isPackaged ? own.Hash : null }, stop);
         }

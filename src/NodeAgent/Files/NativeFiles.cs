@@ -71,6 +71,15 @@ internal static class NativeFiles
         return (fields[6], fields[5]);
     }
 
+    /// <summary>Whether the file system that has this path is mounted with <c>noexec</c>.</summary>
+    public static bool ForbidsPrograms(string path)
+    {
+        const int flagsField = 9, noExec = 8;
+        long[] fields = new long[16];
+        Check(FileSystemStatus(ref Text(path)[0], ref fields[0]), $"statvfs {path}");
+        return (fields[flagsField] & noExec) != 0;
+    }
+
     public static bool AreSame(string one, string other) => StatusOf(one) is { } first && StatusOf(other) is { } second
         && (first.Device, first.Inode) == (second.Device, second.Inode);
 
