@@ -78,6 +78,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Services = options.Services,
             WaitForServices = options.WaitForServices,
             IsolatePod = options.IsolatePod,
+            IsStranded = sandbox => options.Network?.IsStranded(sandbox) == true,
             FindLogins = async (image, cancellation) =>
                 [.. await logins.FindAsync(image, cancellation), .. registries.FindLogins(image)],
             RuntimeName = version.Name,
@@ -193,6 +194,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             return;
         }
 
+        _options.Network?.Changed -= FollowNetwork;
         _options.Pods.Disconnect(_options.NodeName);
         if (_server is not null)
         {
@@ -230,7 +232,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
         {
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
+            FindNetworkPlugin = () => _options.Network is { } network ? network.FindPlugin() : "",
         };
+        _options.Network?.Changed += FollowNetwork;
         _agent.Pressure.Changed = _reports.Hasten;
         await _reports.RegisterAsync(cancellation);
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
@@ -251,6 +255,12 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(stop => EnforceReservationsAsync(description, stop)),
             loops.RunAsync(pods.RunAsync),
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
+    }
+
+    private void FollowNetwork()
+    {
+        _reports!.Hasten();
+        _workers.WakeAll();
     }
 
     private Task ServePluginsAsync()

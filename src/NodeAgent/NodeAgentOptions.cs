@@ -1,5 +1,6 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Rpc.Metrics;
@@ -43,6 +44,9 @@ public sealed record NodeAgentOptions
     /// <summary>Completes when the network policies that select a pod hold for the given addresses.</summary>
     public Func<Pod, IReadOnlyList<string>, CancellationToken, Task> IsolatePod { get; init; } =
         static (_, _, _) => Task.CompletedTask;
+
+    /// <summary>Says which plugin connects the pods; null if this process provides no part of the network.</summary>
+    internal NodeNetwork? Network { get; init; }
 
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }

@@ -31,6 +31,9 @@ public sealed record NodeDescription
     /// <summary>Where the directories of claims are. The agent sets it.</summary>
     internal string VolumeFolder { get; init; } = "";
 
+    /// <summary>The type of its CNI plugin; empty for none, and null if it is not known. The agent sets it.</summary>
+    internal string? NetworkPlugin { get; init; }
+
     /// <summary>Labels in addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();
 

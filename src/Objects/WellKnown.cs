@@ -29,6 +29,10 @@ internal static class WellKnown
     public const string WireGuardKeysAnnotation = "node.keelson/wireguard-keys";
     public const string WireGuardRotationAnnotation = "node.keelson/wanted-wireguard-keys";
     public const string ClusterRangesAnnotation = "node.keelson/cluster-cidrs";
+    public const string NetworkPluginAnnotation = "node.keelson/network-plugin";
+
+    /// <summary>The type of Keelson's own CNI plugin, as <see cref="NetworkPluginAnnotation"/> has it.</summary>
+    public const string OwnNetworkPlugin = "keelson";
 
     public const string PodResizeFeature = "InPlacePodLevelResourcesVerticalScaling";
     public const string InitContainerResizeFeature = "InPlacePodVerticalScalingInitContainers";

@@ -92,6 +92,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 WaitForServices = cancellation => clients.Services.WaitForVersionAsync(0, cancellation),
                 IsolatePod = (pod, addresses, cancellation) =>
                     node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
+                Network = node._network,
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Node = DescriptionOf(options, address),

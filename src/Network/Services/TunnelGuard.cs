@@ -4,8 +4,8 @@ using Keelson.Network.Rules;
 namespace Keelson.Network.Services;
 
 /// <summary>
-/// The rules that keep others out of a node's tunnels. Policies trust the source address inside a datagram, and neither
-/// VXLAN nor WireGuard's allowed addresses limit where a Service sends a packet afterwards.
+/// The rules that keep others out of a node's VXLAN links. Policies trust the source address inside a datagram, and
+/// the kernel takes datagrams from anybody.
 /// </summary>
 /// <remarks>
 /// They are in the table of the Services, which every release replaces when it starts. A table of their own would

@@ -55,6 +55,9 @@ internal sealed record AgentContext
     public Func<Pod, IReadOnlyList<string>, CancellationToken, Task> IsolatePod { get; init; } =
         static (_, _, _) => Task.CompletedTask;
 
+    /// <summary>Whether the sandbox with this ID is in a pod network that another one has replaced.</summary>
+    public Func<string, bool> IsStranded { get; init; } = static _ => false;
+
     /// <summary>The node's own logins for an image.</summary>
     public Func<string, CancellationToken, Task<IReadOnlyList<RegistryLogin>>> FindLogins { get; init; } =
         static (_, _) => Task.FromResult<IReadOnlyList<RegistryLogin>>([]);

@@ -54,7 +54,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             Nodes = nodes,
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
-            Changed = _inputs.Wake,
+            Changed = (Action)_inputs.Wake + (() => Changed?.Invoke()),
             WhenGuarded = () => _proxy!.Written,
             IsHidden = () => options.Detour?.CrossesNat == true,
             Time = options.Time,
@@ -74,6 +74,9 @@ public sealed class NodeNetwork : IAsyncDisposable
         _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
+
+    /// <summary>Raised when <see cref="FindPlugin"/> or <see cref="IsStranded"/> may have other results.</summary>
+    internal event Action? Changed;
 
     /// <summary>Where the node serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
@@ -105,6 +108,12 @@ public sealed class NodeNetwork : IAsyncDisposable
     /// <summary>Completes when the policies that select a pod hold for the addresses of its sandbox.</summary>
     public Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation) =>
         _inputs.IsolateAsync(pod, addresses, cancellation);
+
+    /// <inheritdoc cref="PodNetwork.FindPlugin"/>
+    internal string? FindPlugin() => _pods.FindPlugin();
+
+    /// <inheritdoc cref="PodNetwork.IsStranded"/>
+    internal bool IsStranded(string sandboxId) => _pods.IsStranded(sandboxId);
 
     /// <summary>Rules, routes and links stay, so that pods and their connections go on.</summary>
     public async ValueTask DisposeAsync()

@@ -54,6 +54,8 @@ internal static class NodeObjects
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
         isChanged |= Set(annotations, NodeDirectories.LocalAnnotation, "true");
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
+        isChanged |= description.NetworkPlugin is { } plugin
+            && Set(annotations, WellKnown.NetworkPluginAnnotation, plugin, mayBeEmpty: false);
         return Set(annotations, ServingFingerprint.Annotation, description.Fingerprint, mayBeEmpty: false) | isChanged;
     }
 

@@ -43,8 +43,14 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <summary>The fingerprint of the serving certificate, if that may be renewed.</summary>
     public Func<string>? Fingerprint { get; init; }
 
-    private NodeDescription Description =>
-        Fingerprint is null ? description : description with { Fingerprint = Fingerprint() };
+    /// <summary>Returns <see cref="NodeDescription.NetworkPlugin"/>.</summary>
+    public Func<string?> FindNetworkPlugin { get; init; } = static () => null;
+
+    private NodeDescription Description => description with
+    {
+        Fingerprint = Fingerprint?.Invoke() ?? description.Fingerprint,
+        NetworkPlugin = FindNetworkPlugin(),
+    };
 
     /// <summary>Returns when the API server has the node with its status.</summary>
     /// <exception cref="ApiException">The API server refused it.</exception>
@@ -178,8 +184,10 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         agent.Node.Latest = node;
         OnNodeRead(node);
         await _lease.RenewAsync(node, cancellation);
-        if (Fingerprint?.Invoke() is { } shown
-            && shown != node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation))
+        bool Differs(string annotation, string? value) =>
+            value is not null && value != (node.Metadata.Annotations?.GetValueOrDefault(annotation) ?? "");
+        if (Differs(ServingFingerprint.Annotation, Fingerprint?.Invoke())
+            || Differs(WellKnown.NetworkPluginAnnotation, FindNetworkPlugin()))
         {
             node = await DescribeAsync(cancellation);
         }

@@ -40,6 +40,11 @@ internal static class PodPlanner
             // A new sandbox follows, in which init containers fill the new volumes.
             TerminationPlan.Add(draft, situation.Grace, "Pod was started from another data directory");
         }
+        else if (situation.IsStranded)
+        {
+            // A new sandbox follows, which the other plugin connects.
+            TerminationPlan.Add(draft, situation.Grace, "Another network plugin has taken over the pod network");
+        }
         else if (!ResizePlan.Add(draft))
         {
             AddContainers(draft, sandbox, isInitialized: InitPlan.Add(draft, sandbox) == InitProgress.Done);

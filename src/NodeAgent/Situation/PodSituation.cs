@@ -24,6 +24,9 @@ internal sealed record PodSituation
     /// <summary>The pod's containers were started from another data directory, whose files nobody updates.</summary>
     public bool HasStaleMounts { get; init; }
 
+    /// <summary>The pod's sandbox is in a pod network that another one has replaced, so nobody reaches it.</summary>
+    public bool IsStranded { get; init; }
+
     /// <summary>The pod has devices that are not released yet.</summary>
     public bool HoldsDevices { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Situation;
@@ -5,16 +6,19 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// Notes the containers that a shutdown stops. Many programs exit with 0 on SIGTERM, and after the boot their
-/// unfinished work must not pass for a success.
+/// Notes the containers that a shutdown or a change of the pod network stops. Many programs exit with 0 on SIGTERM, and
+/// their unfinished work must not pass for a success.
 /// </summary>
 internal sealed class Interruptions(NodeSettings settings, Pod pod)
 {
+    public const string NetworkChange = "PodNetworkChanged";
+
     /// <summary>What a shell reports for a process that SIGTERM has ended.</summary>
     private const int TerminatedExitCode = 143;
 
     /// <summary>False if the notes could not be written, as on a full disk.</summary>
-    public bool TryNote(RuntimePod runtime)
+    /// <param name="reason">The text of the notes: <see cref="NetworkChange"/>, or nothing for a shutdown.</param>
+    public bool TryNote(RuntimePod runtime, string reason = "")
     {
         try
         {
@@ -22,6 +26,7 @@ internal sealed class Interruptions(NodeSettings settings, Pod pod)
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(NoteOf(container))!);
                 using FileStream note = File.Create(NoteOf(container));
+                note.Write(Encoding.UTF8.GetBytes(reason));
                 note.Flush(flushToDisk: true);
             }
 
@@ -37,13 +42,23 @@ internal sealed class Interruptions(NodeSettings settings, Pod pod)
         ? runtime with { Containers = [.. runtime.Containers.Select(ApplyTo)] }
         : runtime;
 
-    private RuntimeContainer ApplyTo(RuntimeContainer container) =>
-        !container.HasSucceeded || !File.Exists(NoteOf(container)) ? container : container with
+    private RuntimeContainer ApplyTo(RuntimeContainer container)
+    {
+        if (!container.HasSucceeded || !File.Exists(NoteOf(container)))
+        {
+            return container;
+        }
+
+        (string reason, string cause) = File.ReadAllText(NoteOf(container)) == NetworkChange
+            ? (NetworkChange, "a change of the pod network")
+            : ("NodeShutdown", "the node's shutdown");
+        return container with
         {
             ExitCode = TerminatedExitCode,
-            Reason = "NodeShutdown",
-            Message = "The container exited with 0 when the node's shutdown stopped it",
+            Reason = reason,
+            Message = $"The container exited with 0 when {cause} stopped it",
         };
+    }
 
     private bool MayFinish(RuntimeContainer attempt) => ContainerRules.AllOf(pod.Spec).Any(
         container => container.Name == attempt.Name && ContainerRestarts.PolicyOf(pod.Spec, container) != "Always");

@@ -267,7 +267,10 @@ internal sealed class PodWorker
     private async Task<PodSituation> ObserveAsync(CancellationToken cancellation)
     {
         RuntimePod runtime = await RuntimePod.ReadAsync(_agent.Runtime, Pod.Metadata.Uid, cancellation);
-        runtime = new Interruptions(_agent.Settings, Pod).ApplyTo(runtime);
+        var interruptions = new Interruptions(_agent.Settings, Pod);
+        runtime = interruptions.ApplyTo(runtime);
+        bool isStranded = runtime.ReadySandbox is { } sandbox && _agent.IsStranded(sandbox.Id)
+            && interruptions.TryNote(runtime, Interruptions.NetworkChange);
         // The hosts file is written before any container is created.
         bool hasStaleMounts = _agent.Settings.KeepsFiles
             && runtime.Containers.Any(container => container.SandboxId == runtime.ReadySandbox?.Id)
@@ -282,6 +285,7 @@ internal sealed class PodWorker
                 State = Volatile.Read(ref _state),
                 KeepsFiles = _agent.Settings.KeepsFiles,
                 HasStaleMounts = hasStaleMounts,
+                IsStranded = isStranded,
                 ReportsNewFields = _agent.Node.KeepsNewFields,
                 DeviceHealth = _agent.Devices.HealthOf(_pod),
                 HoldsDevices = _agent.Devices.AreHeldBy(_pod.Metadata.Uid),

@@ -269,6 +269,27 @@ public sealed class PodNetworkTests
     }
 
     [Test]
+    public void OtherPlugin_ThatComesLater_FindsNoAddressOnPodsLinks_WhichWorkAgainWhenItGoes()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24"), two = Join(2, "192.168.1.2/24");
+        PodNetwork network = Start(one);
+        Start(two);
+        (string from, string to) = (one.StartPod()[0], two.StartPod()[0]);
+        string sandbox = CniCaller.IdOf(one.Pod), other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
+        Assert.That((network.FindPlugin(), network.IsStranded(sandbox)), Is.EqualTo(("keelson", false)));
+
+        File.WriteAllText(other, OtherPlugin);
+        network.Sync(Nodes);
+        Assert.That((network.FindPlugin(), network.IsStranded(sandbox)), Is.EqualTo(("bridge", true)));
+        Assert.That(network.IsStranded("one of the other plugin"), Is.False);
+        Assert.That(one.Network.Execute("ip", ["-4", "address"]), Does.Not.Contain("keel"));
+
+        File.Delete(other);
+        Assert.That(Start(one).IsStranded(sandbox), Is.False);
+        Assert.That(Packets.Tcp(one.Pod, two.Pod, to), Is.EqualTo(from));
+    }
+
+    [Test]
     public void Links_ThatFlannelHasLeft_Stay_AndTheirRemovalIsAdvised()
     {
         RoutedMachine one = Join(1, "192.168.1.1/24");

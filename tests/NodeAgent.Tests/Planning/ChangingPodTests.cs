@@ -25,6 +25,19 @@ public sealed class ChangingPodTests
     }
 
     [Test]
+    public void StrandedPod_GetsANewSandbox_AndItsAddress()
+    {
+        PlannedNode node = Running(Main);
+
+        node.Stranded = "s0";
+        node.Settle();
+
+        Assert.That(
+            node.Log.Distinct(), Is.EqualTo(new[] { "stop main 30", "stop sandbox", "sandbox", "start main 1" }));
+        Assert.That(node.Status.PodIP, Is.EqualTo("10.0.0.2"));
+    }
+
+    [Test]
     public void NewImage_EndsThePauseOfACrashLoop()
     {
         PlannedNode node = Crashed();

@@ -23,6 +23,9 @@ internal sealed class PlannedNode(Pod pod)
 
     public bool KeepsFiles { get; init; }
 
+    /// <summary>The ID of a sandbox that is in a former pod network.</summary>
+    public string? Stranded { get; set; }
+
     /// <summary>The steps that were carried out, as text.</summary>
     public List<string> Log { get; } = [];
 
@@ -42,6 +45,7 @@ internal sealed class PlannedNode(Pod pod)
             Runtime = Runtime,
             State = State,
             KeepsFiles = KeepsFiles,
+            IsStranded = Stranded is not null && Runtime.ReadySandbox?.Id == Stranded,
             ReportsNewFields = true,
             RuntimeName = "test",
             HostAddresses = ["192.0.2.1"],

@@ -47,7 +47,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     private string Loopback => Path.Combine(folders.Programs, LoopbackCommands.Type);
 
     /// <summary>The configuration of another plugin; null if there is none.</summary>
-    public string? FindOther() => ReadOthers().Find(static file => file.Kind == CniFileKind.PodNetwork)?.Path;
+    public CniFile? FindOther() => ReadOthers().Find(static file => file.Kind == CniFileKind.PodNetwork);
 
     /// <summary>Writes only what differs. Plugins that somebody has chained behind ours stay.</summary>
     /// <returns>Whether the configuration was written.</returns>

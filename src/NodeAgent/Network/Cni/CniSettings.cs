@@ -11,7 +11,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 internal sealed record CniSettings(IReadOnlyList<IPNetwork> Ranges, int Mtu, string DataDirectory)
 {
     /// <summary>The plugin's name in a configuration, and that of its file.</summary>
-    public const string Type = "keelson";
+    public const string Type = WellKnown.OwnNetworkPlugin;
 
     /// <exception cref="CniException">A field is missing or wrong.</exception>
     public static CniSettings Of(JsonObject configuration)

@@ -94,6 +94,55 @@ internal static class PodInterfaces
         }
     }
 
+    /// <summary>
+    /// For links that remain while another plugin takes over. Calico takes the newest link with an IPv4 address for the
+    /// machine's own (its documentation, "Configure IP autodetection"), and would send all pod traffic there.
+    /// </summary>
+    public static void RemoveGateways(KernelNetwork node, string dataDirectory)
+    {
+        HashSet<int> links = [.. ListLeased(node, dataDirectory).Select(static leased => leased.Link.Index)];
+        node.Addresses.List().FindAll(each => links.Contains(each.Link) && each.Address.Family == IPFamily.IPv4)
+            .ForEach(node.Addresses.Remove);
+    }
+
+    /// <summary>Undoes <see cref="RemoveGateways"/>.</summary>
+    public static void RestoreGateways(KernelNetwork node, string dataDirectory, IReadOnlyList<IPNetwork> ranges)
+    {
+        HashSet<int> intact =
+        [
+            .. from each in node.Addresses.List() where each.Address.Family == IPFamily.IPv4 select each.Link,
+        ];
+        var missing =
+            from leased in ListLeased(node, dataDirectory)
+            where !intact.Contains(leased.Link.Index)
+            from range in ranges
+            where range.Contains(leased.Address)
+            select (leased.Link.Name, Address: new PodAddress(leased.Address, PodRanges.GatewayOf(range)));
+        foreach ((string name, PodAddress address) in missing)
+        {
+            SetUpNodeEnd(node, name, [address]);
+        }
+    }
+
+    /// <summary>The links that the plugin has finished, each with its pod's IPv4 address.</summary>
+    private static (Link Link, IPAddress Address)[] ListLeased(KernelNetwork node, string dataDirectory)
+    {
+        if (!Directory.Exists(dataDirectory))
+        {
+            return [];
+        }
+
+        using var leases = new AddressLeases(dataDirectory);
+        return
+        [
+            .. from link in node.Links.List()
+               where link.IsUp && IsName(link.Name)
+               from address in leases.Find(link.Name) ?? []
+               where address.Family == IPFamily.IPv4
+               select (link, address),
+        ];
+    }
+
     private static Link SetUp(KernelNetwork kernel, string name, IReadOnlyList<PodAddress> addresses)
     {
         if (addresses.Any(static address => address.Address.Family == IPFamily.IPv6))

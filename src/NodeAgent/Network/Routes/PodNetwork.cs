@@ -42,7 +42,12 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private volatile bool _isOurs;
     private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
+    private bool _mayLackGateways = true;
     private bool _hasLeft;
+
+    /// <summary>The node has withdrawn its routes, and another plugin is there to connect the pods.</summary>
+    private volatile bool _isSucceeded;
+
     private volatile bool _hasEnded;
     private DateTimeOffset? _otherGoneAt;
 
@@ -72,6 +77,38 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     /// <summary>The settings of the VXLAN links that the node has or may get; null if it makes none.</summary>
     public RouteSettings? Vxlan => _vxlan;
+
+    /// <summary>The type of the plugin that connects new pods; empty for none, and null if that is not known.</summary>
+    public string? FindPlugin()
+    {
+        try
+        {
+            return _files.FindOther()?.Type ?? (_isOurs ? CniSettings.Type : "");
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The next sync reports the error.
+            return null;
+        }
+    }
+
+    /// <summary>Whether a sandbox has a link of this plugin although the node has left its network to another.</summary>
+    /// <exception cref="IOException">The kernel's links cannot be read.</exception>
+    public bool IsStranded(string sandboxId)
+    {
+        bool hasLink = false;
+        if (_isSucceeded)
+        {
+            _options.OnNode(() =>
+            {
+                using var kernel = new KernelNetwork();
+                // containerd and CRI-O both give a pod's first interface this name.
+                hasLink = kernel.Links.Find(PodInterfaces.NameOf(sandboxId, "eth0")) is not null;
+            });
+        }
+
+        return hasLink;
+    }
 
     /// <summary>
     /// Returns if the mode is None; otherwise runs until cancelled. What it has set up stays, so that pods do not
@@ -240,7 +277,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
-        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther()?.Path;
+        _isSucceeded = _hasLeft && other is not null;
         _otherGoneAt = other is null ? _otherGoneAt ?? _clock.Now : null;
         if (_hasLeft && !MayReturn())
         {
@@ -285,6 +323,12 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         (_hasWritten, _written) = (true, problems.Count == 0 && writer.MayAddTunnels ? plan : null);
         if (plan.OwnRanges.Count > 0)
         {
+            if (_mayLackGateways)
+            {
+                PodInterfaces.RestoreGateways(kernel, _dataDirectory, plan.OwnRanges);
+                _mayLackGateways = false;
+            }
+
             Install(plan);
         }
 
@@ -335,8 +379,16 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             Withdraw(kernel);
         }
 
-        SetVxlan(null);
-        _hasLeft = true;
+        if (Directory.Exists(_dataDirectory) && _files.FindOther() is not null)
+        {
+            using var kernel = new KernelNetwork();
+            _mayLackGateways = true;
+            PodInterfaces.RemoveGateways(kernel, _dataDirectory);
+            _isSucceeded = true;
+        }
+
+        (_vxlan, _hasLeft) = (null, true);
+        _options.Changed?.Invoke();
         _hasEnded = _options.Mode == PodNetworkMode.None;
         if (other is not null)
         {

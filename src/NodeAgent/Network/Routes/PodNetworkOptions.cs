@@ -21,7 +21,7 @@ internal sealed record PodNetworkOptions
     /// <summary>The node's own; the plugin gets the folder <c>cni</c> in it.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Called when <see cref="PodNetwork.IsOurs"/> or <see cref="PodNetwork.Vxlan"/> changes.</summary>
+    /// <summary>Called when another plugin takes over or leaves, and when the settings of VXLAN change.</summary>
     public Action? Changed { get; init; }
 
     /// <summary>Returns a task that completes when the kernel accepts VXLAN only from nodes.</summary>
