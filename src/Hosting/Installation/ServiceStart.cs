@@ -4,6 +4,7 @@ using Keelson.Client.Failover;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
+using Keelson.NodeAgent.Cri;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Installation;
@@ -27,6 +28,9 @@ internal sealed class ServiceStart(string directory, HostContext context)
 
     /// <summary>What happens to a service that is late.</summary>
     public string AfterTimeout { get; init; } = "; the service goes on trying";
+
+    /// <summary>False if another plugin is to connect the pods, which can only be installed afterwards.</summary>
+    public bool AwaitsPodNetwork { get; init; } = true;
 
     public async Task<bool> IsNodeReadyAsync(string name) => await FindNodeErrorAsync(name) is null;
 
@@ -147,7 +151,10 @@ internal sealed class ServiceStart(string directory, HostContext context)
                 return "it has not reported since its start";
             }
 
-            return ready is { Status: "True" } ? null : ready?.Message ?? "it is not registered yet";
+            bool lacksOnlyNetwork = ready is { Status: "False" } && CriResponses.IsOnlyNetworkError(ready.Message);
+            return ready is { Status: "True" } || (lacksOnlyNetwork && !AwaitsPodNetwork)
+                ? null
+                : ready?.Message ?? "it is not registered yet";
         }
         catch (OperationCanceledException)
         {

@@ -26,6 +26,11 @@ internal static class CriResponses
         let subject = condition.Type == "NetworkReady" ? "container runtime network" : "container runtime"
         select $"{subject} not ready: {condition.Type}=false reason:{condition.Reason} message:{condition.Message}");
 
+    /// <summary>Whether a result of <see cref="ErrorOf"/> says that only the pod network is missing.</summary>
+    public static bool IsOnlyNetworkError(string error) =>
+        error.Contains("NetworkReady=false", StringComparison.Ordinal)
+        && !error.Contains("RuntimeReady=false", StringComparison.Ordinal);
+
     public static RuntimeSandbox Of(PodSandbox message) =>
         Of(message.Id, message.Metadata, message.State, message.CreatedAt);
 

@@ -64,7 +64,8 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             DataDirectories.Forget(former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
             Interruption.State = $"The service may still be starting, as `keelson status` shows. {Continuation}";
-            await new ServiceStart(_directory, ProcessHost.Console).RunAsync(NodeName, timeout);
+            await new ServiceStart(_directory, ProcessHost.Console) { AwaitsPodNetwork = HasPodNetwork() }
+                .RunAsync(NodeName, timeout);
             await DropValidationAsync(folder, settled);
             await WaitForEncryptionAsync();
             await WaitForVirtualAddressAsync();
@@ -156,8 +157,14 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         };
     }
 
-    private bool HasWireGuard(FlagSet inherited) =>
-        _settings.Merged.WithDefaults(inherited).Find(FlagNames.PodNetwork) == "wireguard";
+    private string? FindPodNetwork(FlagSet inherited) =>
+        _settings.Merged.WithDefaults(inherited).Find(FlagNames.PodNetwork);
+
+    private bool HasWireGuard(FlagSet inherited) => FindPodNetwork(inherited) == "wireguard";
+
+    /// <summary>A machine that joins has its cluster's flags once it is installed.</summary>
+    private bool HasPodNetwork() => _settings.IsArbiter || NetworkFeatures.NoPodNetwork
+        != FindPodNetwork(MachineFile.Find(_directory) is { HasJoined: true } joined ? joined.Cluster.Flags : []);
 
     /// <param name="master">Null for a node.</param>
     private static int[] PortsOf(ClusterSettings? master) => master switch
@@ -266,9 +273,12 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     private async Task DescribeAsync()
     {
         MachineFile? machine = MachineFile.Find(_directory);
+        bool isReady =
+            HasPodNetwork() || await new ServiceStart(_directory, ProcessHost.Console).IsNodeReadyAsync(NodeName);
         await Console.Out.WriteLineAsync(
-            $"\nThe {_settings.Role.Noun()} {NodeName} is ready, and starts at "
-            + "every boot. `keelson status` checks it.");
+            $"\nThe {_settings.Role.Noun()} {NodeName} {(isReady ? "is ready" : "runs")}, and starts at every boot. "
+            + (isReady ? "" : "Its node becomes ready when your pod network's plugin is installed on it. ")
+            + "`keelson status` checks it.");
         if (plan.Role == "up")
         {
             await Console.Out.WriteLineAsync($"""

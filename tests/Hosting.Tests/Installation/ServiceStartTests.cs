@@ -10,6 +10,23 @@ namespace Keelson.Hosting.Tests.Installation;
 [Category("Long")]
 internal sealed class ServiceStartTests : HostFixture
 {
+    [TestCase("container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady", true)]
+    [TestCase("container runtime not ready: RuntimeReady=false, container runtime network: NetworkReady=false", false)]
+    [TestCase("container runtime is down: it does not respond", false)]
+    public async Task Node_ThatWaitsForAnotherPlugin_NeedsEverythingButItsNetwork(string message, bool isEnough)
+    {
+        await using ControlPlaneHost plane = await StartAsync(Options);
+        await plane.Admin.CreateAsync(new Node
+        {
+            Metadata = { Name = "n1" },
+            Status = { Conditions = [new() { Type = "Ready", Status = "False", Message = message }] },
+        });
+        Task<bool> IsReadyAsync(bool awaits) =>
+            new ServiceStart(Root, new HostContext(Clock)) { AwaitsPodNetwork = awaits }.IsNodeReadyAsync("n1");
+
+        Assert.That((await IsReadyAsync(true), await IsReadyAsync(false)), Is.EqualTo((false, isEnough)));
+    }
+
     [Test]
     public async Task Node_WhoseFirstMasterHasLeft_IsSeenThroughAnother()
     {
