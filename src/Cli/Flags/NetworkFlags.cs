@@ -29,7 +29,7 @@ internal sealed class NetworkFlags
             .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _servers = Define.Text(
-        "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
+        FlagNames.ClusterDns, "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
         .Accepting(static text => Split(text).All(static address => IPText.TryParse(address, out _)), "IP addresses")
         .Shared(FlagSharing.AllMachines);
 
@@ -51,8 +51,8 @@ internal sealed class NetworkFlags
                 static text => text is "auto" or "routes" or "vxlan" or "wireguard" or "none",
                 "auto, routes, vxlan, wireguard or none")
             .Shared(FlagSharing.AllMachines);
-        _policies = Switch("--network-policy", hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
-        _dns = Switch("--dns", hasAll, "Serve cluster DNS at the tenth address of the Service range.")
+        _policies = Switch(FlagNames.NetworkPolicy, hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
+        _dns = Switch(FlagNames.Dns, hasAll, "Serve cluster DNS at the tenth address of the Service range.")
             .Shared(FlagSharing.AllMachines);
         _health = Define.Text(
             "--healthz-bind-address", hasPages ? "0.0.0.0:10256" : "", "IP:PORT for the Service proxy's /healthz.")

@@ -8,11 +8,14 @@ internal static class FlagNames
     public const string Arbiter = "--arbiter";
     public const string AutoReplace = "--auto-replace";
     public const string BindAddress = "--bind-address";
+    public const string ClusterDns = "--cluster-dns";
     public const string DataDirectory = "--data-dir";
+    public const string Dns = "--dns";
     public const string DisableControllers = "--disable-controllers";
     public const string DisableScheduler = "--disable-scheduler";
     public const string EncryptionFile = "--encryption-provider-config";
     public const string KeepPods = "--keep-pods";
+    public const string NetworkPolicy = "--network-policy";
     public const string NodeIP = "--node-ip";
     public const string NodeName = "--hostname-override";
     public const string SimulatedNodes = "--simulated-nodes";

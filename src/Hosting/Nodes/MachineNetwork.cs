@@ -42,7 +42,7 @@ internal static class MachineNetwork
                 Folder(features.CniPrograms, options.CniFolders.Programs)),
             HasServices = features.HasServices,
             HasPolicies = features.HasPolicies,
-            NameServer = features.HasDns ? await FindNameServerAsync(client) : null,
+            NameServer = features.HasDns ? await FindNameServerAsync(client, CancellationToken.None) : null,
             ClusterDomain = features.ClusterDomain,
             HealthAddress = features.HealthAddress,
             MetricsAddress = features.MetricsAddress,
@@ -128,10 +128,10 @@ internal static class MachineNetwork
         }
     }
 
-    private static async Task<IPAddress> FindNameServerAsync(ApiClient client)
+    public static async Task<IPAddress> FindNameServerAsync(ApiClient client, CancellationToken cancellation)
     {
-        ObjectList<Service> found =
-            await client.ListAsync<Service>("default", new ListOptions { FieldSelector = "metadata.name=kubernetes" });
+        ObjectList<Service> found = await client.ListAsync<Service>(
+            "default", new ListOptions { FieldSelector = "metadata.name=kubernetes" }, cancellation);
         string first = found.Items is [var server] ? server.Spec.ClusterIP : "10.96.0.1";
         byte[] address = IPText.Parse(first).GetAddressBytes();
         Span<byte> end = address.AsSpan(^sizeof(uint));

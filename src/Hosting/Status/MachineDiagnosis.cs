@@ -53,6 +53,7 @@ internal static class MachineDiagnosis
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(facts.IsArbiter ? [] : OfNodes(facts)),
         .. facts.Nodes.SelectMany(static node => node.MissingVolumes).Select(static volume => volume.Diagnose()),
         .. WireGuardDiagnosis.Of(facts),
+        .. facts.Policies?.Diagnose() ?? [],
         .. VolumeDiagnosis.Of(facts),
         .. TaskDiagnosis.Of(facts),
         .. OfVersions(facts),

@@ -91,6 +91,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<Trouble> Troubles { get; init; } = [];
 
+    /// <summary>Null unless another engine enforces NetworkPolicies.</summary>
+    public PolicyFacts? Policies { get; init; }
+
     /// <summary>A rotation of the cluster's keys is under way.</summary>
     public bool IsRotating { get; init; }
 
@@ -259,6 +262,9 @@ internal sealed record NodeFacts(string Name, string Version)
     public bool IsCordoned { get; init; }
 
     public bool IsSimulated { get; init; }
+
+    /// <summary>The type of the CNI plugin that connects its pods; empty if it has named none.</summary>
+    public string NetworkPlugin { get; init; } = "";
 
     /// <summary>Whether it has published keys.</summary>
     public bool HasWireGuard { get; init; }

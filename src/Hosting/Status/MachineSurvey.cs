@@ -103,7 +103,27 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
         facts = await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster);
         var others = new ClusterSurvey(facts, cluster, timeout, time) { ReportPath = ReportPath, AsksNode = AsksNode };
-        return await ReadVolumesAsync(await others.RunAsync());
+        return await ReadPoliciesAsync(await ReadVolumesAsync(await others.RunAsync()), cluster);
+    }
+
+    private async Task<MachineFacts> ReadPoliciesAsync(MachineFacts facts, ClusterSettings cluster)
+    {
+        if (ReportPath != MachineReport.Path || facts.Servers.FirstOrDefault(MayServe) is not { } server)
+        {
+            return facts;
+        }
+
+        // A server that does not respond has a finding of its own.
+        (PolicyFacts? policies, _) = await _servers.ReadAsync(
+            server.Address,
+            UserOf(facts),
+            (client, end) => PolicyFacts.ReadAsync(
+                client,
+                cluster.Flags,
+                facts.Nodes,
+                () => ListAsync(client, "", static (Objects.NetworkingV1.NetworkPolicy each) => each, end),
+                end));
+        return facts with { Policies = policies };
     }
 
     /// <summary>The volumes are read after the directories, so that a new one does not pass for an orphan.</summary>
@@ -245,6 +265,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsCordoned = node.Spec.Unschedulable,
             IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
             HasWireGuard = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
+            NetworkPlugin = node.Metadata.Annotations?.GetValueOrDefault(WellKnown.NetworkPluginAnnotation) ?? "",
             IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
             Address = node.Status.Addresses?.Find(
                 static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",

@@ -83,7 +83,7 @@ internal sealed class PeerSets
     /// </summary>
     private static Pod NameServerAt(IPAddress address) => new()
     {
-        Metadata = { Namespace = "kube-system", Labels = new() { ["k8s-app"] = "kube-dns" } },
+        Metadata = { Namespace = DnsRules.Namespace, Labels = new() { [DnsRules.Label] = DnsRules.Value } },
         Spec =
         {
             Containers =
