@@ -179,6 +179,9 @@ public sealed record ApiServerOptions
     /// <inheritdoc cref="Admission.Plugins.NodeRestriction.GuardsPodRanges"/>
     internal bool GuardsPodRanges { get; init; }
 
+    /// <inheritdoc cref="Admission.Plugins.NodeRestriction.OwnNode"/>
+    internal string? OwnNode { get; init; }
+
     /// <summary>The address at which a 1:1 NAT offers this server to other networks; null for none.</summary>
     internal IPAddress? PublicAddress { get; init; }
 

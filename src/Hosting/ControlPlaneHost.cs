@@ -272,7 +272,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         {
             ExtraNames = [.. api.ExtraNames, .. others.OfType<IPAddress>().Select(static address => $"{address}")],
             PublicAddress = _options.PublicAddress,
-            GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) == "wireguard",
+            GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) is "wireguard" or "vxlan" or "routes",
+            OwnNode = _options.Node?.Name,
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,

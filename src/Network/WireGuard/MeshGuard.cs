@@ -50,6 +50,9 @@ internal static class MeshGuard
             {{string.Join('\n', plan.Own.Ranges.Select(AcceptOwnDestination))}}
             drop
             }
+            chain pass-on { type filter hook forward priority -10;
+            {{string.Join('\n', plan.Own.Ranges.Select(KeepAmongPods))}}
+            }
             chain relay {
             notrack {{ip}} daddr set udp dport map @receivers udp dport set {{Port}} accept
             }
@@ -81,6 +84,16 @@ internal static class MeshGuard
 
     /// <summary>A peer reaches this node's pods, and nothing else that the node has a route to.</summary>
     private static string AcceptOwnDestination(IPNetwork own) => $"{own.BaseAddress.Family.Keyword} daddr {own} return";
+
+    /// <summary>
+    /// A node port may lead to any address, such as one that a peer has named as its own. A peer's packet must not
+    /// follow it into this node's network.
+    /// </summary>
+    private static string KeepAmongPods(IPNetwork own)
+    {
+        string ip = own.BaseAddress.Family.Keyword;
+        return $"iifname {Any} ct direction original {ip} daddr != {own} {ip} daddr != @pods-{ip} drop";
+    }
 
     /// <summary>A program may bind to the node's own address, which peers would refuse.</summary>
     private static string TranslateOwnSource(IPNetwork own)

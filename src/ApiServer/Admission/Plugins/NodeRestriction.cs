@@ -19,8 +19,17 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 {
     private static readonly StorageCodec NodeCodec = new(Node.Definition);
 
-    /// <summary>Kubernetes lets a node choose its ranges. With WireGuard they say in whose name it may send.</summary>
+    /// <summary>
+    /// Kubernetes lets a node choose its ranges, and give its pods any address. In Keelson's pod network the ranges say
+    /// in whose name a node may speak. This is set if a flag has chosen that network.
+    /// </summary>
     public bool GuardsPodRanges { get; init; }
+
+    /// <summary>
+    /// The node on this server's machine; null for none. Other plugins have address pools of their own, and only this
+    /// node is believed about which plugin the cluster uses.
+    /// </summary>
+    public string? OwnNode { get; init; }
 
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request)
     {
@@ -34,6 +43,11 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             : Validate(node, request);
         return error is not null ? new(Refuse(request.Value, error))
             : request is { IsCreate: true, Value: Pod pod } ? CheckOwnerAsync(node, pod, request)
+            : request is { Value: Pod reported, Before: Pod before }
+                && PodAddressRules.FindNew(reported, before) is [_, ..] addresses
+                ? CheckAddressesAsync(node, addresses, request)
+            : request.Value is Node value && !request.IsDelete
+                && NodeMetadataRules.ChoosesRanges(value, (Node?)request.Before) ? CheckRangesAsync(node, request)
             : default;
     }
 
@@ -51,11 +65,9 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
         StatusErrors.NotAdmitted(value.Kind, value, why);
 
     /// <summary>Null if the node may write the object.</summary>
-    private string? Validate(string node, AdmissionRequest request) => request.Value switch
+    private static string? Validate(string node, AdmissionRequest request) => request.Value switch
     {
         Pod pod => ValidatePod(node, pod, request),
-        Node value when GuardsPodRanges && NodeMetadataRules.ChoosesRanges(value, (Node?)request.Before) =>
-            $"node \"{node}\" is not allowed to choose its podCIDR",
         Node value => NodeMetadataRules.Validate(node, value, (Node?)request.Before),
         PersistentVolumeClaim claim => ValidateClaim(node, claim, request),
         Lease lease => lease.Metadata.Namespace != WellKnown.NodeLeaseNamespace
@@ -125,24 +137,69 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
             : $"node \"{node}\" is not allowed to update fields other than status.quantity and status.conditions";
     }
 
+    private async ValueTask<StatusError?> CheckRangesAsync(string node, AdmissionRequest request)
+    {
+        (Node? own, StatusError? error) = await FindNodeAsync(OwnNode, request);
+        return error ?? (GuardsPodRanges || UsesOwnPlugin(own) == true
+            ? Refuse(request.Value, $"node \"{node}\" is not allowed to choose its podCIDR")
+            : null);
+    }
+
+    private async ValueTask<StatusError?> CheckAddressesAsync(string node, string[] addresses, AdmissionRequest request)
+    {
+        if (!GuardsPodRanges && OwnNode is null)
+        {
+            return null;
+        }
+
+        (Node? found, StatusError? error) = await FindNodeAsync(node, request);
+        if (error is not null || PodAddressRules.FindForeign(addresses, found) is not { } foreign)
+        {
+            return error;
+        }
+
+        (Node? own, error) = await FindNodeAsync(OwnNode, request);
+        return error ?? (UsesOwnPlugin(own) ?? GuardsPodRanges
+            ? Refuse(
+                request.Value,
+                $"node \"{node}\" can only give its pods addresses in its podCIDRs "
+                + $"[{string.Join(',', PodAddressRules.RangesOf(found))}], not {foreign}; if another network plugin "
+                + "assigns the addresses, give every machine --pod-network none")
+            : null);
+    }
+
+    /// <summary>Null if the node has named no plugin.</summary>
+    private static bool? UsesOwnPlugin(Node? node) =>
+        node?.Metadata.Annotations?.GetValueOrDefault(WellKnown.NetworkPluginAnnotation) is { } plugin
+            ? plugin == WellKnown.OwnNetworkPlugin
+            : null;
+
     /// <summary>The owner's uid must match: a node that was deleted and recreated is a different node.</summary>
     private async ValueTask<StatusError?> CheckOwnerAsync(string node, Pod pod, AdmissionRequest request)
     {
-        ApiResult<KeyResult> read =
-            await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", node), request.Write.Cancellation);
-        if (!read.IsOK)
+        (Node? stored, StatusError? error) = await FindNodeAsync(node, request);
+        if (stored is null)
         {
-            return read.Error;
+            return error ?? StatusErrors.NotFound(Node.Definition, node);
         }
 
-        if (read.Value.Stored is not { } stored)
-        {
-            return StatusErrors.NotFound(Node.Definition, node);
-        }
-
-        string expected = NodeCodec.Decode(stored.Value.Span, stored.ModRevision).Metadata.Uid;
+        string expected = stored.Metadata.Uid;
         string found = pod.Metadata.OwnerReferences![0].Uid;
         return found == expected ? null
             : Refuse(pod, $"node {node} UID mismatch: expected {found} got {expected}");
+    }
+
+    private async ValueTask<(Node? Node, StatusError? Error)> FindNodeAsync(string? name, AdmissionRequest request)
+    {
+        if (name is null)
+        {
+            return (null, null);
+        }
+
+        ApiResult<KeyResult> read =
+            await storage.ReadAsync(ObjectKeys.Of(Node.Definition, "", name), request.Write.Cancellation);
+        return !read.IsOK ? (null, read.Error)
+            : read.Value.Stored is { } stored ? ((Node)NodeCodec.Decode(stored.Value.Span, stored.ModRevision), null)
+            : (null, null);
     }
 }

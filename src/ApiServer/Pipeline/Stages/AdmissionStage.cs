@@ -113,7 +113,11 @@ internal sealed class AdmissionStage : IDisposable
             .. Named("ServiceAccount", () => new PodServiceAccount(objects, context.Names)),
             .. Named(
                 "NodeRestriction",
-                () => new NodeRestriction(objects) { GuardsPodRanges = context.Options.GuardsPodRanges }),
+                () => new NodeRestriction(objects)
+                {
+                    GuardsPodRanges = options.GuardsPodRanges,
+                    OwnNode = options.OwnNode,
+                }),
             .. options.TaintsNewNodes ? Named("TaintNodesByCondition", static () => new TaintNodesByCondition()) : [],
             .. Named("AlwaysPullImages", static () => new AlwaysPullImages()),
             .. Named("ImagePolicyWebhook", () => new ImagePolicyWebhook(

@@ -308,6 +308,32 @@ public sealed class WireGuardNetworkTests
     }
 
     [Test]
+    public async Task NodePort_LeadsAPeerToPods_ButNotIntoTheNodesNetwork()
+    {
+        MeshMachine peer = await JoinAsync(_internet!, 1, "198.51.100.1/24");
+        TestHome home = AddHome(1);
+        MeshMachine target = await JoinAsync(home.Lan, 2, "192.168.1.10/24");
+        await UntilAsync((peer, "1 direct"), (target, "1 direct"));
+        bool Reaches(NetworkNamespace device, string address)
+        {
+            using Socket server = Packets.Bind(device, IPAddress.Parse(address), SocketType.Dgram);
+            using Socket client = Packets.Open(peer.Network, IPAddress.Any, SocketType.Dgram);
+            target.Network.Execute("nft", [
+                "add table ip t; flush table ip t; add chain ip t ports { type nat hook prerouting priority -100; }; "
+                + $"add rule ip t ports udp dport 30000 dnat to {server.LocalEndPoint}"]);
+            return Enumerable.Range(0, 20).Any(_ => client.SendTo([1], IPEndPoint.Parse("10.244.2.0:30000")) > 0
+                && server.Poll(TimeSpan.FromMilliseconds(30), SelectMode.SelectRead));
+        }
+
+        home.Lan.Router.Ip("route add 10.244.0.0/16 via 192.168.1.10");
+        Assert.That(Reaches(target.Pod, target.Addresses[0]));
+        Assert.That(Reaches(home.Lan.Router, "192.168.1.254"), Is.False);
+
+        target.Network.Execute("nft", [MeshGuard.Removal]);
+        Assert.That(Reaches(home.Lan.Router, "192.168.1.254"), "without the rules");
+    }
+
+    [Test]
     public async Task Node_ThatWasRemoved_IsNoLongerHeard()
     {
         MeshMachine removed = await JoinAsync(_internet!, 1, "198.51.100.1/24");
