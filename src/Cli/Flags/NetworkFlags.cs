@@ -12,6 +12,12 @@ internal sealed class NetworkFlags
     private const string Address = "an address with a port, such as 127.0.0.1:10249, or nothing";
 
     private readonly Option<string> _podNetwork;
+
+    private readonly Option<int?> _mtu = Define.Flag<int?>(
+        "--pod-mtu", "MTU of pods and of the routes between them. By default nodes probe each path for it.")
+        .Between(576, 65000, "576 to 65000")
+        .Shared(FlagSharing.AllMachines);
+
     private readonly Option<bool> _services =
         Switch("--service-proxy", true, "Run the Service proxy.").Shared(FlagSharing.AllMachines);
 
@@ -65,11 +71,12 @@ internal sealed class NetworkFlags
     public void AddTo(Command command) =>
         command.AddFlags(
             HelpGroup.Network, _podNetwork, _configuration, _programs, _services, _policies, _dns, _servers, _domain,
-            _health, _metrics);
+            _health, _metrics, _mtu);
 
     public NetworkFeatures Read(ParseResult flags) => new()
     {
         PodNetwork = flags.GetRequiredValue(_podNetwork),
+        PodMtu = flags.GetValue(_mtu),
         CniConfiguration = flags.GetRequiredValue(_configuration),
         CniPrograms = flags.GetRequiredValue(_programs),
         HasServices = flags.GetValue(_services),

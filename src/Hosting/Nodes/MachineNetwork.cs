@@ -36,6 +36,7 @@ internal static class MachineNetwork
         return await NodeNetwork.StartAsync(options with
         {
             PodNetwork = features.PodNetwork,
+            PodMtu = features.PodMtu,
             Client = client,
             CniFolders = new CniFolders(
                 Folder(features.CniConfiguration, options.CniFolders.Configuration),

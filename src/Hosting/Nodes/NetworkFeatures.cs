@@ -10,6 +10,9 @@ internal sealed record NetworkFeatures
 
     public string PodNetwork { get; init; } = NoPodNetwork;
 
+    /// <summary>Null to find it for each path.</summary>
+    public int? PodMtu { get; init; }
+
     /// <summary>Empty for the runtime's.</summary>
     public string CniConfiguration { get; init; } = "";
 

@@ -9,7 +9,8 @@ internal sealed class RoutePlan
     /// <summary>What is assumed of a link that is not known.</summary>
     public const int EthernetMtu = 1500;
 
-    private const int IPv6MtuMin = 1280;
+    /// <summary>What every host has to accept (RFC 791, RFC 8200).</summary>
+    public const int IPv4MtuMin = 576, IPv6MtuMin = 1280;
 
     private readonly RoutedNode _own;
     private readonly IReadOnlyList<MachineAddress> _machine;
@@ -38,6 +39,9 @@ internal sealed class RoutePlan
 
     /// <summary>From where this node's pods get addresses; empty if its ranges cannot be used.</summary>
     public IReadOnlyList<IPNetwork> OwnRanges { get; private set; } = [];
+
+    /// <summary>The user's MTU for pods and tunnels; null to derive it from the node's link.</summary>
+    public int? GivenMtu { get; set; }
 
     /// <summary>
     /// Leaves room for a tunnel even while there is none: running pods keep their MTU when a node joins.
@@ -284,7 +288,7 @@ internal sealed class RoutePlan
     private int MtuOf(IPFamily family)
     {
         int link = LinkOf(family)?.Mtu ?? EthernetMtu;
-        int mtu = _mode switch
+        int mtu = GivenMtu ?? _mode switch
         {
             PodNetworkMode.Routes => link,
             PodNetworkMode.WireGuard => MeshDevices.PodMtuOf(link, _own.Ranges[0].BaseAddress.Family),

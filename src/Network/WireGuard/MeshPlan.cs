@@ -22,8 +22,13 @@ internal sealed record MeshPlan(
 
     /// <summary>Null while the node is unknown, or has no range that it can use.</summary>
     /// <param name="isOurs">Otherwise another plugin connects the pods.</param>
+    /// <param name="mtu">See <see cref="RoutePlan.GivenMtu"/>.</param>
     public static MeshPlan? Of(
-        string nodeName, IReadOnlyList<Node> nodes, IReadOnlyList<MachineAddress> machine, bool isOurs = true)
+        string nodeName,
+        IReadOnlyList<Node> nodes,
+        IReadOnlyList<MachineAddress> machine,
+        bool isOurs = true,
+        int? mtu = null)
     {
         if (RoutePlan.Of(nodeName, nodes, machine, PodNetworkMode.WireGuard, isOurs)
             is not { OwnRanges.Count: > 0 } routes)
@@ -31,6 +36,7 @@ internal sealed record MeshPlan(
             return null;
         }
 
+        routes.GivenMtu = mtu;
         var pods = new SortedSet<IPNetwork>(routes.TakenRanges, PodRanges.ByAddress);
         var own = new MeshNode(nodeName, routes.OwnRanges)
         {

@@ -32,6 +32,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly DnsServerOptions? _dns;
     private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
+    private readonly PathMtus? _mtus;
     private readonly WireGuardNetwork? _wireGuard;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
@@ -47,10 +48,11 @@ public sealed class NodeNetwork : IAsyncDisposable
             : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
         _inputs = new ProxyInputs(options, nodes) { FindVxlan = () => _pods!.Vxlan };
         _dns = options.NameServer is { } address ? PrepareDns(address) : null;
-        _pods = new PodNetwork(new PodNetworkOptions
+        var routes = new PodNetworkOptions
         {
             NodeName = options.NodeName,
             Mode = mode,
+            Mtu = options.PodMtu,
             Nodes = nodes,
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
@@ -59,7 +61,9 @@ public sealed class NodeNetwork : IAsyncDisposable
             IsHidden = () => options.Detour?.CrossesNat == true,
             Time = options.Time,
             Logger = options.Logger,
-        });
+        };
+        _pods = new PodNetwork(routes);
+        _mtus = mode == PodNetworkMode.None ? null : new PathMtus(routes, RouteWriter.Protocol, DeviceWriter.Protocol);
         _wireGuard = options.Client is null && !options.HasWireGuard ? null : new WireGuardNetwork(new WireGuardOptions
         {
             NodeName = options.NodeName,
@@ -67,6 +71,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             Client = options.Client ?? throw new ArgumentException("WireGuard needs a client", nameof(options)),
             DataDirectory = options.DataDirectory,
             IsOurs = () => _pods.IsOurs,
+            Mtu = options.PodMtu,
             Time = options.Time,
             Logger = options.Logger,
         });
@@ -99,6 +104,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         network._loops = Task.WhenAll(
             network.UntilStoppedAsync(network._pods.RunAsync),
             network.UntilStoppedAsync(network.RunWireGuardAsync),
+            network._mtus is { } mtus ? network.UntilStoppedAsync(mtus.RunAsync) : Task.CompletedTask,
             network.UntilStoppedAsync(network.StartDnsAsync),
             network.UntilStoppedAsync(network._proxy.RunAsync),
             network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
@@ -126,6 +132,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             await _names.DisposeAsync();
         }
 
+        _mtus?.Dispose();
         _metrics.Dispose();
         _stop.Dispose();
     }

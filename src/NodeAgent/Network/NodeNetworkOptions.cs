@@ -22,6 +22,9 @@ public sealed record NodeNetworkOptions
     /// <summary>"auto", "routes", "vxlan", "wireguard" or "none": how pods reach those of other nodes.</summary>
     public string PodNetwork { get; init; } = "none";
 
+    /// <summary>The largest packet between pods; null to derive it from the link and to probe each path.</summary>
+    public int? PodMtu { get; init; }
+
     /// <summary>May patch this node, to publish its WireGuard keys. Only the mode "wireguard" needs one.</summary>
     public ApiClient? Client { get; init; }
 

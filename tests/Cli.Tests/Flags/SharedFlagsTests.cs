@@ -33,7 +33,7 @@ internal sealed class SharedFlagsTests
         auto-replace
         """)]
     [TestCase(FlagSharing.AllMachines, """
-        cluster-domain cluster-dns dns pod-network network-policy service-proxy
+        cluster-domain cluster-dns dns pod-network network-policy service-proxy pod-mtu
         """)]
     [TestCase(FlagSharing.CopiedFile, """
         etcd-cafile etcd-certfile etcd-keyfile

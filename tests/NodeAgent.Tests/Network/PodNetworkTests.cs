@@ -67,6 +67,42 @@ public sealed class PodNetworkTests
         Assert.That(one.Lines, Has.One.Items.And.All.Contain("the pod network is ready"));
     }
 
+    [TestCase("192.168.1.2/24 fd71::2/64", "1400 1400")]
+    [TestCase("192.168.2.2/24 fd72::2/64", "1350 1350")]
+    public async Task Path_ThatSilentlyDropsLargePackets_GetsItsMtu_UntilItIsWideAgain(string second, string mtus)
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24 fd71::1/64"), two = Join(2, second);
+        List<PodNetwork> networks = _machines.ConvertAll(machine => Start(machine));
+        (string[] from, string[] to) = (one.StartPod(), two.StartPod());
+        Task UntilMtusAsync(string expected) => NarrowPaths.ProbeUntilAsync(
+            _machines.Select(machine => machine.OptionsFor(Informer)),
+            () => _machines.TrueForAll(machine => NarrowPaths.MtusOf(machine) == expected));
+
+        _machines.ForEach(static machine => NarrowPaths.Limit(machine.Network, 1400));
+        await UntilMtusAsync(mtus);
+        networks.ForEach(network => network.Sync(Nodes));
+
+        Assert.That(NarrowPaths.MtusOf(one), Is.EqualTo(mtus));
+        Assert.That(to.Select(address => Packets.Tcp(one.Pod, two.Pod, address)), Is.EqualTo(from));
+
+        _machines.ForEach(static machine => machine.Network.Execute("nft", ["delete table inet narrow"]));
+        await UntilMtusAsync("");
+    }
+
+    [Test]
+    public async Task GivenMtu_HoldsForPodsAndRoutes_WithoutAnyReply()
+    {
+        RoutedMachine one = Join(1, "192.168.1.1/24 fd71::1/64");
+        Join(2, "192.168.1.2/24 fd71::2/64").Network.Ip("link set eth0 down");
+        PodNetworkOptions options = one.OptionsFor(Informer) with { Mtu = 1300 };
+        new PodNetwork(options).Sync(Nodes);
+        one.StartPod();
+
+        await NarrowPaths.ProbeUntilAsync([options], () => NarrowPaths.MtusOf(one) == "1300 1300");
+
+        Assert.That(one.Pod.Ip("link show eth0"), Does.Contain("mtu 1300 "));
+    }
+
     [Test]
     public void Tunnel_IsMadeOnlyOnceItIsGuarded()
     {
@@ -275,7 +311,7 @@ public sealed class PodNetworkTests
         PodNetwork network = Start(one);
         Start(two);
         (string from, string to) = (one.StartPod()[0], two.StartPod()[0]);
-        string sandbox = CniCaller.IdOf(one.Pod), other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
+        string sandbox = "pod", other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
         Assert.That((network.FindPlugin(), network.IsStranded(sandbox)), Is.EqualTo(("keelson", false)));
 
         File.WriteAllText(other, OtherPlugin);

@@ -14,6 +14,9 @@ internal sealed class RouteTable(NetlinkSocket socket)
     private const ushort Gateway = 5;
     private const ushort Metric = 6;
     private const ushort Source = 7;
+    private const ushort Metrics = 8;
+    private const ushort MetricsLock = 1;
+    private const ushort MetricsMtu = 2;
     private const byte Main = 254;
     private const byte Unicast = 1;
     private const byte Unreachable = 7;
@@ -23,12 +26,30 @@ internal sealed class RouteTable(NetlinkSocket socket)
     public List<Route> List() => socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list routes", Parse);
 
     /// <summary>Fails if there is a route with the same destination and metric.</summary>
-    public void Add(Route route)
+    public void Add(Route route) =>
+        socket.Request(Addition(route, NetlinkRequest.Create), $"add a route to {route.Destination}");
+
+    /// <summary>An MTU is no part of a <see cref="Route"/>, so that those who compare routes leave it alone.</summary>
+    public IEnumerable<(Route Route, int? Mtu)> ListWithMtus() => socket.List(
+            new NetlinkRequest(Get, 0, new byte[HeaderBytes]),
+            "list routes",
+            static message => Parse(message) is not { } route ? null : Tuple.Create(
+                route, new NetlinkAttributes(message[HeaderBytes..]).Inside(Metrics).Number(MetricsMtu)))
+        .Select(static each => (each.Item1, each.Item2 > 0 ? each.Item2 : (int?)null));
+
+    /// <summary>Changes a route in one step, unless it is gone.</summary>
+    /// <param name="mtu">Null for that of its link.</param>
+    public void SetMtu(Route route, int? mtu)
     {
-        const byte universe = 0, link = 253;
-        byte scope = route is { Link: > 0, Gateway: null } ? link : universe;
-        NetlinkRequest request = Request(New, NetlinkRequest.Create, route, scope).Add(Source, route.Source);
-        socket.Request(request, $"add a route to {route.Destination}");
+        const ushort replace = 0x100;
+        NetlinkRequest request = Addition(route, replace);
+        if (mtu is { } bytes)
+        {
+            // Without the lock, older kernels ignore the MTU for IPv6 packets that they forward.
+            request.Nest(Metrics, metrics => metrics.Add(MetricsLock, 1 << MetricsMtu).Add(MetricsMtu, bytes));
+        }
+
+        _ = socket.TryRequest(request, $"set the MTU of the route to {route.Destination}");
     }
 
     /// <summary>The route may be gone already.</summary>
@@ -36,6 +57,13 @@ internal sealed class RouteTable(NetlinkSocket socket)
     {
         const byte anyScope = 255;
         _ = socket.TryRequest(Request(Delete, 0, route, anyScope), $"remove the route to {route.Destination}");
+    }
+
+    private static NetlinkRequest Addition(Route route, ushort flags)
+    {
+        const byte universe = 0, link = 253;
+        byte scope = route is { Link: > 0, Gateway: null } ? link : universe;
+        return Request(New, flags, route, scope).Add(Source, route.Source);
     }
 
     private static NetlinkRequest Request(ushort type, ushort flags, Route route, byte scope)

@@ -6,7 +6,6 @@ using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Routes;
 
@@ -33,7 +32,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
     private readonly ConcurrentDictionary<string, bool> _changedNodes = new(StringComparer.Ordinal);
-    private HashSet<string> _logged = [];
+    private readonly ProblemLog _log;
 
     /// <summary>What the kernel has; null if only a full sync can tell.</summary>
     private RoutePlan? _written;
@@ -57,6 +56,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _dataDirectory = Path.GetFullPath(Path.Combine(options.DataDirectory, "cni"));
         _files = new CniInstallation(options.CniFolders, _dataDirectory);
         _encrypted = new EncryptedRangesFile(options.DataDirectory);
+        _log = new ProblemLog(options.Logger);
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         try
@@ -92,7 +92,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    /// <summary>Whether a sandbox has a link of this plugin although the node has left its network to another.</summary>
+    /// <summary>Whether a sandbox has a link of this plugin although another plugin has taken over.</summary>
     /// <exception cref="IOException">The kernel's links cannot be read.</exception>
     public bool IsStranded(string sandboxId)
     {
@@ -154,17 +154,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
                 problems.Add(exception.Message + (lacksRights ? "; run as root, or with --pod-network none" : ""));
             }
 
-            foreach (string problem in problems.Except(_logged))
-            {
-                _options.Logger.PodNetworkIncomplete(problem);
-            }
-
-            foreach (string solved in _logged.Except(problems))
-            {
-                _options.Logger.Recovered(nameof(PodNetworkLogMessages.PodNetworkIncomplete), solved);
-            }
-
-            _logged = [.. problems];
+            _log.Set(problems);
             return !_hasEnded && !_hasLeft;
         }
     }
@@ -310,6 +300,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
+        plan.GivenMtu = _options.Mtu;
         problems.AddRange(plan.Problems);
         if (_options.IsHidden() && plan.Tunnels.SelectMany(static tunnel => tunnel.Peers)
             .Any(peer => !machine.Exists(own => own.Network.Contains(peer.Node))))

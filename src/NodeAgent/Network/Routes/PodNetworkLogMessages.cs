@@ -13,4 +13,7 @@ internal static partial class PodNetworkLogMessages
 
     [LoggerMessage(4103, LogLevel.Warning, "a part of the pod network could not be set up; retrying")]
     public static partial void PodNetworkIncomplete(this ILogger logger, string reason);
+
+    [LoggerMessage(4104, LogLevel.Information, "the path to another node's pods has a new MTU")]
+    public static partial void PathMtuSet(this ILogger logger, string range, int mtu);
 }

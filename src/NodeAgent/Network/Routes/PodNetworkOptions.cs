@@ -13,6 +13,9 @@ internal sealed record PodNetworkOptions
 
     public PodNetworkMode Mode { get; init; }
 
+    /// <inheritdoc cref="NodeNetworkOptions.PodMtu"/>
+    public int? Mtu { get; init; }
+
     /// <summary>All nodes. The caller starts the informer.</summary>
     public required SharedInformer<Node> Nodes { get; init; }
 

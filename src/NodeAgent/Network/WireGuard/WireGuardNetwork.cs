@@ -6,7 +6,6 @@ using Keelson.Network.WireGuard;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Routes;
-using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.WireGuard;
 
@@ -31,7 +30,7 @@ internal sealed class WireGuardNetwork
     private readonly WakeSignal _signal;
     private readonly KeyPublisher _publisher;
     private readonly MeshWriter _writer;
-    private HashSet<string> _logged = [];
+    private readonly ProblemLog _log;
 
     /// <summary>What the machine has; null if it has to be written.</summary>
     private (MeshPlan Plan, DateTimeOffset At)? _written;
@@ -42,6 +41,7 @@ internal sealed class WireGuardNetwork
     {
         _options = options;
         _tools = new WireGuardTools(options.CommandPrefix, options.Time);
+        _log = new ProblemLog(options.Logger);
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         _publisher = new KeyPublisher(options, _tools, _clock);
@@ -86,7 +86,7 @@ internal sealed class WireGuardNetwork
             problems.Add(exception.Message);
         }
 
-        Log(problems);
+        _log.Set(problems);
     }
 
     /// <summary>For a node in another mode: removes what it had in this one, and takes its keys back.</summary>
@@ -94,11 +94,11 @@ internal sealed class WireGuardNetwork
     {
         while (await TryWithdrawAsync(cancellation) is { } problem)
         {
-            Log([problem]);
+            _log.Set([problem]);
             await Task.Delay(StepPeriod, _options.Time, cancellation);
         }
 
-        Log([]);
+        _log.Set([]);
     }
 
     /// <summary>Withdraws now, and again whenever a restore has brought the node's former keys back.</summary>
@@ -175,7 +175,7 @@ internal sealed class WireGuardNetwork
             using var kernel = new KernelNetwork();
             machine = new RouteWriter(kernel, []).ReadMachine();
         });
-        return MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs());
+        return MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs(), _options.Mtu);
     }
 
     private PeerReport ReportOf(MeshPlan plan, DateTimeOffset now)
@@ -215,20 +215,5 @@ internal sealed class WireGuardNetwork
         {
             problems.Add($"the state of the WireGuard peers was not saved: {exception.Message}");
         }
-    }
-
-    private void Log(List<string> problems)
-    {
-        foreach (string problem in problems.Except(_logged))
-        {
-            _options.Logger.PodNetworkIncomplete(problem);
-        }
-
-        foreach (string solved in _logged.Except(problems))
-        {
-            _options.Logger.Recovered(nameof(PodNetworkLogMessages.PodNetworkIncomplete), solved);
-        }
-
-        _logged = [.. problems];
     }
 }

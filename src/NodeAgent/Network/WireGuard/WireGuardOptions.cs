@@ -22,6 +22,9 @@ internal sealed record WireGuardOptions
     /// <summary>Whether our plugin gives pods their interfaces now.</summary>
     public Func<bool> IsOurs { get; init; } = static () => true;
 
+    /// <inheritdoc cref="NodeNetworkOptions.PodMtu"/>
+    public int? Mtu { get; init; }
+
     /// <summary>Runs work in the node's network namespace, if that is not the process's.</summary>
     public Action<Action> OnNode { get; init; } = static work => work();
 

@@ -117,6 +117,28 @@ public sealed class WireGuardNetworkTests
     }
 
     [Test]
+    public async Task Relay_OnANarrowPath_CarriesLargeResponses_AndSoDoesTheDirectWay()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine one = await JoinAsync(AddHome(1).Lan, 1, "192.168.1.10/24");
+        MeshMachine two = await JoinAsync(AddHome(2).Lan, 2, "192.168.1.10/24");
+        await UntilAsync((hub, "2 direct"), (one, "1 direct, node2 via node9"), (two, "1 direct, node1 via node9"));
+
+        NarrowPaths.Limit(hub.Network, 1420);
+        // A packet of 1360 bytes fits directly, and one of 1296 with its padding and the relayed way's headers.
+        await NarrowPaths.ProbeUntilAsync(
+            _machines.Select(machine => machine.Machine.OptionsFor(Nodes)),
+            () => _machines.TrueForAll(machine => NarrowPaths.MtusOf(machine.Machine)
+                == (machine == hub ? "1360 1360 1360 1360" : "1296 1360 1296 1360")));
+        await StepAsync();
+
+        foreach (MeshMachine other in (MeshMachine[])[two, hub])
+        {
+            Assert.That(other.Addresses.Select(to => Packets.Tcp(one.Pod, other.Pod, to)), Is.EqualTo(one.Addresses));
+        }
+    }
+
+    [Test]
     public async Task Devices_OutliveTheProcess_LeakNothingWhenTheyDie_AndGoWithTheNode()
     {
         MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
