@@ -182,8 +182,8 @@ public sealed record ApiServerOptions
     /// <inheritdoc cref="Admission.Plugins.NodeRestriction.OwnNode"/>
     internal string? OwnNode { get; init; }
 
-    /// <summary>The address at which a 1:1 NAT offers this server to other networks; null for none.</summary>
-    internal IPAddress? PublicAddress { get; init; }
+    /// <summary>Returns the address at which a 1:1 NAT offers this server to other networks now, if any.</summary>
+    internal Func<IPAddress?>? FindPublicAddress { get; init; }
 
     /// <summary>Null unless this server is that of a master which others may join.</summary>
     internal string? MasterName { get; init; }

@@ -267,11 +267,14 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
     {
         ApiServerOptions api = _options.ConfigureApiServer(WireApi(certificates));
-        IPAddress?[] others = [_options.VirtualAddress, _options.PublicAddress];
+        string?[] others = [_options.VirtualAddress?.ToString(), _options.PublicAddress];
+        // A master's node reports a name that cannot be resolved.
+        Troubles? troubles = _options.Node is null ? new(Directory, _context.Warnings.WriteLine) : null;
         return api with
         {
-            ExtraNames = [.. api.ExtraNames, .. others.OfType<IPAddress>().Select(static address => $"{address}")],
-            PublicAddress = _options.PublicAddress,
+            ExtraNames = [.. api.ExtraNames, .. others.OfType<string>()],
+            FindPublicAddress =
+                _options.PublicAddress is { } host ? new PublicHost(host, _context.Time, troubles).FindAddress : null,
             GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) is "wireguard" or "vxlan" or "routes",
             OwnNode = _options.Node?.Name,
             Encryption = api.Encryption
@@ -388,7 +391,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 Address = $"{address}",
                 LacksAddress = IPAddress.IsLoopback(address)
                     && _options.AddressTracking?.Origin == AddressOrigin.DefaultRoute,
-                PublicAddress = _options.PublicAddress?.ToString(),
+                PublicAddress = _options.PublicAddress,
                 PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],
                 Introducers = _machine?.Introducers ?? [],

@@ -16,8 +16,8 @@ public sealed record NodeDescription
     /// <summary>Reachable from the other nodes, the main one first.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
-    /// <summary>Where a 1:1 NAT offers the node to other networks; null for nowhere.</summary>
-    internal string? PublicAddress { get; init; }
+    /// <summary>Returns where a 1:1 NAT offers the node to other networks now; null for nowhere.</summary>
+    internal Func<IEnumerable<NodeAddress>>? FindPublicAddresses { get; init; }
 
     /// <summary>Null unless the controller of a cloud says what the node's addresses and zone are.</summary>
     public CloudMembership? Cloud { get; init; }

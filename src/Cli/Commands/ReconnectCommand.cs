@@ -9,7 +9,7 @@ internal static class ReconnectCommand
     {
         var masters = new Argument<string>("master")
         {
-            Description = "Comma-separated new addresses of masters (IP:PORT).",
+            Description = "Comma-separated new addresses or DNS names of masters (HOST:PORT).",
         };
         Option<string> directory = Define.DataDirectory();
         var command = new Command("reconnect", "Point this machine at a master after all masters have changed address")

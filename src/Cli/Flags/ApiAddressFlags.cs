@@ -36,11 +36,11 @@ internal static class ApiAddressFlags
 
     public static IPAddress Parse(string text) => IPText.Parse(IPText.Expand(text));
 
-    private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
-
-    private static bool IsName(string text) => IsAddress(text)
+    public static bool IsName(string text) => IsAddress(text)
         || (text.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '*')
             && Uri.CheckHostName(text is ['*', '.', .. var domain] ? domain : text) == UriHostNameType.Dns);
+
+    private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
 
     private static Option<string[]> CreateNames()
     {

@@ -46,8 +46,8 @@ internal sealed record ControlPlaneOptions
     /// <summary>The address by which other machines reach this master; null if there can be no others.</summary>
     public IPAddress? Address { get; init; }
 
-    /// <summary>Where a 1:1 NAT offers this master to other networks; null for nowhere.</summary>
-    public IPAddress? PublicAddress { get; init; }
+    /// <summary>Where a 1:1 NAT offers this master to other networks, as an address or a name.</summary>
+    public string? PublicAddress { get; init; }
 
     /// <summary>Other masters may run too, so the controllers and the scheduler use leader election.</summary>
     public bool HoldsElections => Address is not null || ExternalStore is not null;

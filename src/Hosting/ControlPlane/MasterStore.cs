@@ -96,16 +96,22 @@ internal static class MasterStore
         StoreServerOptions store, string directory, IPEndPoint listen, IPAddress address)
     {
         int port = listen.Port;
-        IEnumerable<IPEndPoint> others = (MachineFile.Find(directory)?.Introducers ?? []).Select(IPText.ParseEndPoint)
-            .Concat(HintFile.Contacts.ReadEndPoints(directory).Select(master => new IPEndPoint(master.Address, port)));
+        IEnumerable<EndpointUrl> others = (MachineFile.Find(directory)?.Introducers ?? [])
+            .Select(static member => EndpointUrl.Https(IPText.ParseEndPoint(member)))
+            .Concat(HintFile.Contacts.Read(directory).Select(master => PeerUrlOf(master, port)).OfType<EndpointUrl>());
         return store with
         {
             ListenPeerUrls = [EndpointUrl.Https(listen)],
             InitialAdvertisePeerUrls = [EndpointUrl.Https(new IPEndPoint(address, port))],
             // A cluster that is restored at the same address must not pass for the old one.
             InitialClusterToken = $"{Guid.NewGuid()}",
-            Introducers = [.. others.Select(EndpointUrl.Https)],
+            Introducers = [.. others],
             PeerSecurity = ArbiterFiles.PeerSecurityOf(directory, store.IsArbiter),
         };
     }
+
+    /// <summary>A name stays in the URL, and so is looked up for each connection.</summary>
+    /// <param name="master">An API server, as HOST:PORT.</param>
+    private static EndpointUrl? PeerUrlOf(string master, int port) =>
+        EndpointUrl.Parse($"https://{master[..(master.LastIndexOf(':') + 1)]}{port}", out _);
 }

@@ -16,7 +16,7 @@ internal sealed record HintFile(string Name)
     /// <summary>The name under which this machine has last run, which outlasts a new host name.</summary>
     public static HintFile LastName { get; } = new("name");
 
-    /// <summary>The masters given to <c>keelson reconnect</c>, as ADDRESS:PORT.</summary>
+    /// <summary>The masters given to <c>keelson reconnect</c>, as HOST:PORT.</summary>
     public static HintFile Contacts { get; } = new("contacts");
 
     /// <summary>See <see cref="FollowedGeneration"/>.</summary>

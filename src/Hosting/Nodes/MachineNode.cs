@@ -31,6 +31,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly NetworkProber _prober;
     private readonly SandboxCheck _sandboxes;
     private readonly Troubles _troubles;
+    private readonly PublicHost? _public;
     private readonly LastingFailures _failures;
     private readonly TroubleLog _logger;
     private readonly HostContext _context;
@@ -43,6 +44,7 @@ internal sealed class MachineNode : IAsyncDisposable
     {
         (_context, _shutdownGrace, EndsPods) = (context, options.ShutdownGrace, options.EndsPods);
         _troubles = new Troubles(options.DataDirectory, context.Warnings.WriteLine);
+        _public = options.PublicAddress is { } host ? new PublicHost(host, context.Time, _troubles) : null;
         _failures = new LastingFailures(NodeTroubles.OfAgent, _troubles, context.Time);
         _logger = new TroubleLog(context.LoggerOf("Node"), _failures);
         string socket = ContainerRuntimes.PathOf(options.RuntimeEndpoint);
@@ -95,7 +97,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Network = node._network,
                 Runtime = node._runtime,
                 Prober = node._prober,
-                Node = DescriptionOf(options, address),
+                Node = node.DescriptionOf(options, address),
                 Settings = SettingsOf(options, node._network?.NameServer) with { KeptImages = imported },
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),
                 Server = options.Server?.Invoke(IPText.Parse(address)),
@@ -163,14 +165,14 @@ internal sealed class MachineNode : IAsyncDisposable
         _metrics.Dispose();
     }
 
-    private static NodeDescription DescriptionOf(MachineNodeOptions options, string address)
+    private NodeDescription DescriptionOf(MachineNodeOptions options, string address)
     {
         NodeDescription machine = MachineDescription.Read([address]);
         return machine with
         {
             Capacity = new Dictionary<string, Quantity>(machine.Capacity) { ["pods"] = Quantity.Of(options.PodsMax) },
             Cloud = options.Cloud,
-            PublicAddress = options.PublicAddress?.ToString(),
+            FindPublicAddresses = _public is null ? null : _public.ToNodeAddresses,
             Labels = options.Labels,
             Taints = options.Taints,
         };

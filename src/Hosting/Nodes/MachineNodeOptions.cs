@@ -17,8 +17,8 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>The address by which the other nodes reach this node; null for the machine's first address.</summary>
     public string? Address { get; init; }
 
-    /// <inheritdoc cref="NodeDescription.PublicAddress"/>
-    public IPAddress? PublicAddress { get; init; }
+    /// <summary>Where a 1:1 NAT offers the node to other networks, as an address or a name; null for nowhere.</summary>
+    public string? PublicAddress { get; init; }
 
     /// <inheritdoc cref="NodeNetworkOptions.Detour"/>
     public ApiDetour? Detour { get; init; }

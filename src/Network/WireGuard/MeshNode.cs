@@ -15,6 +15,9 @@ internal sealed record MeshNode(string Name, IReadOnlyList<IPNetwork> Ranges)
     /// <summary>Where it may be reached, the likeliest first. Only a handshake tells.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; init; } = [];
 
+    /// <summary>The DNS name of its public address; null for none.</summary>
+    public string? PublicName { get; init; }
+
     /// <summary>No node can give itself this label.</summary>
     public bool IsMaster { get; init; }
 

@@ -71,7 +71,32 @@ internal sealed record MeshPlan(
     [
         node.Metadata.Uid, PublishedKeys.Of(node), PublishedKeys.WantedRotationOf(node), IsMaster(node),
         RoutedNode.IsSimulated(node), node.Spec.PodCIDR, .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node),
+        PublicNameOf(node),
     ];
+
+    /// <summary>
+    /// Adds the addresses that the peers' names have here. So a peer whose address changes is found again without the
+    /// API server, which may be behind that very address.
+    /// </summary>
+    public MeshPlan WithNames(Func<string, IReadOnlyList<IPAddress>> find)
+    {
+        IEnumerable<IPEndPoint> EndpointsOf(string name) => find(name)
+            .Where(address => IsUnicast(address) && !PodNetworks.Any(range => range.Contains(address)))
+            .DistinctBy(static address => address.Family)
+            .Select(static address => new IPEndPoint(address, MeshDevices.DirectPort));
+        return this with
+        {
+            Peers =
+            [
+                .. Peers.Select(peer => peer.PublicName is not { } name
+                    ? peer
+                    : peer with { Endpoints = [.. peer.Endpoints.Union(EndpointsOf(name))] }),
+            ],
+        };
+    }
+
+    private static string? PublicNameOf(Node node) =>
+        node.Status.Addresses?.Find(static address => address.Type == "ExternalDNS")?.Address;
 
     private static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true;
 
@@ -102,6 +127,7 @@ internal sealed record MeshPlan(
                 .. near.Union(AddressesOf("ExternalIP")).Union(inner)
                     .Select(static address => new IPEndPoint(address, MeshDevices.DirectPort)),
             ],
+            PublicName = PublicNameOf(node),
             IsMaster = IsMaster(node),
             IsNear = near.Length > 0,
         };

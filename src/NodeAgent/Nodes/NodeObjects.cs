@@ -88,12 +88,9 @@ internal static class NodeObjects
             [
                 .. description.Addresses.Select(
                     static address => new NodeAddress { Type = "InternalIP", Address = address }),
+                .. description.FindPublicAddresses?.Invoke() ?? [],
                 new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
             ];
-            if (description.PublicAddress is { } shown)
-            {
-                status.Addresses.Insert(description.Addresses.Count, new() { Type = "ExternalIP", Address = shown });
-            }
         }
 
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
@@ -73,9 +74,12 @@ internal static class ClusterAccess
     {
         MachineFile machine = MachineDirectory.Read(directory)
             ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
-        if (Array.Find(masters, static master => !IPText.TryParseEndPoint(master, out _)) is { } name)
+        foreach (string host in masters.Select(static master => master[..master.LastIndexOf(':')]))
         {
-            throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
+            if (await HostAddresses.FindAsync(host, CancellationToken.None) is [])
+            {
+                throw new IOException($"expected an IP address or a name that this machine resolves, found \"{host}\"");
+            }
         }
 
         if (machine.Role == MachineRole.Node)

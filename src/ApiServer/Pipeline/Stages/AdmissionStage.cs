@@ -33,7 +33,7 @@ internal sealed class AdmissionStage : IDisposable
         Addresses = new ServiceAddresses(
             new(ranges, options.NodePorts, names, storage.Encryption), storage.Store, storage.BuiltIn, time, logger)
         {
-            PublicAddress = options.PublicAddress,
+            FindPublicAddress = options.FindPublicAddress,
             ServersRead = context.Nodes.SetServers,
         };
         _file = new AdmissionFile(options.Admission);

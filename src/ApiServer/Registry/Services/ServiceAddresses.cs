@@ -64,8 +64,8 @@ internal sealed class ServiceAddresses : IAsyncDisposable
 
     public IClaimWriter Writer => _writer;
 
-    /// <summary>Where other networks reach this server; null if only at its own address.</summary>
-    public System.Net.IPAddress? PublicAddress { get; init; }
+    /// <summary>Returns where other networks reach this server; null if only at its own address.</summary>
+    public Func<System.Net.IPAddress?>? FindPublicAddress { get; init; }
 
     /// <summary>Gets this server's address and those of all live servers, whenever they have been read.</summary>
     public Action<IPEndPoint, IReadOnlyList<IPEndPoint>>? ServersRead { get; init; }
@@ -95,7 +95,6 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     public async Task AnnounceAsync(IPEndPoint own, ObjectWriter writer, Func<bool> canServe)
     {
         KubernetesService service = _createService(writer);
-        service.Own = (own.Address, PublicAddress);
         ServersRead?.Invoke(own, []);
         Task RenewAsync() => canServe() ? ReconcileAsync(own, service) : Task.CompletedTask;
         await RenewAsync();
@@ -139,6 +138,7 @@ internal sealed class ServiceAddresses : IAsyncDisposable
     /// <summary>Failures are retried in the next interval.</summary>
     private async Task ReconcileAsync(IPEndPoint own, KubernetesService service)
     {
+        service.Own = (own.Address, FindPublicAddress?.Invoke());
         StatusError? error = await TryAsync(
             async limit =>
             {

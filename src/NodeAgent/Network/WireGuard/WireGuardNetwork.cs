@@ -31,6 +31,7 @@ internal sealed class WireGuardNetwork
     private readonly KeyPublisher _publisher;
     private readonly MeshWriter _writer;
     private readonly ProblemLog _log;
+    private readonly NameCache _names;
 
     /// <summary>What the machine has; null if it has to be written.</summary>
     private (MeshPlan Plan, DateTimeOffset At)? _written;
@@ -42,6 +43,7 @@ internal sealed class WireGuardNetwork
         _options = options;
         _tools = new WireGuardTools(options.CommandPrefix, options.Time);
         _log = new ProblemLog(options.Logger);
+        _names = new NameCache(options.Time) { Resolve = options.Resolve };
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         _publisher = new KeyPublisher(options, _tools, _clock);
@@ -175,7 +177,10 @@ internal sealed class WireGuardNetwork
             using var kernel = new KernelNetwork();
             machine = new RouteWriter(kernel, []).ReadMachine();
         });
-        return MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs(), _options.Mtu);
+        MeshPlan? plan =
+            MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs(), _options.Mtu);
+        _names.KeepOnly(plan?.Peers.Select(static peer => peer.PublicName).OfType<string>() ?? []);
+        return plan?.WithNames(_names.Find);
     }
 
     private PeerReport ReportOf(MeshPlan plan, DateTimeOffset now)

@@ -1,3 +1,5 @@
+using System.Net;
+using Keelson.Base.Net;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Microsoft.Extensions.Logging;
@@ -24,6 +26,9 @@ internal sealed record WireGuardOptions
 
     /// <inheritdoc cref="NodeNetworkOptions.PodMtu"/>
     public int? Mtu { get; init; }
+
+    /// <summary>Looks up the names of other nodes' public addresses.</summary>
+    public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = HostAddresses.ResolveAsync;
 
     /// <summary>Runs work in the node's network namespace, if that is not the process's.</summary>
     public Action<Action> OnNode { get; init; } = static work => work();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Routes;
@@ -25,6 +26,7 @@ internal sealed class MeshMachine : IDisposable
             DataDirectory = machine.Folder,
             OnNode = machine.Network.Run,
             CommandPrefix = ["nsenter", $"--net={machine.Network.Path}"],
+            Resolve = (name, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse(Names[name])]),
             Time = time,
             Logger = machine,
         };
@@ -34,6 +36,9 @@ internal sealed class MeshMachine : IDisposable
     public RoutedMachine Machine { get; }
 
     public MeshDevices Devices { get; }
+
+    /// <summary>The address that each DNS name has here.</summary>
+    public Dictionary<string, string> Names { get; } = [];
 
     public string Name => Machine.Node.Metadata.Name;
 

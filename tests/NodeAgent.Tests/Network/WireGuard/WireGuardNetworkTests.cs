@@ -139,6 +139,27 @@ public sealed class WireGuardNetworkTests
     }
 
     [Test]
+    public async Task Peer_WhosePublicNameGetsAnotherAddress_IsFoundThere_ThoughItsNodeSaysNothing()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine hidden = await JoinAsync(AddHome(1).Lan, 1, "192.168.1.10/24");
+        hidden.Names["hub.example"] = "198.51.100.9";
+        Node node = await _cluster!.Client.GetAsync<Node>("", hub.Name);
+        node.Status.Addresses!.Add(new() { Type = "ExternalDNS", Address = "hub.example" });
+        await _cluster.Client.UpdateStatusAsync(node);
+        await UntilAsync((hub, "1 direct"), (hidden, "1 direct"));
+
+        hub.Network.Ip(
+            "address del 198.51.100.9/24 dev eth0",
+            "address add 198.51.100.10/24 dev eth0",
+            "route add default via 198.51.100.254");
+        await UntilAsync((hidden, "0 direct, node9 silent"));
+        hidden.Names["hub.example"] = "198.51.100.10";
+
+        await UntilAsync(() => Arrives(hidden.Pod, hub.Pod, hub.Addresses[0], tries: 1));
+    }
+
+    [Test]
     public async Task Devices_OutliveTheProcess_LeakNothingWhenTheyDie_AndGoWithTheNode()
     {
         MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
