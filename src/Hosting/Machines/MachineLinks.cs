@@ -91,10 +91,10 @@ internal sealed class MachineLinks(string directory, MachineRole role) : IDispos
             Path.Combine(directory, ClusterInfo.ServingCAFile),
             Path.Combine(directory, certificate),
             Path.Combine(directory, key));
-        tls.TargetHost = ClusterInfo.ServerName;
         SocketsHttpHandler handler =
             new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst();
-        var client = new HttpClient(handler) { MaxResponseContentBufferSize = ResponseBytesMax };
+        var client =
+            new HttpClient(new ClusterNameHandler(handler)) { MaxResponseContentBufferSize = ResponseBytesMax };
         if (role == MachineRole.Node)
         {
             GenerationHeader.Demand(client.DefaultRequestHeaders, FollowedGeneration.Read(directory));

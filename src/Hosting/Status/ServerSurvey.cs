@@ -77,14 +77,13 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
 
     private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");
 
-    private SocketsHttpHandler Connect((string Certificate, string Key) user) =>
+    private ClusterNameHandler Connect((string Certificate, string Key) user) =>
         Connect(Path.Combine(directory, user.Certificate), Path.Combine(directory, user.Key));
 
-    private SocketsHttpHandler Connect(string? certificate, string? key)
+    private ClusterNameHandler Connect(string? certificate, string? key)
     {
         SslClientAuthenticationOptions tls =
             ClientTls.Read(Path.Combine(directory, ClusterInfo.ServingCAFile), certificate, key);
-        tls.TargetHost = ClusterInfo.ServerName;
-        return new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst();
+        return new(new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst());
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Status;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Hosting.Tests.Machines;
@@ -29,5 +30,19 @@ internal sealed class PublicHostTests : HostFixture
         Assert.That(Troubles.ReadAll(Root).Single().Text, Does.Contain("home.example"));
         Assert.That(After("203.0.113.8"), Is.EqualTo("203.0.113.8 home.example"));
         Assert.That(Troubles.ReadAll(Root), Is.Empty);
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task Master_AtAnAddressThatItsCertificateLacks_IsStillAskedForItsStatus()
+    {
+        await using ControlPlaneHost plane = await StartAsync(
+            Options with { Listen = new IPEndPoint(IPAddress.Any, 0), PublicAddress = "localhost" });
+        string address = $"127.0.0.9:{new Uri(plane.Server.Address).Port}";
+
+        ServerFacts server = await new ServerSurvey(Root, TimeSpan.FromMinutes(1), TimeProvider.System)
+            .QueryAsync(address, ("pki/admin.crt", "pki/admin.key"));
+
+        Assert.That(server.Error, Is.Null);
     }
 }
