@@ -50,9 +50,9 @@ internal sealed class PortEndpoints
 
     private bool IsLocal(Candidate one) => one.Endpoint.NodeName == _node.Name;
 
-    /// <summary>A packet for such a host-network pod would reach a program on this machine instead.</summary>
-    private bool IsBehindAnotherNat(Candidate one) =>
-        one.Address.Address.Equals(_node.SharedAddress) && one.Endpoint.NodeName is not null && !IsLocal(one);
+    /// <summary>A packet for such a host-network pod would reach this machine or a neighbour instead.</summary>
+    private bool IsBehindAnotherNat(Candidate one) => one.Endpoint.NodeName is { } node && !IsLocal(one)
+        && (one.Address.Address.Equals(_node.SharedAddress) || _node.Misleading.Contains((node, one.Address.Address)));
 
     /// <summary>Null unless all ready endpoints have such hints, and some are for this node or zone.</summary>
     private List<Candidate>? Hinted(Func<EndpointHints, IEnumerable<string>?> hintsOf, string location)

@@ -15,5 +15,8 @@ internal sealed record ProxyNode(string Name, IPFamily Family)
     /// <summary>Its own address, if nodes behind other NATs may have the same.</summary>
     public IPAddress? SharedAddress { get; init; }
 
+    /// <summary>The addresses of nodes at other sites that lie in this node's own network.</summary>
+    public IReadOnlyCollection<(string Node, IPAddress Address)> Misleading { get; init; } = [];
+
     public IPAddress Loopback => Family == IPFamily.IPv4 ? IPAddress.Loopback : IPAddress.IPv6Loopback;
 }

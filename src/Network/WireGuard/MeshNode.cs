@@ -21,8 +21,10 @@ internal sealed record MeshNode(string Name, IReadOnlyList<IPNetwork> Ranges)
     /// <summary>No node can give itself this label.</summary>
     public bool IsMaster { get; init; }
 
-    /// <summary>Has an address in one of this machine's networks.</summary>
-    public bool IsNear { get; init; }
+    /// <summary>Its own addresses that lie in one of this machine's networks.</summary>
+    public IReadOnlyList<IPAddress> NearAddresses { get; init; } = [];
+
+    public bool IsNear => NearAddresses.Count > 0;
 
     /// <summary>The address that is only ever reached directly, and at which the node relays.</summary>
     public IPAddress LinkAddress => PodRanges.LastOf(Ranges[0]);

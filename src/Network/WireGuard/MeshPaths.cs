@@ -46,6 +46,21 @@ internal sealed class MeshPaths
         !IsDirect(peer, now) && Relayed.SilenceOf(peer.Keys!.Relayed, now) is not null;
 
     /// <summary>
+    /// The peers whose own addresses lie in this machine's networks, but which are not heard from there. Many sites use
+    /// the same private network, so here those addresses may be any device's.
+    /// </summary>
+    public IEnumerable<(string Node, IPAddress Address)> FindMisleading(MeshPlan plan, DateTimeOffset now)
+    {
+        bool IsElsewhere(MeshNode peer) => IsDirect(peer, now)
+            ? Direct.EndpointOf(peer.Name) is { } heard && !plan.Machine.Any(own => own.Network.Contains(heard.Address))
+            : !Direct.IsNew(peer.Keys!.Direct, now);
+        return from peer in plan.Peers
+               where peer.IsNear && IsElsewhere(peer)
+               from address in peer.NearAddresses
+               select (peer.Name, address);
+    }
+
+    /// <summary>
     /// Keepalives cannot show that a way works: a peer that gets them sends none (wireguard-go, device/timers.go:
     /// timersAnyAuthenticatedPacketTraversal).
     /// </summary>

@@ -17,6 +17,8 @@ internal sealed record MeshPlan(
     /// <summary>What is left out and why, in sentences.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    public IReadOnlyList<MachineAddress> Machine { get; init; } = [];
+
     /// <summary>Has room for a pod's packet inside a relayed one.</summary>
     public int DirectMtu => PodMtu + MeshDevices.OverheadOf(Own.LinkAddress.Family);
 
@@ -63,7 +65,7 @@ internal sealed record MeshPlan(
         }
 
         problems.AddRange(FindSharedKeys(peers));
-        return new MeshPlan(own, peers, [.. pods], routes.PodMtu) { Problems = problems };
+        return new MeshPlan(own, peers, [.. pods], routes.PodMtu) { Problems = problems, Machine = machine };
     }
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
@@ -129,7 +131,7 @@ internal sealed record MeshPlan(
             ],
             PublicName = PublicNameOf(node),
             IsMaster = IsMaster(node),
-            IsNear = near.Length > 0,
+            NearAddresses = near,
         };
     }
 

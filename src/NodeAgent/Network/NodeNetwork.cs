@@ -75,7 +75,10 @@ public sealed class NodeNetwork : IAsyncDisposable
             Time = options.Time,
             Logger = options.Logger,
         });
-        _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics);
+        _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics)
+        {
+            FindMisleading = () => _wireGuard?.Misleading ?? [],
+        };
         _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }

@@ -49,6 +49,18 @@ internal sealed class ServiceRuleTests
         Assert.That(On("there", "here").OnNode(), Has.One.Items);
     }
 
+    [TestCase("far", 0)]
+    [TestCase("beside", 1)]
+    public void Endpoint_AtTheAddressOfANodeAtAnotherSite_IsLeftOut(string owner, int backends)
+    {
+        var address = IPEndPoint.Parse("192.168.1.11:80");
+        var node = new ProxyNode("here", IPFamily.IPv4) { Misleading = [("far", address.Address)] };
+
+        Assert.That(
+            new PortEndpoints([(address, new Endpoint { NodeName = owner })], node).InCluster(),
+            Has.Exactly(backends).Items);
+    }
+
     [Test]
     public void AClientWithAffinity_KeepsItsBackend_WhileOthersComeAndTheTableIsWrittenAgain()
     {

@@ -72,6 +72,9 @@ internal sealed class ServiceProxy : IAsyncDisposable
 
     public ProxyHealth Health { get; }
 
+    /// <summary>Returns <see cref="ProxyNode.Misleading"/>; asked at least every few seconds.</summary>
+    public Func<IReadOnlyCollection<(string, IPAddress)>> FindMisleading { get; init; } = static () => [];
+
     /// <summary>Completes when the kernel has the rules of all services for the first time.</summary>
     public Task Written => _written.Task;
 
@@ -230,9 +233,10 @@ internal sealed class ServiceProxy : IAsyncDisposable
         Node? node = _inputs.OwnNode;
         Health.Observe(node);
         IPAddress[] shared = node is not null && _options.HasWireGuard ? [.. Addresses.OfNode(node)] : [];
+        IReadOnlyCollection<(string, IPAddress)> misleading = FindMisleading();
         (string Zone, string Addresses, bool HasPodNetwork) now = (
             node?.Metadata.Labels?.GetValueOrDefault(WellKnown.ZoneLabel) ?? "",
-            string.Join<IPAddress>(' ', shared),
+            string.Join<IPAddress>(' ', shared) + string.Concat(misleading),
             _hasPodNetwork());
         bool plansAll = _planned != now;
         foreach (KernelTable table in plansAll ? _tables : [])
@@ -241,6 +245,7 @@ internal sealed class ServiceProxy : IAsyncDisposable
             table.Reset(own with
             {
                 Zone = now.Zone,
+                Misleading = misleading,
                 SharedAddress = Array.Find(shared, address => address.Family == own.Family),
             });
             _checkedAt = _firewallCheckedAt = null;

@@ -37,6 +37,7 @@ internal sealed class WireGuardNetwork
     private (MeshPlan Plan, DateTimeOffset At)? _written;
 
     private volatile bool _hasChanged;
+    private volatile HashSet<(string, IPAddress)> _misleading = [];
 
     public WireGuardNetwork(WireGuardOptions options)
     {
@@ -54,6 +55,9 @@ internal sealed class WireGuardNetwork
             _signal.Set();
         }));
     }
+
+    /// <inheritdoc cref="MeshPaths.FindMisleading"/>
+    public IReadOnlyCollection<(string Node, IPAddress Address)> Misleading => _misleading;
 
     private Node? OwnNode => _options.Nodes.Lister.Find("", _options.NodeName);
 
@@ -166,6 +170,7 @@ internal sealed class WireGuardNetwork
         problems.AddRange(plan.Problems);
         DateTimeOffset now = _clock.Now;
         await _writer.StepAsync(plan, _publisher.Keys!, now, cancellation);
+        _misleading = [.. _writer.Paths.FindMisleading(plan, now)];
         Save(ReportOf(plan, now), problems);
     }
 

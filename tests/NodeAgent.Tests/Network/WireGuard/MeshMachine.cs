@@ -57,6 +57,9 @@ internal sealed class MeshMachine : IDisposable
         .. report.Silent.Select(static name => $"{name} silent"),
     ]);
 
+    /// <summary>The peers whose addresses are not theirs in this machine's network.</summary>
+    public IEnumerable<string> Misleading => _mesh!.Misleading.Select(static each => each.Node);
+
     /// <summary>Begins as a new process does.</summary>
     public void Start(PodNetworkMode mode = PodNetworkMode.WireGuard) => (_routes, _mesh) = (
         new PodNetwork(Machine.OptionsFor(_nodes, mode)),

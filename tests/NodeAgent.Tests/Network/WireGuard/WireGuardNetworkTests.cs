@@ -76,6 +76,9 @@ public sealed class WireGuardNetworkTests
         Assert.That(outside.Take(), Is.Not.Empty.And.Not.Contains(Secret));
         Assert.That(one.Pod.Ip("link show eth0"), Does.Contain("mtu 1360 "));
 
+        await UntilAsync(() => two.Misleading.SequenceEqual([beside.Name]) && beside.Misleading.Any());
+        Assert.That(beside.Misleading, Is.EqualTo([two.Name]), "but not its neighbour, which has the same address");
+
         home.ForgetConnections();
         await UntilAsync(() => Arrives(two.Pod, one.Pod, one.Addresses[0], tries: 1));
         Assert.That(_machines.SelectMany(static each => each.Machine.Lines), Has.All.Contain("network is ready"));
