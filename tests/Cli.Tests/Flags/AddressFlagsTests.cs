@@ -35,6 +35,20 @@ internal sealed class AddressFlagsTests
         Assert.That(found.Select(static value => $"{value}"), Is.All.EqualTo(address));
     }
 
+    [TestCase("203.0.113.07", "203.0.113.7")]
+    [TestCase("Home.Example.", "home.example")]
+    [TestCase("203.0.113.777", null)]
+    [TestCase("*.example", null)]
+    [TestCase("home.example:6443", null)]
+    [TestCase("localhost", null)]
+    [TestCase(".", null)]
+    public void PublicAddress_IsAnAddressOrAName(string text, string? host)
+    {
+        ParseResult line = new Command("up") { PublicAddressFlag.Option }.Parse($"--public-address={text}");
+
+        Assert.That(line.Errors.Count == 0 ? PublicAddressFlag.Read(line) : null, Is.EqualTo(host));
+    }
+
     [Test]
     public void Networks_MayBeShort() => Assert.That(
         $"{UpLine.Read("--cluster-cidr=10.244.0/16 --service-cluster-ip-range=10.96.0/16").PodRanges[0]}",

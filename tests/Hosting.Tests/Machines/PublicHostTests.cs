@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Status;
 using Microsoft.Extensions.Time.Testing;
@@ -30,6 +31,17 @@ internal sealed class PublicHostTests : HostFixture
         Assert.That(Troubles.ReadAll(Root).Single().Text, Does.Contain("home.example"));
         Assert.That(After("203.0.113.8"), Is.EqualTo("203.0.113.8 home.example"));
         Assert.That(Troubles.ReadAll(Root), Is.Empty);
+    }
+
+    [Test]
+    public void Master_ThatWasReconnectedByName_LooksForItsPeersAtThatName()
+    {
+        HintFile.Contacts.Write(Root, ["home.example:6443", "[fd00::5]:6443", "10.0.0.5:6443"]);
+
+        Assert.That(
+            MasterStore.WithPeers(new(), Root, new IPEndPoint(IPAddress.Loopback, 2380), IPAddress.Loopback)
+                .Introducers.Select(static url => $"{url}"),
+            Is.EqualTo(["https://home.example:2380", "https://[fd00::5]:2380", "https://10.0.0.5:2380"]));
     }
 
     [Test]
