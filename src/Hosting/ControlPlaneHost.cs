@@ -166,6 +166,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         MasterKeys.PrepareNewCluster(_options);
         CertificateFiles certificates =
             _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
+        PodNetworkChoice.RecordFirstStart(Directory, _options.Cluster.Flags);
         if (_options.ExternalStore is { } external)
         {
             // That store has its own quota.
@@ -266,12 +267,16 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
     {
         ApiServerOptions api = _options.ConfigureApiServer(WireApi(certificates));
-        IPAddress?[] others = [_options.VirtualAddress, _options.PublicAddress];
+        string?[] others = [_options.VirtualAddress?.ToString(), _options.PublicAddress];
+        // A master's node reports a name that cannot be resolved.
+        Troubles? troubles = _options.Node is null ? new(Directory, _context.Warnings.WriteLine) : null;
         return api with
         {
-            ExtraNames = [.. api.ExtraNames, .. others.OfType<IPAddress>().Select(static address => $"{address}")],
-            PublicAddress = _options.PublicAddress,
-            GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) == "wireguard",
+            ExtraNames = [.. api.ExtraNames, .. others.OfType<string>()],
+            FindPublicAddress =
+                _options.PublicAddress is { } host ? new PublicHost(host, _context.Time, troubles).FindAddress : null,
+            GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) is "wireguard" or "vxlan" or "routes",
+            OwnNode = _options.Node?.Name,
             Encryption = api.Encryption
                 ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,
@@ -364,6 +369,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private void SaveMachineFile(Uri server)
     {
         HintFile.Flags.Write(Directory, _options.Cluster.Flags.ToWords());
+        PodNetworkChoice.EndFirstStart(Directory);
         ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
         if (_options.IsRealMachine)
         {
@@ -383,7 +389,9 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 HasJoined = _options.HasJoined,
                 Name = _options.Name,
                 Address = $"{address}",
-                PublicAddress = _options.PublicAddress?.ToString(),
+                LacksAddress = IPAddress.IsLoopback(address)
+                    && _options.AddressTracking?.Origin == AddressOrigin.DefaultRoute,
+                PublicAddress = _options.PublicAddress,
                 PreferredAddress = _machine?.PreferredAddress,
                 Servers = [$"{server.Host}:{server.Port}"],
                 Introducers = _machine?.Introducers ?? [],

@@ -16,8 +16,8 @@ public sealed record NodeDescription
     /// <summary>Reachable from the other nodes, the main one first.</summary>
     public required IReadOnlyList<string> Addresses { get; init; }
 
-    /// <summary>Where a 1:1 NAT offers the node to other networks; null for nowhere.</summary>
-    internal string? PublicAddress { get; init; }
+    /// <summary>Returns where a 1:1 NAT offers the node to other networks now; null for nowhere.</summary>
+    internal Func<IEnumerable<NodeAddress>>? FindPublicAddresses { get; init; }
 
     /// <summary>Null unless the controller of a cloud says what the node's addresses and zone are.</summary>
     public CloudMembership? Cloud { get; init; }
@@ -30,6 +30,9 @@ public sealed record NodeDescription
 
     /// <summary>Where the directories of claims are. The agent sets it.</summary>
     internal string VolumeFolder { get; init; } = "";
+
+    /// <summary>The type of its CNI plugin; empty for none, and null if it is not known. The agent sets it.</summary>
+    internal string? NetworkPlugin { get; init; }
 
     /// <summary>Labels in addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();

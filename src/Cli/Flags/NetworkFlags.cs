@@ -12,6 +12,12 @@ internal sealed class NetworkFlags
     private const string Address = "an address with a port, such as 127.0.0.1:10249, or nothing";
 
     private readonly Option<string> _podNetwork;
+
+    private readonly Option<int?> _mtu = Define.Flag<int?>(
+        "--pod-mtu", "MTU of pods and of the routes between them. By default nodes probe each path for it.")
+        .Between(576, 65000, "576 to 65000")
+        .Shared(FlagSharing.AllMachines);
+
     private readonly Option<bool> _services =
         Switch("--service-proxy", true, "Run the Service proxy.").Shared(FlagSharing.AllMachines);
 
@@ -29,7 +35,7 @@ internal sealed class NetworkFlags
             .AsPath(PathKind.FolderOrNone);
 
     private readonly Option<string> _servers = Define.Text(
-        "--cluster-dns", "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
+        FlagNames.ClusterDns, "", "Comma-separated DNS server addresses for pods. Disables the built-in DNS.")
         .Accepting(static text => Split(text).All(static address => IPText.TryParse(address, out _)), "IP addresses")
         .Shared(FlagSharing.AllMachines);
 
@@ -45,13 +51,14 @@ internal sealed class NetworkFlags
         _podNetwork = Define.Text(
             FlagNames.PodNetwork,
             hasAll ? "auto" : NetworkFeatures.NoPodNetwork,
-            "Pod network backend: auto, routes, vxlan, wireguard, or none to use another CNI plugin.")
+            "Pod network backend: auto, routes, vxlan, wireguard, or none to use another CNI plugin. A new cluster "
+            + $"with {FlagNames.PublicAddress} uses wireguard.")
             .Accepting(
                 static text => text is "auto" or "routes" or "vxlan" or "wireguard" or "none",
                 "auto, routes, vxlan, wireguard or none")
             .Shared(FlagSharing.AllMachines);
-        _policies = Switch("--network-policy", hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
-        _dns = Switch("--dns", hasAll, "Serve cluster DNS at the tenth address of the Service range.")
+        _policies = Switch(FlagNames.NetworkPolicy, hasAll, "Enforce NetworkPolicies.").Shared(FlagSharing.AllMachines);
+        _dns = Switch(FlagNames.Dns, hasAll, "Serve cluster DNS at the tenth address of the Service range.")
             .Shared(FlagSharing.AllMachines);
         _health = Define.Text(
             "--healthz-bind-address", hasPages ? "0.0.0.0:10256" : "", "IP:PORT for the Service proxy's /healthz.")
@@ -64,11 +71,12 @@ internal sealed class NetworkFlags
     public void AddTo(Command command) =>
         command.AddFlags(
             HelpGroup.Network, _podNetwork, _configuration, _programs, _services, _policies, _dns, _servers, _domain,
-            _health, _metrics);
+            _health, _metrics, _mtu);
 
     public NetworkFeatures Read(ParseResult flags) => new()
     {
         PodNetwork = flags.GetRequiredValue(_podNetwork),
+        PodMtu = flags.GetValue(_mtu),
         CniConfiguration = flags.GetRequiredValue(_configuration),
         CniPrograms = flags.GetRequiredValue(_programs),
         HasServices = flags.GetValue(_services),

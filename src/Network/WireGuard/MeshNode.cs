@@ -15,11 +15,16 @@ internal sealed record MeshNode(string Name, IReadOnlyList<IPNetwork> Ranges)
     /// <summary>Where it may be reached, the likeliest first. Only a handshake tells.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; init; } = [];
 
+    /// <summary>The DNS name of its public address; null for none.</summary>
+    public string? PublicName { get; init; }
+
     /// <summary>No node can give itself this label.</summary>
     public bool IsMaster { get; init; }
 
-    /// <summary>Has an address in one of this machine's networks.</summary>
-    public bool IsNear { get; init; }
+    /// <summary>Its own addresses that lie in one of this machine's networks.</summary>
+    public IReadOnlyList<IPAddress> NearAddresses { get; init; } = [];
+
+    public bool IsNear => NearAddresses.Count > 0;
 
     /// <summary>The address that is only ever reached directly, and at which the node relays.</summary>
     public IPAddress LinkAddress => PodRanges.LastOf(Ranges[0]);

@@ -17,13 +17,20 @@ internal sealed record MeshPlan(
     /// <summary>What is left out and why, in sentences.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
+    public IReadOnlyList<MachineAddress> Machine { get; init; } = [];
+
     /// <summary>Has room for a pod's packet inside a relayed one.</summary>
     public int DirectMtu => PodMtu + MeshDevices.OverheadOf(Own.LinkAddress.Family);
 
     /// <summary>Null while the node is unknown, or has no range that it can use.</summary>
     /// <param name="isOurs">Otherwise another plugin connects the pods.</param>
+    /// <param name="mtu">See <see cref="RoutePlan.GivenMtu"/>.</param>
     public static MeshPlan? Of(
-        string nodeName, IReadOnlyList<Node> nodes, IReadOnlyList<MachineAddress> machine, bool isOurs = true)
+        string nodeName,
+        IReadOnlyList<Node> nodes,
+        IReadOnlyList<MachineAddress> machine,
+        bool isOurs = true,
+        int? mtu = null)
     {
         if (RoutePlan.Of(nodeName, nodes, machine, PodNetworkMode.WireGuard, isOurs)
             is not { OwnRanges.Count: > 0 } routes)
@@ -31,6 +38,7 @@ internal sealed record MeshPlan(
             return null;
         }
 
+        routes.GivenMtu = mtu;
         var pods = new SortedSet<IPNetwork>(routes.TakenRanges, PodRanges.ByAddress);
         var own = new MeshNode(nodeName, routes.OwnRanges)
         {
@@ -57,7 +65,7 @@ internal sealed record MeshPlan(
         }
 
         problems.AddRange(FindSharedKeys(peers));
-        return new MeshPlan(own, peers, [.. pods], routes.PodMtu) { Problems = problems };
+        return new MeshPlan(own, peers, [.. pods], routes.PodMtu) { Problems = problems, Machine = machine };
     }
 
     /// <summary>All that matters of a node here. A heartbeat changes none of it.</summary>
@@ -65,7 +73,32 @@ internal sealed record MeshPlan(
     [
         node.Metadata.Uid, PublishedKeys.Of(node), PublishedKeys.WantedRotationOf(node), IsMaster(node),
         RoutedNode.IsSimulated(node), node.Spec.PodCIDR, .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node),
+        PublicNameOf(node),
     ];
+
+    /// <summary>
+    /// Adds the addresses that the peers' names have here. So a peer whose address changes is found again without the
+    /// API server, which may be behind that very address.
+    /// </summary>
+    public MeshPlan WithNames(Func<string, IReadOnlyList<IPAddress>> find)
+    {
+        IEnumerable<IPEndPoint> EndpointsOf(string name) => find(name)
+            .Where(address => IsUnicast(address) && !PodNetworks.Any(range => range.Contains(address)))
+            .DistinctBy(static address => address.Family)
+            .Select(static address => new IPEndPoint(address, MeshDevices.DirectPort));
+        return this with
+        {
+            Peers =
+            [
+                .. Peers.Select(peer => peer.PublicName is not { } name
+                    ? peer
+                    : peer with { Endpoints = [.. peer.Endpoints.Union(EndpointsOf(name))] }),
+            ],
+        };
+    }
+
+    private static string? PublicNameOf(Node node) =>
+        node.Status.Addresses?.Find(static address => address.Type == "ExternalDNS")?.Address;
 
     private static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true;
 
@@ -96,8 +129,9 @@ internal sealed record MeshPlan(
                 .. near.Union(AddressesOf("ExternalIP")).Union(inner)
                     .Select(static address => new IPEndPoint(address, MeshDevices.DirectPort)),
             ],
+            PublicName = PublicNameOf(node),
             IsMaster = IsMaster(node),
-            IsNear = near.Length > 0,
+            NearAddresses = near,
         };
     }
 

@@ -32,6 +32,7 @@ public sealed class NodeNetwork : IAsyncDisposable
     private readonly DnsServerOptions? _dns;
     private readonly ProxyInputs _inputs;
     private readonly PodNetwork _pods;
+    private readonly PathMtus? _mtus;
     private readonly WireGuardNetwork? _wireGuard;
     private readonly ServiceProxy _proxy;
     private readonly BalancerAnnouncer? _balancers;
@@ -45,20 +46,24 @@ public sealed class NodeNetwork : IAsyncDisposable
         PodNetworkMode mode = Enum.Parse<PodNetworkMode>(options.PodNetwork, ignoreCase: true);
         SharedInformer<Node> nodes = mode != PodNetworkMode.None ? options.Informers.For<Node>()
             : options.Informers.For<Node>("", new ListOptions { FieldSelector = $"metadata.name={options.NodeName}" });
-        _inputs = new ProxyInputs(options, nodes);
+        _inputs = new ProxyInputs(options, nodes) { FindVxlan = () => _pods!.Vxlan };
         _dns = options.NameServer is { } address ? PrepareDns(address) : null;
-        _pods = new PodNetwork(new PodNetworkOptions
+        var routes = new PodNetworkOptions
         {
             NodeName = options.NodeName,
             Mode = mode,
+            Mtu = options.PodMtu,
             Nodes = nodes,
             CniFolders = options.CniFolders,
             DataDirectory = options.DataDirectory,
-            OwnerChanged = _inputs.Wake,
+            Changed = (Action)_inputs.Wake + (() => Changed?.Invoke()),
+            WhenGuarded = () => _proxy!.Written,
             IsHidden = () => options.Detour?.CrossesNat == true,
             Time = options.Time,
             Logger = options.Logger,
-        });
+        };
+        _pods = new PodNetwork(routes);
+        _mtus = mode == PodNetworkMode.None ? null : new PathMtus(routes, RouteWriter.Protocol, DeviceWriter.Protocol);
         _wireGuard = options.Client is null && !options.HasWireGuard ? null : new WireGuardNetwork(new WireGuardOptions
         {
             NodeName = options.NodeName,
@@ -66,13 +71,20 @@ public sealed class NodeNetwork : IAsyncDisposable
             Client = options.Client ?? throw new ArgumentException("WireGuard needs a client", nameof(options)),
             DataDirectory = options.DataDirectory,
             IsOurs = () => _pods.IsOurs,
+            Mtu = options.PodMtu,
             Time = options.Time,
             Logger = options.Logger,
         });
-        _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics);
+        _proxy = new ServiceProxy(options, _inputs, NameServer, () => _pods.IsOurs, _metrics)
+        {
+            FindMisleading = () => _wireGuard?.Misleading ?? [],
+        };
         _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
+
+    /// <summary>Raised when <see cref="FindPlugin"/> or <see cref="IsStranded"/> may have other results.</summary>
+    internal event Action? Changed;
 
     /// <summary>Where the node serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
@@ -95,6 +107,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         network._loops = Task.WhenAll(
             network.UntilStoppedAsync(network._pods.RunAsync),
             network.UntilStoppedAsync(network.RunWireGuardAsync),
+            network._mtus is { } mtus ? network.UntilStoppedAsync(mtus.RunAsync) : Task.CompletedTask,
             network.UntilStoppedAsync(network.StartDnsAsync),
             network.UntilStoppedAsync(network._proxy.RunAsync),
             network._balancers is { } balancers ? network.UntilStoppedAsync(balancers.RunAsync) : Task.CompletedTask);
@@ -104,6 +117,12 @@ public sealed class NodeNetwork : IAsyncDisposable
     /// <summary>Completes when the policies that select a pod hold for the addresses of its sandbox.</summary>
     public Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation) =>
         _inputs.IsolateAsync(pod, addresses, cancellation);
+
+    /// <inheritdoc cref="PodNetwork.FindPlugin"/>
+    internal string? FindPlugin() => _pods.FindPlugin();
+
+    /// <inheritdoc cref="PodNetwork.IsStranded"/>
+    internal bool IsStranded(string sandboxId) => _pods.IsStranded(sandboxId);
 
     /// <summary>Rules, routes and links stay, so that pods and their connections go on.</summary>
     public async ValueTask DisposeAsync()
@@ -116,6 +135,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             await _names.DisposeAsync();
         }
 
+        _mtus?.Dispose();
         _metrics.Dispose();
         _stop.Dispose();
     }

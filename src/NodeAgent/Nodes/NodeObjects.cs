@@ -54,6 +54,8 @@ internal static class NodeObjects
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
         isChanged |= Set(annotations, NodeDirectories.LocalAnnotation, "true");
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
+        isChanged |= description.NetworkPlugin is { } plugin
+            && Set(annotations, WellKnown.NetworkPluginAnnotation, plugin, mayBeEmpty: false);
         return Set(annotations, ServingFingerprint.Annotation, description.Fingerprint, mayBeEmpty: false) | isChanged;
     }
 
@@ -86,12 +88,9 @@ internal static class NodeObjects
             [
                 .. description.Addresses.Select(
                     static address => new NodeAddress { Type = "InternalIP", Address = address }),
+                .. description.FindPublicAddresses?.Invoke() ?? [],
                 new NodeAddress { Type = "Hostname", Address = node.Metadata.Name },
             ];
-            if (description.PublicAddress is { } shown)
-            {
-                status.Addresses.Insert(description.Addresses.Count, new() { Type = "ExternalIP", Address = shown });
-            }
         }
 
         status.DaemonEndpoints.KubeletEndpoint.Port = description.Port;

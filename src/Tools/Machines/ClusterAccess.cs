@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Base.Codec;
+using Keelson.Base.Net;
 using Keelson.Client.Connections;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Installation;
@@ -34,9 +35,8 @@ internal static class ClusterAccess
         if (IPText.TryParseEndPoint(server, out IPEndPoint? address) && IPAddress.IsLoopback(address.Address))
         {
             await Console.Error.WriteLineAsync(
-                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and if this "
-                + "machine has no default gateway in the IP family of --service-cluster-ip-range, with its address as "
-                + "--advertise-address.");
+                "No other machine reaches that address. Start `keelson up` with --bind-address 0.0.0.0, and without a "
+                + "loopback address as --advertise-address.");
         }
 
         var simulated = new ListOptions { LabelSelector = SimulatedNode.Label, Limit = 1 };
@@ -74,9 +74,12 @@ internal static class ClusterAccess
     {
         MachineFile machine = MachineDirectory.Read(directory)
             ?? throw new IOException($"{directory} has a cluster of one machine, which needs no other master");
-        if (Array.Find(masters, static master => !IPText.TryParseEndPoint(master, out _)) is { } name)
+        foreach (string host in masters.Select(static master => master[..master.LastIndexOf(':')]))
         {
-            throw new FormatException($"expected an IP address such as 192.168.1.5:6443, found \"{name}\"");
+            if (await HostAddresses.FindAsync(host, CancellationToken.None) is [])
+            {
+                throw new IOException($"expected an IP address or a name that this machine resolves, found \"{host}\"");
+            }
         }
 
         if (machine.Role == MachineRole.Node)

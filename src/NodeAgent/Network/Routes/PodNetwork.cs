@@ -6,7 +6,6 @@ using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.Routes;
 
@@ -33,15 +32,21 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private readonly SteadyClock _clock;
     private readonly WakeSignal _signal;
     private readonly ConcurrentDictionary<string, bool> _changedNodes = new(StringComparer.Ordinal);
-    private HashSet<string> _logged = [];
+    private readonly ProblemLog _log;
 
     /// <summary>What the kernel has; null if only a full sync can tell.</summary>
     private RoutePlan? _written;
 
     private volatile bool _needsFullSync;
     private volatile bool _isOurs;
+    private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
+    private bool _mayLackGateways = true;
     private bool _hasLeft;
+
+    /// <summary>The node has withdrawn its routes, and another plugin is there to connect the pods.</summary>
+    private volatile bool _isSucceeded;
+
     private volatile bool _hasEnded;
     private DateTimeOffset? _otherGoneAt;
 
@@ -51,11 +56,15 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _dataDirectory = Path.GetFullPath(Path.Combine(options.DataDirectory, "cni"));
         _files = new CniInstallation(options.CniFolders, _dataDirectory);
         _encrypted = new EncryptedRangesFile(options.DataDirectory);
+        _log = new ProblemLog(options.Logger);
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         try
         {
             _isOurs = options.Mode != PodNetworkMode.None && _files.FindOther() is null;
+            _vxlan = (_isOurs || options.Mode == PodNetworkMode.Vxlan) && ReadSettings([]) is { MayUseVxlan: true } used
+                ? used
+                : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -65,6 +74,41 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     /// <summary>Whether pods get their interfaces from our plugin. It is known before the node has a range.</summary>
     public bool IsOurs => _isOurs;
+
+    /// <summary>The settings of the VXLAN links that the node has or may get; null if it makes none.</summary>
+    public RouteSettings? Vxlan => _vxlan;
+
+    /// <summary>The type of the plugin that connects new pods; empty for none, and null if that is not known.</summary>
+    public string? FindPlugin()
+    {
+        try
+        {
+            return _files.FindOther()?.Type ?? (_isOurs ? CniSettings.Type : "");
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The next sync reports the error.
+            return null;
+        }
+    }
+
+    /// <summary>Whether a sandbox has a link of this plugin although another plugin has taken over.</summary>
+    /// <exception cref="IOException">The kernel's links cannot be read.</exception>
+    public bool IsStranded(string sandboxId)
+    {
+        bool hasLink = false;
+        if (_isSucceeded)
+        {
+            _options.OnNode(() =>
+            {
+                using var kernel = new KernelNetwork();
+                // containerd and CRI-O both give a pod's first interface this name.
+                hasLink = kernel.Links.Find(PodInterfaces.NameOf(sandboxId, "eth0")) is not null;
+            });
+        }
+
+        return hasLink;
+    }
 
     /// <summary>
     /// Returns if the mode is None; otherwise runs until cancelled. What it has set up stays, so that pods do not
@@ -110,17 +154,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
                 problems.Add(exception.Message + (lacksRights ? "; run as root, or with --pod-network none" : ""));
             }
 
-            foreach (string problem in problems.Except(_logged))
-            {
-                _options.Logger.PodNetworkIncomplete(problem);
-            }
-
-            foreach (string solved in _logged.Except(problems))
-            {
-                _options.Logger.Recovered(nameof(PodNetworkLogMessages.PodNetworkIncomplete), solved);
-            }
-
-            _logged = [.. problems];
+            _log.Set(problems);
             return !_hasEnded && !_hasLeft;
         }
     }
@@ -159,6 +193,11 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     {
         await _options.Nodes.WaitForVersionAsync(0, cancellation);
         RequestFullSync();
+        if (_options.WhenGuarded() is { IsCompleted: false } guard)
+        {
+            await guard.WaitAsync(cancellation);
+            RequestFullSync();
+        }
     }
 
     private void RequestFullSync()
@@ -228,7 +267,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
-        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther()?.Path;
+        _isSucceeded = _hasLeft && other is not null;
         _otherGoneAt = other is null ? _otherGoneAt ?? _clock.Now : null;
         if (_hasLeft && !MayReturn())
         {
@@ -239,7 +279,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         if (_isOurs != (_options.Mode != PodNetworkMode.None && other is null))
         {
             _isOurs = !_isOurs;
-            _options.OwnerChanged?.Invoke();
+            _options.Changed?.Invoke();
         }
 
         if (!_isOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
@@ -250,8 +290,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
         _files.KeepOrder();
         using var kernel = new KernelNetwork();
-        var writer = new RouteWriter(kernel, problems);
+        var writer = new RouteWriter(kernel, problems) { MayAddTunnels = _options.WhenGuarded().IsCompleted };
         RouteSettings settings = ReadSettings(problems);
+        SetVxlan(settings.MayUseVxlan ? settings : null);
         List<MachineAddress> machine = writer.ReadMachine();
         if (RoutePlan.Of(_options.NodeName, nodes, machine, settings.Mode, _isOurs) is not { } plan)
         {
@@ -259,6 +300,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
+        plan.GivenMtu = _options.Mtu;
         problems.AddRange(plan.Problems);
         if (_options.IsHidden() && plan.Tunnels.SelectMany(static tunnel => tunnel.Peers)
             .Any(peer => !machine.Exists(own => own.Network.Contains(peer.Node))))
@@ -269,13 +311,28 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
 
         writer.Write(plan.Tunnels, plan.Routes, settings);
-        (_hasWritten, _written) = (true, problems.Count == 0 ? plan : null);
+        (_hasWritten, _written) = (true, problems.Count == 0 && writer.MayAddTunnels ? plan : null);
         if (plan.OwnRanges.Count > 0)
         {
+            if (_mayLackGateways)
+            {
+                PodInterfaces.RestoreGateways(kernel, _dataDirectory, plan.OwnRanges);
+                _mayLackGateways = false;
+            }
+
             Install(plan);
         }
 
         _encrypted.Write(plan.EncryptedRanges);
+    }
+
+    private void SetVxlan(RouteSettings? settings)
+    {
+        if (_vxlan != settings)
+        {
+            _vxlan = settings;
+            _options.Changed?.Invoke();
+        }
     }
 
     private void Install(RoutePlan plan)
@@ -313,7 +370,16 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             Withdraw(kernel);
         }
 
-        _hasLeft = true;
+        if (Directory.Exists(_dataDirectory) && _files.FindOther() is not null)
+        {
+            using var kernel = new KernelNetwork();
+            _mayLackGateways = true;
+            PodInterfaces.RemoveGateways(kernel, _dataDirectory);
+            _isSucceeded = true;
+        }
+
+        (_vxlan, _hasLeft) = (null, true);
+        _options.Changed?.Invoke();
         _hasEnded = _options.Mode == PodNetworkMode.None;
         if (other is not null)
         {

@@ -13,6 +13,9 @@ internal sealed record PodNetworkOptions
 
     public PodNetworkMode Mode { get; init; }
 
+    /// <inheritdoc cref="NodeNetworkOptions.PodMtu"/>
+    public int? Mtu { get; init; }
+
     /// <summary>All nodes. The caller starts the informer.</summary>
     public required SharedInformer<Node> Nodes { get; init; }
 
@@ -21,8 +24,11 @@ internal sealed record PodNetworkOptions
     /// <summary>The node's own; the plugin gets the folder <c>cni</c> in it.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Called when <see cref="PodNetwork.IsOurs"/> has changed.</summary>
-    public Action? OwnerChanged { get; init; }
+    /// <summary>Called when another plugin takes over or leaves, and when the settings of VXLAN change.</summary>
+    public Action? Changed { get; init; }
+
+    /// <summary>Returns a task that completes when the kernel accepts VXLAN only from nodes.</summary>
+    public Func<Task> WhenGuarded { get; init; } = static () => Task.CompletedTask;
 
     /// <summary>Whether the node is known to be behind a NAT, through which VXLAN does not pass.</summary>
     public Func<bool> IsHidden { get; init; } = static () => false;

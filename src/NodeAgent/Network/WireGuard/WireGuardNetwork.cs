@@ -6,7 +6,6 @@ using Keelson.Network.WireGuard;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Network.Routes;
-using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Network.WireGuard;
 
@@ -31,17 +30,21 @@ internal sealed class WireGuardNetwork
     private readonly WakeSignal _signal;
     private readonly KeyPublisher _publisher;
     private readonly MeshWriter _writer;
-    private HashSet<string> _logged = [];
+    private readonly ProblemLog _log;
+    private readonly NameCache _names;
 
     /// <summary>What the machine has; null if it has to be written.</summary>
     private (MeshPlan Plan, DateTimeOffset At)? _written;
 
     private volatile bool _hasChanged;
+    private volatile HashSet<(string, IPAddress)> _misleading = [];
 
     public WireGuardNetwork(WireGuardOptions options)
     {
         _options = options;
         _tools = new WireGuardTools(options.CommandPrefix, options.Time);
+        _log = new ProblemLog(options.Logger);
+        _names = new NameCache(options.Time) { Resolve = options.Resolve };
         _clock = new SteadyClock(options.Time);
         _signal = new WakeSignal(options.Time, _clock);
         _publisher = new KeyPublisher(options, _tools, _clock);
@@ -52,6 +55,9 @@ internal sealed class WireGuardNetwork
             _signal.Set();
         }));
     }
+
+    /// <inheritdoc cref="MeshPaths.FindMisleading"/>
+    public IReadOnlyCollection<(string Node, IPAddress Address)> Misleading => _misleading;
 
     private Node? OwnNode => _options.Nodes.Lister.Find("", _options.NodeName);
 
@@ -86,7 +92,7 @@ internal sealed class WireGuardNetwork
             problems.Add(exception.Message);
         }
 
-        Log(problems);
+        _log.Set(problems);
     }
 
     /// <summary>For a node in another mode: removes what it had in this one, and takes its keys back.</summary>
@@ -94,11 +100,11 @@ internal sealed class WireGuardNetwork
     {
         while (await TryWithdrawAsync(cancellation) is { } problem)
         {
-            Log([problem]);
+            _log.Set([problem]);
             await Task.Delay(StepPeriod, _options.Time, cancellation);
         }
 
-        Log([]);
+        _log.Set([]);
     }
 
     /// <summary>Withdraws now, and again whenever a restore has brought the node's former keys back.</summary>
@@ -164,6 +170,7 @@ internal sealed class WireGuardNetwork
         problems.AddRange(plan.Problems);
         DateTimeOffset now = _clock.Now;
         await _writer.StepAsync(plan, _publisher.Keys!, now, cancellation);
+        _misleading = [.. _writer.Paths.FindMisleading(plan, now)];
         Save(ReportOf(plan, now), problems);
     }
 
@@ -175,7 +182,10 @@ internal sealed class WireGuardNetwork
             using var kernel = new KernelNetwork();
             machine = new RouteWriter(kernel, []).ReadMachine();
         });
-        return MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs());
+        MeshPlan? plan =
+            MeshPlan.Of(_options.NodeName, _options.Nodes.Lister.List(), machine, _options.IsOurs(), _options.Mtu);
+        _names.KeepOnly(plan?.Peers.Select(static peer => peer.PublicName).OfType<string>() ?? []);
+        return plan?.WithNames(_names.Find);
     }
 
     private PeerReport ReportOf(MeshPlan plan, DateTimeOffset now)
@@ -215,20 +225,5 @@ internal sealed class WireGuardNetwork
         {
             problems.Add($"the state of the WireGuard peers was not saved: {exception.Message}");
         }
-    }
-
-    private void Log(List<string> problems)
-    {
-        foreach (string problem in problems.Except(_logged))
-        {
-            _options.Logger.PodNetworkIncomplete(problem);
-        }
-
-        foreach (string solved in _logged.Except(problems))
-        {
-            _options.Logger.Recovered(nameof(PodNetworkLogMessages.PodNetworkIncomplete), solved);
-        }
-
-        _logged = [.. problems];
     }
 }

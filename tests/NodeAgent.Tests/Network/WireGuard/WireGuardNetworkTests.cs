@@ -76,6 +76,9 @@ public sealed class WireGuardNetworkTests
         Assert.That(outside.Take(), Is.Not.Empty.And.Not.Contains(Secret));
         Assert.That(one.Pod.Ip("link show eth0"), Does.Contain("mtu 1360 "));
 
+        await UntilAsync(() => two.Misleading.SequenceEqual([beside.Name]) && beside.Misleading.Any());
+        Assert.That(beside.Misleading, Is.EqualTo([two.Name]), "but not its neighbour, which has the same address");
+
         home.ForgetConnections();
         await UntilAsync(() => Arrives(two.Pod, one.Pod, one.Addresses[0], tries: 1));
         Assert.That(_machines.SelectMany(static each => each.Machine.Lines), Has.All.Contain("network is ready"));
@@ -114,6 +117,49 @@ public sealed class WireGuardNetworkTests
         await UntilAsync((one, $"2 direct, {used.Name} silent"), (two, $"2 direct, {used.Name} silent"));
         spare.Network.Ip("link set eth0 down");
         AssertTalk(one, two);
+    }
+
+    [Test]
+    public async Task Relay_OnANarrowPath_CarriesLargeResponses_AndSoDoesTheDirectWay()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine one = await JoinAsync(AddHome(1).Lan, 1, "192.168.1.10/24");
+        MeshMachine two = await JoinAsync(AddHome(2).Lan, 2, "192.168.1.10/24");
+        await UntilAsync((hub, "2 direct"), (one, "1 direct, node2 via node9"), (two, "1 direct, node1 via node9"));
+
+        NarrowPaths.Limit(hub.Network, 1420);
+        // A packet of 1360 bytes fits directly, and one of 1296 with its padding and the relayed way's headers.
+        await NarrowPaths.ProbeUntilAsync(
+            _machines.Select(machine => machine.Machine.OptionsFor(Nodes)),
+            () => _machines.TrueForAll(machine => NarrowPaths.MtusOf(machine.Machine)
+                == (machine == hub ? "1360 1360 1360 1360" : "1296 1360 1296 1360")));
+        await StepAsync();
+
+        foreach (MeshMachine other in (MeshMachine[])[two, hub])
+        {
+            Assert.That(other.Addresses.Select(to => Packets.Tcp(one.Pod, other.Pod, to)), Is.EqualTo(one.Addresses));
+        }
+    }
+
+    [Test]
+    public async Task Peer_WhosePublicNameGetsAnotherAddress_IsFoundThere_ThoughItsNodeSaysNothing()
+    {
+        MeshMachine hub = await JoinAsync(_internet!, 9, "198.51.100.9/24");
+        MeshMachine hidden = await JoinAsync(AddHome(1).Lan, 1, "192.168.1.10/24");
+        hidden.Names["hub.example"] = "198.51.100.9";
+        Node node = await _cluster!.Client.GetAsync<Node>("", hub.Name);
+        node.Status.Addresses!.Add(new() { Type = "ExternalDNS", Address = "hub.example" });
+        await _cluster.Client.UpdateStatusAsync(node);
+        await UntilAsync((hub, "1 direct"), (hidden, "1 direct"));
+
+        hub.Network.Ip(
+            "address del 198.51.100.9/24 dev eth0",
+            "address add 198.51.100.10/24 dev eth0",
+            "route add default via 198.51.100.254");
+        await UntilAsync((hidden, "0 direct, node9 silent"));
+        hidden.Names["hub.example"] = "198.51.100.10";
+
+        await UntilAsync(() => Arrives(hidden.Pod, hub.Pod, hub.Addresses[0], tries: 1));
     }
 
     [Test]
@@ -305,6 +351,32 @@ public sealed class WireGuardNetworkTests
 
         AssertTalk(victim, target);
         Assert.That(target.Machine.Lines, Has.Some.Contain("node1 and node2 have published the same WireGuard key"));
+    }
+
+    [Test]
+    public async Task NodePort_LeadsAPeerToPods_ButNotIntoTheNodesNetwork()
+    {
+        MeshMachine peer = await JoinAsync(_internet!, 1, "198.51.100.1/24");
+        TestHome home = AddHome(1);
+        MeshMachine target = await JoinAsync(home.Lan, 2, "192.168.1.10/24");
+        await UntilAsync((peer, "1 direct"), (target, "1 direct"));
+        bool Reaches(NetworkNamespace device, string address)
+        {
+            using Socket server = Packets.Bind(device, IPAddress.Parse(address), SocketType.Dgram);
+            using Socket client = Packets.Open(peer.Network, IPAddress.Any, SocketType.Dgram);
+            target.Network.Execute("nft", [
+                "add table ip t; flush table ip t; add chain ip t ports { type nat hook prerouting priority -100; }; "
+                + $"add rule ip t ports udp dport 30000 dnat to {server.LocalEndPoint}"]);
+            return Enumerable.Range(0, 20).Any(_ => client.SendTo([1], IPEndPoint.Parse("10.244.2.0:30000")) > 0
+                && server.Poll(TimeSpan.FromMilliseconds(30), SelectMode.SelectRead));
+        }
+
+        home.Lan.Router.Ip("route add 10.244.0.0/16 via 192.168.1.10");
+        Assert.That(Reaches(target.Pod, target.Addresses[0]));
+        Assert.That(Reaches(home.Lan.Router, "192.168.1.254"), Is.False);
+
+        target.Network.Execute("nft", [MeshGuard.Removal]);
+        Assert.That(Reaches(home.Lan.Router, "192.168.1.254"), "without the rules");
     }
 
     [Test]
