@@ -6,18 +6,19 @@ using Keelson.NodeAgent.Situation;
 namespace Keelson.NodeAgent.Workers;
 
 /// <summary>
-/// Notes the containers that a shutdown or a change of the pod network stops. Many programs exit with 0 on SIGTERM, and
-/// their unfinished work must not pass for a success.
+/// Notes the containers that the node stops for its own reasons, such as a shutdown. Many programs exit with 0 on
+/// SIGTERM, and their unfinished work must not pass for a success.
 /// </summary>
 internal sealed class Interruptions(NodeSettings settings, Pod pod)
 {
     public const string NetworkChange = "PodNetworkChanged";
+    public const string DirectoryChange = "DataDirectoryChanged";
 
     /// <summary>What a shell reports for a process that SIGTERM has ended.</summary>
     private const int TerminatedExitCode = 143;
 
     /// <summary>False if the notes could not be written, as on a full disk.</summary>
-    /// <param name="reason">The text of the notes: <see cref="NetworkChange"/>, or nothing for a shutdown.</param>
+    /// <param name="reason">The text of the notes: one of the constants, or nothing for a shutdown.</param>
     public bool TryNote(RuntimePod runtime, string reason = "")
     {
         try
@@ -49,9 +50,12 @@ internal sealed class Interruptions(NodeSettings settings, Pod pod)
             return container;
         }
 
-        (string reason, string cause) = File.ReadAllText(NoteOf(container)) == NetworkChange
-            ? (NetworkChange, "a change of the pod network")
-            : ("NodeShutdown", "the node's shutdown");
+        (string reason, string cause) = File.ReadAllText(NoteOf(container)) switch
+        {
+            NetworkChange => (NetworkChange, "a change of the pod network"),
+            DirectoryChange => (DirectoryChange, "a change of the node's data directory"),
+            _ => ("NodeShutdown", "the node's shutdown"),
+        };
         return container with
         {
             ExitCode = TerminatedExitCode,

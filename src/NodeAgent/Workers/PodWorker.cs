@@ -274,7 +274,8 @@ internal sealed class PodWorker
         // The hosts file is written before any container is created.
         bool hasStaleMounts = _agent.Settings.KeepsFiles
             && runtime.Containers.Any(container => container.SandboxId == runtime.ReadySandbox?.Id)
-            && !File.Exists(new PodFolder(_agent.Settings.DataDirectory, Pod.Metadata.Uid).Hosts);
+            && !File.Exists(new PodFolder(_agent.Settings.DataDirectory, Pod.Metadata.Uid).Hosts)
+            && interruptions.TryNote(runtime, Interruptions.DirectoryChange);
         lock (_gate)
         {
             return new PodSituation

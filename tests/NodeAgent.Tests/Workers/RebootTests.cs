@@ -41,6 +41,22 @@ public sealed class RebootTests
         Assert.That(ended.Status.Phase, Is.EqualTo("Failed"));
     }
 
+    [Test]
+    public async Task Pod_ThatRunsOnce_Fails_IfANewDataDirectoryStopsIt()
+    {
+        await using VolumeNode node = await VolumeNode.StartAsync();
+        await node.RunWithAsync("job", "'emptyDir':{}", ",'restartPolicy':'Never'");
+        await node.RunningAsync("job");
+
+        await node.StopAgentAsync();
+        node.DataName = "another";
+        await node.StartAgentAsync();
+
+        Pod ended = await node.Cluster.UntilAsync("job", static pod => pod?.Status.Phase is "Failed" or "Succeeded");
+        Assert.That(ended.Status.ContainerStatuses![0].State.Terminated!.Reason, Is.EqualTo("DataDirectoryChanged"));
+        Assert.That(ended.Status.Phase, Is.EqualTo("Failed"));
+    }
+
     private static async Task RestartAsync(VolumeNode node, bool isShutdown)
     {
         await (isShutdown ? node.ShutDownAsync() : node.EndPodsAsync());
