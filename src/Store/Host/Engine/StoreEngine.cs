@@ -246,11 +246,14 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         ProtoBuffer jump = RevisionJump.Encode(State, _wallClock.Now);
         RequestOutcome outcome =
             await Enqueue(RequestKind.Jump, jump.WrittenMemory, null, ContinuesOn.OwnThread, timeout);
+        if (outcome.Error != StoreError.None)
+        {
+            return outcome;
+        }
+
         // This is no longer the thread that waits.
-        continuesOn = continuesOn == ContinuesOn.WaitingThread ? ContinuesOn.OwnThread : continuesOn;
-        return outcome.Error == StoreError.None
-            ? await Enqueue(kind, request, response, continuesOn, timeout)
-            : outcome;
+        ContinuesOn later = continuesOn == ContinuesOn.WaitingThread ? ContinuesOn.OwnThread : continuesOn;
+        return await Enqueue(kind, request, response, later, timeout);
     }
 
     private ValueTask<RequestOutcome> Enqueue(
