@@ -146,6 +146,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private async Task StartInOrderAsync(CancellationToken cancellation)
     {
+        MachineDirectory.RequireSettled(Directory);
         if (_machine is { HasJoined: true } && !_options.HasJoined)
         {
             throw new IOException(

@@ -55,8 +55,10 @@ internal static class SetupCommand
         string[] typed = flags.GetValue(Args) ?? [];
         (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
         FlagSet given = FlagSet.Parse(words);
-        if (flags.GetValue(Rejoins) && await new SetupRecovery(SetupLine.FindMachine(given).Former, UpFlags.Shared)
-            .RunsInClusterOfAsync(given.Find("--token")))
+        FormerMachine former = SetupLine.FindMachine(given).Former;
+        ReplacedState.UndoInterrupted(former.Directory, Console.Error.WriteLine);
+        if (flags.GetValue(Rejoins)
+            && await new SetupRecovery(former, UpFlags.Shared).RunsInClusterOfAsync(given.Find("--token")))
         {
             await Console.Out.WriteLineAsync("This machine already runs in that cluster. `keelson status` checks it.");
             return ExitCode.Success;
@@ -64,7 +66,6 @@ internal static class SetupCommand
 
         RequireOneRecovery(flags, role);
         using var interruption = new Interruption { State = "Nothing was changed." };
-        FormerMachine former = SetupLine.FindMachine(given).Former;
         var confirmation = new Confirmation(flags.GetValue(Agrees));
         var naming = new MachineNaming(former, confirmation);
         await using FileStream? forcing =
@@ -75,6 +76,11 @@ internal static class SetupCommand
         }
 
         await RecoverAsync(flags, (role, given), naming, interruption);
+        if (role == "up")
+        {
+            MachineDirectory.RequireSettled(former.Directory);
+        }
+
         SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         UnitPlan plan = new UnitPlanner(root).Read(role, line.Flags);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Setup;
@@ -32,6 +33,7 @@ internal static class UpCommand
         {
             if (joined is null)
             {
+                ReplacedState.UndoInterrupted(UpFlags.ReadSettings(flags).DataDirectory, Console.Error.WriteLine);
                 flags = UpFlags.WithOwnDefaults(flags);
             }
 

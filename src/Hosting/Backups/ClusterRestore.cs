@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Hosting.Machines;
+using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
@@ -24,9 +25,18 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         SnapshotRestore.PartialSuffix, UnpackedBackup.FolderName,
     ];
 
+    private ReplacedState? _replaced;
+
+    /// <summary>Adds files to the folder that it is given. They take effect together with the restored state.</summary>
+    public Action<BackupManifest, string>? Stage { get; init; }
+
+    /// <summary>Whether the backup is in place, also if something has failed afterwards.</summary>
+    public bool IsDone => _replaced is { IsDone: true };
+
     /// <exception cref="IOException">The directory is foreign, or has parts on other disks.</exception>
     public static void RequireUsable(string directory)
     {
+        ReplacedState.RequireWhole(directory);
         RequireEmptyOrOfMachine(directory);
         RequireOneDisk(directory);
     }
@@ -47,26 +57,28 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         RequireUsable(directory);
         string[] made = ListMissing(directory);
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
-        string work = Path.Combine(directory, SnapshotRestore.PartialSuffix);
+        (string work, string stage) = (ReplacedState.WorkIn(directory), ReplacedState.StageIn(directory));
+        _replaced = null;
         await using FileStream held = MachineDirectory.Hold(directory);
         await using FileStream? heldStore = HoldStore(directory);
         try
         {
-            Remove(work);
+            ReplacedState.RemoveWork(directory);
             (BackupManifest manifest, long laterRevisions) = await source.UnpackAsync(work);
             RestoreResult store = await RestoreStoreAsync(manifest, laterRevisions, work, stop);
-            SnapshotRestore.Sync(Path.Combine(work, "pki"));
-            var replaced = new ReplacedState(directory, time.GetUtcNow());
-            replaced.ReplaceWith(Parts.Select(part => Path.Combine(work, part)));
-            Remove(work);
-            LaterBackups.Forget(directory, manifest);
-            Array.ForEach(
-                [directory, .. made.Select(static path => Path.GetDirectoryName(path)!)], SnapshotRestore.Sync);
-            return (manifest, store, Directory.Exists(replaced.Folder) ? replaced.Folder : null);
+            PrivateFiles.CreateDirectory(stage);
+            Array.ForEach(Parts, part => Directory.Move(Path.Combine(work, part), Path.Combine(stage, part)));
+            LaterBackups.Forget(directory, manifest, stage);
+            Stage?.Invoke(manifest, stage);
+            Array.ForEach(made, static path => SnapshotRestore.Sync(Path.GetDirectoryName(path)!));
+            ReplacedState replaced = _replaced = new ReplacedState(directory, time.GetUtcNow());
+            replaced.Exchange();
+            bool hadState = Array.Exists(Parts, part => Directory.Exists(Path.Combine(replaced.Folder, part)));
+            return (manifest, store, hadState ? replaced.Folder : null);
         }
-        catch
+        catch when (!IsDone && !HintFile.Replacing.IsIn(directory))
         {
-            Remove(work);
+            ReplacedState.RemoveWork(directory);
             if (!hadLock)
             {
                 File.Delete(held.Name);
@@ -156,13 +168,5 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         RequestEncoder.Put(request, skipped.Key, "", options: null);
         state.Apply(RequestKind.Put, request.Written);
         request.Release();
-    }
-
-    private static void Remove(string folder)
-    {
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
     }
 }

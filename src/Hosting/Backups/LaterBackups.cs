@@ -33,17 +33,18 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     /// The cluster has the writes of a restored backup again. That says nothing about backups with lower revisions,
     /// because a disk may have been set back twice.
     /// </summary>
-    public static void Forget(string directory, BackupManifest restored)
+    /// <param name="stage">Where the changed files are written.</param>
+    public static void Forget(string directory, BackupManifest restored, string stage)
     {
         if (BackupLineage.Find(directory)?.For(restored.Cluster) is { } lineage)
         {
             HintFile.BackupLineage.Write(
-                directory, lineage.UpTo(restored.Revision).WithBackup(restored.Revision).ToLines());
+                stage, lineage.UpTo(restored.Revision).WithBackup(restored.Revision).ToLines());
         }
 
         if (HintFile.LaterBackups.Read(directory) is [_, ..] known)
         {
-            HintFile.LaterBackups.Write(directory, known.Where(name => name.Split(' ')[^1] != $"{restored.Revision}"));
+            HintFile.LaterBackups.Write(stage, known.Where(name => name.Split(' ')[^1] != $"{restored.Revision}"));
         }
     }
 

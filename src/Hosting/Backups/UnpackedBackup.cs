@@ -1,5 +1,6 @@
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
+using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Backups;
 
@@ -43,6 +44,7 @@ internal sealed class UnpackedBackup : IDisposable
         {
             RemoveLeftover(directory);
             PrivateFiles.CreateDirectory(directory);
+            Array.ForEach(backup._made, static path => SnapshotRestore.Sync(Path.GetDirectoryName(path)!));
             PrivateFiles.CreateDirectory(backup.Folder);
             (backup.Manifest, backup._laterRevisions) = await source.UnpackAsync(backup.Folder);
             return backup;

@@ -29,6 +29,11 @@ internal sealed class DataRemoval(string directory)
             return [];
         }
 
+        if (HintFile.Replacing.IsIn(directory))
+        {
+            ReplacedState.RemoveWork(directory);
+        }
+
         DeleteTimeline();
         DeleteIn("backups", FindBackups);
         OwnFiles.DeleteIfEmpty(Path.Combine(directory, "manifests"));
@@ -37,6 +42,7 @@ internal sealed class DataRemoval(string directory)
         DeleteIn("containerd", FindRuntimeEntries);
         foreach (string replaced in Directory.GetDirectories(directory).Where(ReplacedState.IsFolder))
         {
+            new FormerCluster(replaced).Delete();
             OwnFiles.DeleteMembership(replaced);
             IEnumerable<string> setAside = HintFile.OfMembership.Select(static hint => Path.GetFileName(hint.Name));
             OwnFiles.Delete(replaced, ["machine.json", .. HintFile.Names.Union(setAside)]);

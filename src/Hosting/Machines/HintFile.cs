@@ -49,6 +49,12 @@ internal sealed record HintFile(string Name)
     /// <summary>The machine for whose restore this master or arbiter has stopped serving.</summary>
     public static HintFile Held { get; } = new("held");
 
+    /// <summary>The entries that <see cref="ReplacedState"/> is exchanging.</summary>
+    public static HintFile Replacing { get; } = new("replacing");
+
+    /// <summary>Empty. The machine has set its state aside in order to join a restored cluster.</summary>
+    public static HintFile Rejoining { get; } = new("rejoining");
+
     /// <summary>A setup has restored a backup, and has yet to print the line for the other masters.</summary>
     public static HintFile Restored { get; } = new("restore-pending");
 
@@ -74,13 +80,15 @@ internal sealed record HintFile(string Name)
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
-    public static IEnumerable<HintFile> OfMembership => [Masters, Detour, Contacts, Command, Held, Generation];
+    public static IEnumerable<HintFile> OfMembership =>
+        [Masters, Detour, Contacts, Command, Held, Generation, Rejoining];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
             KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation, BeginsEncrypted,
+            Replacing, Rejoining,
         ],
         static file => file.Name);
 

@@ -12,12 +12,31 @@ internal static class MachineDirectory
 
     /// <summary>Null for a single-machine cluster.</summary>
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
-    public static MachineFile? Read(string directory) => MachineFile.Find(directory)
-        ?? (Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"))
+    public static MachineFile? Read(string directory)
+    {
+        RequireSettled(directory);
+        bool hasRun =
+            Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"));
+        return MachineFile.Find(directory) ?? (hasRun
             ? null
             : throw new IOException(
                 $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
                 + "--data-dir (`systemctl cat keelson` shows that of an installed one), or mount its volume"));
+    }
+
+    /// <summary>A directory between two clusters looks like a new one, in which a master would found a third.</summary>
+    /// <exception cref="IOException">A restore or a rejoin has not finished.</exception>
+    public static void RequireSettled(string directory)
+    {
+        ReplacedState.RequireWhole(directory);
+        if (HintFile.Rejoining.IsIn(directory) && !File.Exists(MachineFile.PathIn(directory)))
+        {
+            throw new IOException(
+                $"the machine in {directory} has set its state aside to join a restored cluster, and has not joined "
+                + "yet: run `keelson token create --master` (or --arbiter) on the restored master, and its line here. "
+                + $"To begin an empty cluster here instead, delete {HintFile.Rejoining.PathIn(directory)}");
+        }
+    }
 
     /// <summary>The name under which the machine has last run; null if that is not recorded.</summary>
     /// <exception cref="IOException">The machine's file is damaged.</exception>

@@ -23,6 +23,7 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
     public async Task<MachineSettings> RunAsync()
     {
         string[] masters = _request.ParseMasters();
+        ReplacedState.UndoInterrupted(_directory, Console.Error.WriteLine);
         using FileStream held = MachineDirectory.Hold(_directory);
         SpareSpace.ReleaseIfNeeded(_directory);
         MachineFile? machine = MachineFile.Find(_directory);
@@ -45,6 +46,7 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
         }
 
+        OwnFiles.Delete(_directory, [HintFile.Rejoining.Name]);
         if (settings.Name is { } chosen && chosen != MachineDirectory.FindName(_directory) && chosen != machine.Name)
         {
             await MachineNames.RequireFreeAsync(_directory, machine, chosen, TimeProvider.System);

@@ -12,7 +12,7 @@ using Keelson.Tools.Settings;
 namespace Keelson.Tools.Setup;
 
 /// <summary>Restores a cluster into a data directory, and says how to start it.</summary>
-internal static class MachineRestore
+internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
 {
     private const string OtherMachines = """
 
@@ -22,6 +22,11 @@ internal static class MachineRestore
           others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
         """;
 
+    private ClusterRestore? _restore;
+
+    /// <inheritdoc cref="ClusterRestore.IsDone"/>
+    public bool IsDone => _restore is { IsDone: true };
+
     /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>
     public static string? FindSetUp() =>
         DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
@@ -29,8 +34,10 @@ internal static class MachineRestore
     public static async Task<int> RunAsync(
         ClusterSource source, string directory, SharedFlags shared, CancellationToken stop)
     {
+        ReplacedState.UndoInterrupted(directory, Console.Error.WriteLine);
         var former = FormerMachine.In(directory);
-        (BackupManifest manifest, string? name) = await RestoreAsync(source, former, shared, stop);
+        (BackupManifest manifest, string? name) =
+            await new MachineRestore(former, shared).RestoreAsync(source, stage: null, stop);
         await Console.Out.WriteLineAsync(
             $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}");
         if (manifest.AcceptsMachines)
@@ -41,15 +48,24 @@ internal static class MachineRestore
         return ExitCode.Success;
     }
 
+    /// <param name="stage">Writes further files for the restored machine, which is given with its name so far.</param>
     /// <returns>Also the machine's name so far; null if it had none.</returns>
-    public static async Task<(BackupManifest Manifest, string? Name)> RestoreAsync(
-        ClusterSource source, FormerMachine former, SharedFlags shared, CancellationToken stop)
+    public async Task<(BackupManifest Manifest, string? Name)> RestoreAsync(
+        ClusterSource source, Action<BackupManifest, FormerMachine, string?>? stage, CancellationToken stop)
     {
         string directory = former.Directory;
         (string? name, FlagSet kept) = FindOwnFlags(former);
+        _restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
+        {
+            Stage = (manifest, folder) =>
+            {
+                FormerMachine staged = former with { Directory = folder };
+                staged.KeepAfterRestore(kept, manifest, shared);
+                stage?.Invoke(manifest, staged, name);
+            },
+        };
         (BackupManifest manifest, RestoreResult store, string? replaced) =
-            await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, directory, stop);
-        former.KeepAfterRestore(kept, manifest, shared);
+            await _restore.RunAsync(source, directory, stop);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}

@@ -136,10 +136,14 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         await using FileStream held = MachineDirectory.Hold(_directory);
         (string? name, FlagSet flags) = MachineRestore.FindOwnFlags(former);
         var replaced = new ReplacedState(_directory, TimeProvider.System.GetUtcNow());
-        replaced.ReplaceWith([]);
+        string stage = ReplacedState.StageIn(_directory);
+        ReplacedState.RemoveWork(_directory);
+        PrivateFiles.CreateDirectory(stage);
         FlagSet own = flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != FlagNames.SimulatedNodes);
-        former.Keep(FormerMachine.WithName(own, name));
-        if (Directory.Exists(replaced.Folder))
+        (former with { Directory = stage }).Keep(FormerMachine.WithName(own, name));
+        HintFile.Rejoining.Write(stage, []);
+        replaced.Exchange();
+        if (Directory.Exists(Path.Combine(replaced.Folder, "pki")))
         {
             await Console.Out.WriteLineAsync(
                 $"The former store and keys are in {replaced.Folder}: delete that when all is well.");

@@ -23,6 +23,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     public const string CopyNote = "copy";
 
     private readonly string _directory = former.Directory;
+    private readonly MachineRestore _restore = new(former, shared);
 
     /// <summary>The flag by which new backups would go to where the restored one is; null for none.</summary>
     public string? SharedPlace { get; init; }
@@ -86,16 +87,18 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 backup.DropStore();
             }
 
-            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, isCopy, stop));
+            ClusterSource chosen = grows ? source : backup.Source;
+            return await former.WhileStoppedAsync(() => ReplaceAsync(chosen, isCopy, cluster, all, stop));
         }
-        catch
+        catch when (!_restore.IsDone)
         {
             await masters.ReleaseAsync(serving);
             throw;
         }
-
-        Keep(cluster, all);
-        return ExitCode.Success;
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"{exception.Message.TrimEnd('.')}. {Continuation}", exception);
+        }
     }
 
     /// <summary>Null if this machine does not know the cluster's present flags.</summary>
@@ -140,32 +143,36 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             stop)
         : confirmation.AskAsync("Restore it?", stop);
 
-    private async Task<int> ReplaceAsync(ClusterSource source, bool isCopy, CancellationToken stop)
+    private async Task<int> ReplaceAsync(
+        ClusterSource source, bool isCopy, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
     {
-        (BackupManifest manifest, string? name) = await MachineRestore.RestoreAsync(source, former, shared, stop);
-        FlagSet simulated =
-            manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
-        FlagSet cluster = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
-            .Where(flag => RestorePlan.Keeps(shared, flag.Name));
-        former.Keep(FormerMachine.WithName(former.FindKeptFlags(), name).WithDefaults([.. cluster, .. simulated]));
-        if (isCopy)
+        await _restore.RestoreAsync(source, Stage, stop);
+        if (masters.Length == 0)
         {
-            Succession.Copy.Write(new FolderNotes(Path.Combine(_directory, "store")));
+            new FormerCluster(_directory).Delete();
         }
 
-        HintFile.Restored.Write(_directory, isCopy ? [CopyNote] : []);
         return ExitCode.Success;
-    }
 
-    /// <summary>The record lets the next setup go on with the old masters, if this one is cut short.</summary>
-    private void Keep(FormerCluster cluster, OldMaster[] masters)
-    {
-        var kept = new FormerCluster(_directory);
-        kept.Delete();
-        if (masters.Length > 0)
+        // These records let the next setup go on, also with the old masters, if this one is cut short.
+        void Stage(BackupManifest manifest, FormerMachine staged, string? name)
         {
-            cluster.KeepMembers(masters.Select(static master => master.Url));
-            Directory.Move(cluster.Folder, kept.Folder);
+            FlagSet simulated =
+                manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
+            FlagSet flags = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
+                .Where(flag => RestorePlan.Keeps(shared, flag.Name));
+            staged.Keep(FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]));
+            if (isCopy)
+            {
+                Succession.Copy.Write(new FolderNotes(Path.Combine(staged.Directory, "store")));
+            }
+
+            HintFile.Restored.Write(staged.Directory, isCopy ? [CopyNote] : []);
+            if (masters.Length > 0)
+            {
+                cluster.KeepMembers(masters.Select(static master => master.Url));
+                Directory.Move(cluster.Folder, new FormerCluster(staged.Directory).Folder);
+            }
         }
     }
 

@@ -52,6 +52,26 @@ internal sealed class BackupCommandTests
     }
 
     [Test]
+    public async Task Master_WhoseRestoreWasCutAfterTheStoreHadLeft_ServesItsFormerCluster()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes", "0");
+        await WriteAsync(machines, 1, "precious");
+        await machines[1].KillAsync();
+        string directory = machines.DirectoryOf(1);
+        Directory.CreateDirectory(ReplacedState.StageIn(directory));
+        foreach (Action step in new ReplacedState(directory, DateTimeOffset.UnixEpoch).ListSteps()
+            .TakeWhile(_ => Directory.Exists(Path.Combine(directory, "store"))))
+        {
+            step();
+        }
+
+        Assert.That((await machines.RunAsync(1, "status")).Text, Does.Contain("has not finished exchanging"));
+        await machines.UpAsync(1, "--simulated-nodes", "0");
+        Assert.That(await ReadAsync(machines.ClientOf(1)), Is.EqualTo(["precious"]));
+    }
+
+    [Test]
     public async Task Master_WithoutAMajority_NeitherPrunesNorPilesUpBackups()
     {
         using var machines = new LoopbackMachines();

@@ -58,6 +58,24 @@ internal sealed class BackupFileTests : IDisposable
         Assert.That(keys, Has.None.Match("^/registry/(apiservers|leases/kube-system)/"));
     }
 
+    /// <summary>Whoever has stopped the old masters lets them serve again only if the backup is not in place.</summary>
+    [Test]
+    public async Task FilesOfTheCaller_TakeEffectWithTheBackup_OrNeitherDoes([Values] bool fails)
+    {
+        await File.WriteAllBytesAsync(Backup, ReadSample());
+        var restore = new ClusterRestore(TimeProvider.System)
+        {
+            Stage = (_, folder) =>
+                HintFile.Restored.Write(fails ? throw new IOException("no space left on device") : folder, []),
+        };
+
+        await Assert.ThatAsync(
+            () => restore.RunAsync(Backup, Target, default), fails ? Throws.InstanceOf<IOException>() : Throws.Nothing);
+
+        bool[] isThere = [restore.IsDone, HintFile.Restored.IsIn(Target), Path.Exists(Path.Combine(Target, "store"))];
+        Assert.That(isThere, Is.All.EqualTo(!fails));
+    }
+
     [Test]
     public void Sample_FromBeforeIdentities_IsKnownByItsCA()
     {

@@ -161,15 +161,17 @@ internal static class SnapshotRestore
         !Path.GetFileName(path).StartsWith(PartialSuffix, StringComparison.Ordinal);
 
     /// <summary>
-    /// The roots are moved first, so that a start refuses an interrupted move instead of taking it for a new store.
+    /// The roots are moved first, so that a start refuses an interrupted move instead of taking it for a new store. The
+    /// segments that they name are moved last, so that a member never starts with the data but without its identity.
     /// </summary>
     private static void MoveInto(string partial, string target)
     {
-        ILookup<bool, string> names = Directory.GetFiles(partial).Select(static file => Path.GetFileName(file))
-            .ToLookup(RootSlots.IsFileName);
-        foreach (bool areRoots in (bool[])[true, false])
+        IEnumerable<IGrouping<int, string>> rounds = Directory.GetFiles(partial)
+            .Select(static file => Path.GetFileName(file))
+            .GroupBy(static name => RootSlots.IsFileName(name) ? 0 : RootRecord.MayName(name) ? 2 : 1);
+        foreach (IGrouping<int, string> round in rounds.OrderBy(static round => round.Key))
         {
-            foreach (string name in names[areRoots])
+            foreach (string name in round)
             {
                 BusyFiles.Retry(() => File.Move(Path.Combine(partial, name), Path.Combine(target, name)));
             }
