@@ -17,13 +17,22 @@ internal sealed class PreviousValues(PageStore pages, HistoryStore history, Func
     /// <summary>The oldest revision of a reader that keeps later compactions from taking effect.</summary>
     public long? RetainedFrom { get; init; }
 
-    public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change)
+    public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change) =>
+        TryGet(key, change, out VersionEntry entry) ? history.Read(entry.Modified) : default;
+
+    public int Locate(ReadOnlySpan<byte> key, ChangeRevision change, out ChangeRevision previous)
     {
+        bool exists = TryGet(key, change, out VersionEntry entry);
+        previous = entry.Modified;
+        return exists ? entry.KeyValueBytes(key.Length) : 0;
+    }
+
+    private bool TryGet(ReadOnlySpan<byte> key, ChangeRevision change, out VersionEntry entry)
+    {
+        entry = default;
         StoreState state = published();
         var before = new Revision(change.Main - 1);
         return before.Value >= (RetainedFrom ?? state.CompactRevision)
-            && _versions.TryGet(state.Keys, key, before, out VersionEntry entry)
-            ? history.Read(entry.Modified)
-            : default;
+            && _versions.TryGet(state.Keys, key, before, out entry);
     }
 }

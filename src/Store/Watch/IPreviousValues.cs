@@ -10,4 +10,9 @@ internal interface IPreviousValues
     /// did not exist or the version was compacted. Called inside an epoch pin; the bytes are valid as long as the pin.
     /// </summary>
     ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change);
+
+    /// <summary>
+    /// The length of what <see cref="Find"/> would return, and where the history has it. Called inside an epoch pin.
+    /// </summary>
+    int Locate(ReadOnlySpan<byte> key, ChangeRevision change, out ChangeRevision previous);
 }

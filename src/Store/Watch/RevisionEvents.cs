@@ -1,61 +1,130 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
 using Keelson.Store.History;
 using Keelson.Store.Requests;
 
 namespace Keelson.Store.Watch;
 
-/// <summary>Reads one watch's events of one revision in parts, for a revision that is too large for a queue.</summary>
+/// <summary>
+/// Measures or reads one watch's events of one revision in parts, for a revision that is too large for a queue.
+/// </summary>
 internal sealed class RevisionEvents
 {
-    private const int PartBytes = 256 << 10;
+    public const int PartBytes = 256 << 10;
 
     /// <summary>Each previous value may load a page and a block, which stay until the epoch pin ends.</summary>
-    private const int PartFrames = 256;
+    public const int PartFrames = 256;
+
+    /// <summary>The largest useful <see cref="EventWindow"/>. With its gaps, it takes up to twice as much.</summary>
+    public const int WindowBytesMax = 16 << 20;
 
     private readonly HistoryCursor _cursor;
     private readonly IPreviousValues _previous;
     private readonly WatchItem.LargeRevision _item;
+    private readonly EventWindow? _window;
 
-    public RevisionEvents(HistoryStore history, IPreviousValues previous, WatchItem.LargeRevision item)
+    /// <param name="windowBytes">How many bytes of events with previous values may be read ahead.</param>
+    public RevisionEvents(
+        HistoryStore history, IPreviousValues previous, WatchItem.LargeRevision item, long windowBytes = 0)
     {
         _cursor = new HistoryCursor(history);
         _cursor.Seek(item.Revision);
         _previous = previous;
         _item = item;
+        _window = item.Watcher.Group.Range.PreviousKeyValue
+            ? new EventWindow(history, (int)Math.Clamp(windowBytes, PartBytes, WindowBytesMax))
+            : null;
     }
 
-    /// <summary>The events that were read so far.</summary>
+    /// <summary>The events that were found so far.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Writes the next events, perhaps none, inside an epoch pin; false after the last part.</summary>
-    public bool Read(ProtoBuffer part)
+    /// <summary>The size of the events that were measured so far.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Counts the next events inside an epoch pin, without reading values; false after the last.</summary>
+    public bool Measure()
     {
         int frames = 0;
-        while (frames < PartFrames && part.Length < PartBytes && _cursor.TryNext(_item.Revision, out var frame))
+        for (int read = 0; frames < PartFrames && read < PartBytes && TryNext(out HistoryFrame frame); frames++)
         {
-            Write(frame, part);
-            frames++;
+            read += frame.Bytes.Length;
+            if (TryMatch(frame, out _, out int previousBytes))
+            {
+                Bytes += WatchEventCodec.Size(frame.IsTombstone, frame.KeyValue.Length, previousBytes);
+            }
         }
 
         return frames > 0;
     }
 
-    private void Write(HistoryFrame frame, ProtoBuffer part)
+    /// <summary>Writes the next events, perhaps none, inside an epoch pin; false after the last part.</summary>
+    public bool Read(ProtoBuffer part)
     {
+        if (_window is null)
+        {
+            return ReadWithoutPrevious(part);
+        }
+
+        if (_window.IsClosed)
+        {
+            _window.Take(part);
+            return true;
+        }
+
+        for (int frames = 0; frames < PartFrames; frames++)
+        {
+            if (_window.IsFull || !TryNext(out HistoryFrame frame))
+            {
+                _window.Close();
+                return _window.IsClosed;
+            }
+
+            if (TryMatch(frame, out ChangeRevision previous, out int previousBytes))
+            {
+                _window.Add(frame, previous, previousBytes);
+            }
+        }
+
+        return true;
+    }
+
+    private bool ReadWithoutPrevious(ProtoBuffer part)
+    {
+        int frames = 0;
+        for (; frames < PartFrames && part.Length < PartBytes && TryNext(out HistoryFrame frame); frames++)
+        {
+            if (TryMatch(frame, out _, out _))
+            {
+                int size = WatchEventCodec.Size(frame.IsTombstone, frame.KeyValue.Length, previousBytes: 0);
+                WatchEventCodec.Write(part.GetSpan(size), frame.IsTombstone, frame.KeyValue, previous: default);
+                part.Advance(size);
+            }
+        }
+
+        return frames > 0;
+    }
+
+    private bool TryNext(out HistoryFrame frame) => _cursor.TryNext(_item.Revision, out frame);
+
+    /// <summary>Counts the change if the watch wants it, and finds its previous value if it wants that too.</summary>
+    private bool TryMatch(HistoryFrame frame, out ChangeRevision previous, out int previousBytes)
+    {
+        (previous, previousBytes) = (default, 0);
         WatchRange range = _item.Watcher.Group.Range;
         Invariant.Require(KeyValueView.TryRead(frame.KeyValue, out KeyValueView keyValue));
         if (!range.Wants(frame.IsTombstone) || !new KeyInterval(range.Key.Span, range.End.Span).Contains(keyValue.Key))
         {
-            return;
+            return false;
         }
 
-        ReadOnlySpan<byte> previous = range.PreviousKeyValue && !WatchEventCodec.IsCreation(frame, keyValue)
-            ? _previous.Find(keyValue.Key, frame.Revision)
-            : default;
-        int size = WatchEventCodec.Size(frame.IsTombstone, frame.KeyValue.Length, previous.Length);
-        WatchEventCodec.Write(part.GetSpan(size), frame.IsTombstone, frame.KeyValue, previous);
-        part.Advance(size);
+        if (range.PreviousKeyValue && !WatchEventCodec.IsCreation(frame, keyValue))
+        {
+            previousBytes = _previous.Locate(keyValue.Key, frame.Revision, out previous);
+        }
+
         Count++;
+        return true;
     }
 }

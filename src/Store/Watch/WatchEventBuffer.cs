@@ -19,6 +19,7 @@ internal sealed class WatchEventBuffer
     private int _used;
     private long _lastRevision;
     private int _lastRevisionOffset;
+    private int _lastRevisionMark;
 
     public int Count => _marks.Count;
 
@@ -29,6 +30,9 @@ internal sealed class WatchEventBuffer
 
     /// <summary>The bytes that a revision has so far. No later one has been added.</summary>
     public int BytesOf(long revision) => revision == _lastRevision ? _used - _lastRevisionOffset : 0;
+
+    /// <summary>Like <see cref="BytesOf"/>, in events.</summary>
+    public int CountOf(long revision) => revision == _lastRevision ? Count - _lastRevisionMark : 0;
 
     public void Add(long revision, bool isDelete, ReadOnlySpan<byte> keyValue, ReadOnlySpan<byte> previous)
     {
@@ -43,6 +47,7 @@ internal sealed class WatchEventBuffer
         {
             _lastRevision = revision;
             _lastRevisionOffset = _used;
+            _lastRevisionMark = Count;
         }
 
         WatchEventCodec.Write(_bytes.AsSpan(_used, size), isDelete, keyValue, previous);

@@ -28,11 +28,24 @@ internal static class WatchEventCodec
     public static void Write(
         Span<byte> destination, bool isDelete, ReadOnlySpan<byte> keyValue, ReadOnlySpan<byte> previous)
     {
+        int gap = WriteWithGap(destination, isDelete, keyValue, previous.Length);
+        previous.CopyTo(destination[gap..]);
+    }
+
+    /// <summary>Writes all but the bytes of the previous value, which come last. Returns their offset.</summary>
+    public static int WriteWithGap(
+        Span<byte> destination, bool isDelete, ReadOnlySpan<byte> keyValue, int previousBytes)
+    {
         var writer = new ProtoWriter(destination);
-        writer.BeginMessage(EventsField, MessageSize(isDelete, keyValue.Length, previous.Length));
+        writer.BeginMessage(EventsField, MessageSize(isDelete, keyValue.Length, previousBytes));
         writer.Bool(TypeField, isDelete);
         writer.Bytes(KeyValueField, keyValue);
-        writer.Bytes(PreviousField, previous);
+        if (previousBytes > 0)
+        {
+            writer.BeginMessage(PreviousField, previousBytes);
+        }
+
+        return writer.Position;
     }
 
     private static int MessageSize(bool isDelete, int keyValueBytes, int previousBytes) =>

@@ -21,6 +21,9 @@ namespace Keelson.Store.Watch;
 /// </remarks>
 internal sealed partial class WatchHub
 {
+    /// <summary>How many previous values of one revision the hub reads for a single watch.</summary>
+    private const int PreviousValuesMax = 10_000;
+
     /// <summary>A scan begins no further revision once it has this fraction of the memory for large ones.</summary>
     private const int ScanDivisor = 4;
 
@@ -295,7 +298,7 @@ internal sealed partial class WatchHub
             }
 
             int revisionBytes = group.Found.BytesOf(frame.Revision.Main);
-            if (!HasRoom(revisionBytes))
+            if (!HasRoom(revisionBytes) || IsBetterLeftToConsumer(group, frame.Revision.Main, isLive))
             {
                 group.Found.DropLastRevision();
                 _scanBytes -= revisionBytes;
@@ -318,6 +321,14 @@ internal sealed partial class WatchHub
 
     private bool HasRoom(int revisionBytes) => _backlog.HasRoom(revisionBytes)
         && (_scanBytes < _options.RevisionBytesMax || revisionBytes <= _options.CrowdedBytesMax);
+
+    /// <summary>
+    /// The hub reads previous values one by one, and all watches wait for it. A consumer reads many of them faster
+    /// (<see cref="EventWindow"/>). The hub only goes on if several watches may share the result.
+    /// </summary>
+    private bool IsBetterLeftToConsumer(WatchGroup group, long revision, bool isLive) =>
+        group.Found.CountOf(revision) >= PreviousValuesMax && group.Range.PreviousKeyValue
+        && (isLive ? group.Live.Count : _joined.Count) == 1;
 
     private void AddTo(WatchGroup group, HistoryFrame frame, ReadOnlySpan<byte> previous)
     {

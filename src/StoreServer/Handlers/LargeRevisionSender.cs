@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Etcd.Messages;
 using Keelson.Rpc;
+using Keelson.Rpc.Server;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Watch;
@@ -15,6 +16,8 @@ namespace Keelson.StoreServer.Handlers;
 internal sealed class LargeRevisionSender(
     ServedStore store, ReadGates gates, WatchSubscription subscription, RpcCall call)
 {
+    private const int WindowDivisor = 6;
+
     /// <summary>False when the call is over.</summary>
     /// <exception cref="Store.StoreException">
     /// The store has stopped, or the client has paused for too long.
@@ -29,19 +32,14 @@ internal sealed class LargeRevisionSender(
         }
 
         RevisionEvents measured = read.Open(item);
-        long bytes = 0;
-        await foreach (ProtoBuffer part in gates.InTurnsAsync(read.PartsOf(measured.Read), call.Peer, cancellation))
-        {
-            bytes += part.Length;
-            part.Release();
-        }
-
+        await gates.InTurnsAsync(read.StepsOf(measured), call.Peer, cancellation).CountAsync(cancellation);
+        long bytes = measured.Bytes;
+        using var window = new GrowingShare(gates.Responses);
         var head = new WatchHead(store.Header(item.HeaderRevision), item.WatchId);
-        var parts = gates.InTurnsAsync(read.PartsOf(read.Open(item).Read), call.Peer, cancellation);
         if (item.Watcher.Fragment)
         {
             store.Metrics.EventsSent(measured.Count);
-            return await SendFragmentsAsync(head, parts, bytes, responses);
+            return await SendFragmentsAsync(head, ReadParts(), bytes, responses);
         }
 
         var message = new LongMessage(responses.Begin(), gates);
@@ -55,9 +53,18 @@ internal sealed class LargeRevisionSender(
             return true;
         }
 
-        await message.WriteAsync(parts, cancellation);
+        await message.WriteAsync(ReadParts(), cancellation);
         store.Metrics.EventsSent(measured.Count);
         return await responses.SendAsync();
+
+        // Reading ahead only saves time, so it takes a part of the memory that is free and never waits for any.
+        IAsyncEnumerable<ProtoBuffer> ReadParts()
+        {
+            long free = item.Watcher.Group.Range.PreviousKeyValue ? gates.Responses.Free / WindowDivisor : 0;
+            long windowBytes = Math.Clamp(free, 0, Math.Min(bytes, RevisionEvents.WindowBytesMax));
+            window.Set(2 * windowBytes);
+            return gates.InTurnsAsync(read.PartsOf(read.Open(item, windowBytes).Read), call.Peer, cancellation);
+        }
     }
 
     private static async Task<bool> SendFragmentsAsync(

@@ -186,5 +186,11 @@ public sealed class WatchServiceTests : IDisposable
     private sealed class NoPreviousValues : IPreviousValues
     {
         public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> key, ChangeRevision change) => default;
+
+        public int Locate(ReadOnlySpan<byte> key, ChangeRevision change, out ChangeRevision previous)
+        {
+            previous = default;
+            return 0;
+        }
     }
 }

@@ -20,6 +20,37 @@ public sealed class RevisionEventsTests
         Assert.That(EventsOfEachPart([.. Puts(3).Select(put => (put.Key, (string?)value))]), Is.EqualTo([2, 1]));
     }
 
+    /// <summary>The hub would read each deleted value by itself, and so load a block of the history for each.</summary>
+    [Test]
+    public void LargeDeletion_OfScatteredValues_IsReadInWindows_AndMeasuredWithoutThem()
+    {
+        using var world = new WatchWorld(1, new WatchOptions());
+        string[] keys = [.. Enumerable.Range(0, 12_000).Select(static key => $"k{key:d5}")];
+        foreach (string[] scattered in keys.OrderBy(_ => world.Random.Next()).Chunk(100))
+        {
+            world.Write([.. scattered.Select(static key => (key, (string?)$"the value of {key}"))]);
+        }
+
+        WatchClient client = world.Open(1);
+        client.Create(new WatchRequest { Key = "k", RangeEnd = "l", PreviousKeyValue = true });
+        client.Take(1);
+        world.Write([.. keys.Select(static key => (key, (string?)null))]);
+        world.Hub.TryTake(client.Id, out WatchItem? item);
+        var large = (WatchItem.LargeRevision)item!;
+        int readByHub = world.PreviousReads;
+
+        WatchItem.Events events = world.Read(large);
+        using EpochPin pin = world.Epochs.Enter();
+        var measured = new RevisionEvents(world.History, world, large);
+        while (measured.Measure())
+        {
+        }
+
+        Assert.That(WatchClient.Decode(events), Is.EqualTo(world.Changes.TakeLast(keys.Length)));
+        Assert.That(measured.Bytes, Is.EqualTo(events.Encoded.Length).And.GreaterThan(2 * RevisionEvents.PartBytes));
+        Assert.That(world.PreviousReads, Is.EqualTo(readByHub).And.LessThan(keys.Length));
+    }
+
     private static List<int> EventsOfEachPart((string Key, string? Value)[] revision)
     {
         using var world = new WatchWorld(1, WatchWorld.Tiny with { RevisionBytesMax = 2000 });

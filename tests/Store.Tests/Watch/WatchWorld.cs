@@ -23,7 +23,7 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
         FragmentBytesMax = 400,
     };
 
-    private readonly Dictionary<string, List<(long Revision, byte[] KeyValue)>> _versions = [];
+    private readonly Dictionary<string, List<(ChangeRevision Revision, byte[] KeyValue)>> _versions = [];
     private readonly HistoryHost _host;
     private long _index;
 
@@ -170,7 +170,13 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
         PreviousReads++;
         return IsDamaged
             ? throw new StoreDamageException("history", 0, "a checksum", "another")
-            : Previous(Encoding.ASCII.GetString(key), change.Main);
+            : Previous(Encoding.ASCII.GetString(key), change.Main).KeyValue;
+    }
+
+    public int Locate(ReadOnlySpan<byte> key, ChangeRevision change, out ChangeRevision previous)
+    {
+        (previous, byte[] keyValue) = Previous(Encoding.ASCII.GetString(key), change.Main);
+        return keyValue.Length;
     }
 
     public void Dispose()
@@ -188,8 +194,8 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
 
     private void Append(ChangeRevision revision, string key, string? value)
     {
-        byte[] previous = Previous(key, revision.Main);
-        List<(long, byte[])> versions = _versions.TryGetValue(key, out List<(long, byte[])>? known) ? known : [];
+        byte[] previous = Previous(key, revision.Main).KeyValue;
+        List<(ChangeRevision, byte[])> versions = _versions.GetValueOrDefault(key) ?? [];
         _versions[key] = versions;
         var keyValue = new KeyValueView
         {
@@ -203,15 +209,13 @@ internal sealed class WatchWorld : IPreviousValues, IDisposable
         KeyValueCodec.Write(keyValue, encoded);
         HistoryFlags flags = value is null ? HistoryFlags.Tombstone : HistoryFlags.None;
         encoded.CopyTo(History.Append(revision, flags, encoded.Length));
-        versions.Add((revision.Main, value is null ? [] : encoded));
+        versions.Add((revision, value is null ? [] : encoded));
         Changes.Add(new WatchChange(revision.Main, key, value is null, Convert.ToHexString(encoded))
         {
             Previous = Convert.ToHexString(previous),
         });
     }
 
-    private byte[] Previous(string key, long before) =>
-        _versions.TryGetValue(key, out List<(long Revision, byte[] KeyValue)>? versions)
-            ? versions.LastOrDefault(each => each.Revision < before).KeyValue ?? []
-            : [];
+    private (ChangeRevision Revision, byte[] KeyValue) Previous(string key, long before) =>
+        (_versions.GetValueOrDefault(key) ?? []).LastOrDefault(each => each.Revision.Main < before, (default, []));
 }

@@ -46,7 +46,8 @@ internal sealed class WholeRevisions(long queuedBytesMax, Action<Exception> fail
     private WatchItem.Events? Read(WatchSubscription subscription, WatchItem.LargeRevision item, HistoryRead read)
     {
         RevisionEvents measured = read.Open(item);
-        long bytes = read.PartsOf(measured.Read).Sum(static part => (long)part.Length);
+        _ = read.StepsOf(measured).Count();
+        long bytes = measured.Bytes;
         long memory = (2 * bytes) + ((long)DecodedEventBytes * measured.Count);
         if (bytes > Array.MaxLength || (bytes > queuedBytesMax && memory > MemoryFactor * queuedBytesMax))
         {
@@ -56,7 +57,7 @@ internal sealed class WholeRevisions(long queuedBytesMax, Action<Exception> fail
 
         byte[] encoded = GC.AllocateUninitializedArray<byte>((int)bytes);
         int length = 0;
-        foreach (ProtoBuffer part in read.PartsOf(read.Open(item).Read))
+        foreach (ProtoBuffer part in read.PartsOf(read.Open(item, Math.Min(bytes, queuedBytesMax)).Read))
         {
             part.Written.CopyTo(encoded.AsSpan(length));
             length += part.Length;

@@ -25,7 +25,7 @@ internal readonly record struct WatchPart(ReadOnlyMemory<byte> Events, Revision 
     private static IEnumerable<WatchPart> Read(WatchSubscription subscription, WatchItem.LargeRevision item)
     {
         using HistoryRead read = subscription.BeginRead(item) ?? throw new StoreException(StoreError.Compacted);
-        foreach (ProtoBuffer part in read.PartsOf(read.Open(item).Read))
+        foreach (ProtoBuffer part in read.PartsOf(read.Open(item, RevisionEvents.WindowBytesMax / 4).Read))
         {
             yield return new WatchPart(part.WrittenMemory, item.Revision - 1);
         }

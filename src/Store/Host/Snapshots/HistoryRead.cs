@@ -34,14 +34,15 @@ internal sealed class HistoryRead : IDisposable
     /// <param name="outline">Was written after the start of this read.</param>
     public OutlineReader Open(ProtoBuffer outline, bool isTxn) => new(_parts.History, outline.WrittenMemory, isTxn);
 
-    public RevisionEvents Open(WatchItem.LargeRevision item)
+    /// <param name="windowBytes">How many bytes of events with previous values may be read ahead.</param>
+    public RevisionEvents Open(WatchItem.LargeRevision item, long windowBytes = 0)
     {
         Invariant.Require(item.Revision >= CompactRevision);
         var previous = new PreviousValues(_parts.Pages, _parts.History, () => _published().Whole)
         {
             RetainedFrom = CompactRevision.Value,
         };
-        return new RevisionEvents(_parts.History, previous, item);
+        return new RevisionEvents(_parts.History, previous, item, windowBytes);
     }
 
     /// <summary>
@@ -59,6 +60,9 @@ internal sealed class HistoryRead : IDisposable
 
         part.Release();
     }
+
+    /// <summary>Returns an empty part after each step of the measuring.</summary>
+    public IEnumerable<ProtoBuffer> StepsOf(RevisionEvents measured) => PartsOf(_ => measured.Measure());
 
     public void Dispose() => _pin.Dispose();
 
