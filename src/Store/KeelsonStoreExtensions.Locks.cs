@@ -166,7 +166,11 @@ public static partial class KeelsonStoreExtensions
         {
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
             var queue = new LockQueue(store, name, lease.Id);
-            await queue.JoinAsync(options.Holder, lease.Id, linked.Token);
+            while (!await queue.TryJoinAsync(options.Holder, lease.Id, linked.Token))
+            {
+                await Task.Delay(RetryDelays.UntilReady, options.TimeProvider, linked.Token);
+            }
+
             if (waits)
             {
                 await queue.WaitAsync(linked.Token);

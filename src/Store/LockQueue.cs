@@ -46,8 +46,19 @@ internal sealed class LockQueue
 
     public static KeyRange Below(Bytes name) => KeyRange.Prefix((byte[])[.. name.Span, (byte)'/']);
 
-    public async ValueTask JoinAsync(Bytes holder, LeaseId lease, CancellationToken cancellationToken) =>
-        await ReadAsync([Operation.Put(Key, holder, new PutOptions { Lease = lease })], cancellationToken);
+    /// <summary>False if the store is too busy, as when thousands join at once and each reads the queue.</summary>
+    public async ValueTask<bool> TryJoinAsync(Bytes holder, LeaseId lease, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ReadAsync([Operation.Put(Key, holder, new PutOptions { Lease = lease })], cancellationToken);
+            return true;
+        }
+        catch (StoreException exception) when (exception.Error == StoreError.TooManyRequests)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Waits until this candidate is first, or until its own key is gone.</summary>
     public async ValueTask WaitAsync(CancellationToken cancellationToken)

@@ -100,12 +100,13 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
                 : (await ProclaimAsync(ticket, request.Value.Memory, cancellation)).Status;
             if (status.IsOK)
             {
-                status = await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation);
+                // etcd 3.5 elects a candidate whose lease has expired meanwhile, beside the next (etcd PR 22387).
+                (status, _) = await _queue.WaitAsync(request.Name.Memory, ticket, EtcdErrors.NotElected, cancellation);
             }
         }
         finally
         {
-            if (waiting.IsAbandoned)
+            if (!status.IsOK || waiting.IsAbandoned)
             {
                 await _queue.LeaveAsync(ticket, CancellationToken.None);
             }

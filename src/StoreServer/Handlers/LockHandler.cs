@@ -51,10 +51,14 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
         bool hasFailed = false;
         try
         {
-            status = await _queue.WaitAsync(request.Name.Memory, ticket.Created, cancellation);
-            RpcResult<LockResponse> confirmed = status.IsOK ? await ConfirmAsync(ticket, cancellation) : status;
-            hasFailed = !confirmed.IsOK;
-            return confirmed;
+            (status, AnswerHeader header) =
+                await _queue.WaitAsync(request.Name.Memory, ticket, EtcdErrors.LockSessionExpired, cancellation);
+            hasFailed = !status.IsOK;
+            return hasFailed ? status : new LockResponse
+            {
+                Header = MessageMapping.ToMessage(header),
+                Key = ByteString.CopyFrom(ticket.Key.Span),
+            };
         }
         finally
         {
@@ -64,20 +68,5 @@ internal sealed class LockHandler(IKeyValueStore store, CancellationToken stoppi
                 await _queue.LeaveAsync(ticket, CancellationToken.None);
             }
         }
-    }
-
-    /// <summary>The lease may have expired while the caller waited, and the key with it.</summary>
-    private async ValueTask<RpcResult<LockResponse>> ConfirmAsync(QueueTicket ticket, CancellationToken cancellation)
-    {
-        RpcResult<RangeReply> own = await store.RangeAsync(
-            new RangeCommand(KeyBounds.Single(ticket.Key)) { KeysOnly = true }, cancellation);
-        using RangeReply? reply = own.Value;
-        return reply is null ? own.Status
-            : reply.Values.Count == 0 ? EtcdErrors.LockSessionExpired
-            : new LockResponse
-            {
-                Header = MessageMapping.ToMessage(reply.Header),
-                Key = ByteString.CopyFrom(ticket.Key.Span),
-            };
     }
 }

@@ -125,6 +125,8 @@ internal sealed class RangeHandler(ServedStore store, StoreMetrics metrics, Read
     {
         public bool IsTxn => false;
 
+        public bool ReturnsOneKey => Store.Requests.RangeRequest.Parse(request.Span).Limit == 1;
+
         public StoreError Measure(StoreEngine engine, out ResponseSize size) =>
             engine.Readers.Measure(Store.Requests.RangeRequest.Parse(request.Span), out size);
 

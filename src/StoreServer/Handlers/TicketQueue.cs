@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
@@ -26,7 +27,8 @@ internal sealed class TicketQueue(IKeyValueStore store)
             return (RpcStatus.OK, new LeaseId(given));
         }
 
-        RpcResult<LeaseReply> granted = await store.LeaseGrantAsync(default, SessionSeconds, cancellation);
+        RpcResult<LeaseReply> granted = await RepeatIfRefusedAsync(
+            () => store.LeaseGrantAsync(default, SessionSeconds, cancellation), cancellation);
         return (granted.Status, granted.Value?.Lease ?? default);
     }
 
@@ -35,7 +37,7 @@ internal sealed class TicketQueue(IKeyValueStore store)
         ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> value, LeaseId lease, CancellationToken cancellation)
     {
         byte[] key = Join(name.Span, lease.Value.ToString("x", CultureInfo.InvariantCulture));
-        RpcResult<TxnReply> entered = await store.TxnAsync(
+        RpcResult<TxnReply> entered = await TxnAsync(
             new TxnCommand
             {
                 Compares = [TxnCompare.CreateRevisionIs(key, default)],
@@ -58,8 +60,38 @@ internal sealed class TicketQueue(IKeyValueStore store)
         return new TicketEntry(header, new QueueTicket(key, present.CreateRevision, lease), present.Value);
     }
 
-    /// <summary>Waits until all earlier tickets are released.</summary>
-    public async ValueTask<RpcStatus> WaitAsync(
+    /// <summary>
+    /// Waits until a ticket is the first. Its lease may expire meanwhile, and the result is then
+    /// <paramref name="lost"/>. A caller that fails must leave, or it would block the others.
+    /// </summary>
+    public async ValueTask<(RpcStatus Status, AnswerHeader Header)> WaitAsync(
+        ReadOnlyMemory<byte> name, QueueTicket ticket, RpcStatus lost, CancellationToken cancellation)
+    {
+        RpcStatus waited = await WaitForEarlierAsync(name, ticket.Created, cancellation);
+        if (!waited.IsOK)
+        {
+            return (waited, default);
+        }
+
+        RpcResult<RangeReply> own =
+            await RangeAsync(new RangeCommand(KeyBounds.Single(ticket.Key)) { KeysOnly = true }, cancellation);
+        using RangeReply? reply = own.Value;
+        return reply is null ? (own.Status, default)
+            : reply.Values is [var key] && key.CreateRevision == ticket.Created ? (RpcStatus.OK, reply.Header)
+            : (lost, default);
+    }
+
+    /// <summary>Releases a ticket, unless its key was deleted and created again meanwhile.</summary>
+    public ValueTask<RpcResult<TxnReply>> LeaveAsync(QueueTicket ticket, CancellationToken cancellation) =>
+        TxnAsync(
+            new TxnCommand
+            {
+                Compares = [TxnCompare.CreateRevisionIs(ticket.Key, ticket.Created)],
+                Success = [new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(ticket.Key)))],
+            },
+            cancellation);
+
+    private async ValueTask<RpcStatus> WaitForEarlierAsync(
         ReadOnlyMemory<byte> name, Revision created, CancellationToken cancellation)
     {
         var before = new RangeCommand(KeysOf(name.Span))
@@ -72,7 +104,7 @@ internal sealed class TicketQueue(IKeyValueStore store)
         };
         while (true)
         {
-            RpcResult<RangeReply> next = await store.RangeAsync(before, cancellation);
+            RpcResult<RangeReply> next = await RangeAsync(before, cancellation);
             using RangeReply? reply = next.Value;
             if (reply is null || reply.Values.Count == 0)
             {
@@ -88,15 +120,28 @@ internal sealed class TicketQueue(IKeyValueStore store)
         }
     }
 
-    /// <summary>Releases a ticket, unless its key was deleted and created again meanwhile.</summary>
-    public ValueTask<RpcResult<TxnReply>> LeaveAsync(QueueTicket ticket, CancellationToken cancellation) =>
-        store.TxnAsync(
-            new TxnCommand
-            {
-                Compares = [TxnCompare.CreateRevisionIs(ticket.Key, ticket.Created)],
-                Success = [new TxnOperation.DeleteRange(new DeleteRangeCommand(KeyBounds.Single(ticket.Key)))],
-            },
-            cancellation);
+    private ValueTask<RpcResult<RangeReply>> RangeAsync(RangeCommand command, CancellationToken cancellation) =>
+        RepeatIfRefusedAsync(() => store.RangeAsync(command, cancellation), cancellation);
+
+    private ValueTask<RpcResult<TxnReply>> TxnAsync(TxnCommand command, CancellationToken cancellation) =>
+        RepeatIfRefusedAsync(() => store.TxnAsync(command, cancellation), cancellation);
+
+    /// <summary>
+    /// Thousands may enter or leave a queue at once, which is more than the store takes at a time. They have come to
+    /// wait, so they wait for that too. A refused request has had no effect.
+    /// </summary>
+    private static async ValueTask<RpcResult<T>> RepeatIfRefusedAsync<T>(
+        Func<ValueTask<RpcResult<T>>> request, CancellationToken cancellation)
+        where T : class
+    {
+        RpcResult<T> result;
+        while ((result = await request()).Status == EtcdErrors.TooManyRequests)
+        {
+            await Task.Delay(RetryDelays.UntilReady, cancellation);
+        }
+
+        return result;
+    }
 
     private async ValueTask<RpcStatus> WaitForDeletionAsync(
         byte[] key, Revision revision, CancellationToken cancellation)

@@ -54,7 +54,7 @@ internal sealed class AdmittedReads(ServedStore store, ReadGates gates)
         using IDisposable? memory = await gates.EnterWideAsync(size, response, call.CancellationToken);
         using IDisposable? turn = memory is null
             ? null
-            : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
+            : await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken, read.ReturnsOneKey);
         call.CancellationToken.ThrowIfCancellationRequested();
         if (turn is null)
         {
@@ -107,7 +107,7 @@ internal sealed class AdmittedReads(ServedStore store, ReadGates gates)
 
     private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(RpcCall call, long keys, IWideRead read)
     {
-        using IDisposable? turn = await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken);
+        using IDisposable? turn = await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken, read.ReturnsOneKey);
         return turn is null
             ? (EtcdErrors.TooManyRequests, ResponseSize.Nothing)
             : (ErrorStatus.Of(read.Measure(store.Engine, out ResponseSize size)), size);

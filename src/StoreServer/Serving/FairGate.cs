@@ -17,6 +17,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
     private readonly Queue<string> _clients = new();
     private int _free = capacity;
     private int _waiting;
+    private int _patient;
 
     /// <summary>The number of waiting requests. Cancelled ones count until they reach the front.</summary>
     public int Waiting
@@ -34,9 +35,14 @@ internal sealed class FairGate(int capacity, int waitingMax)
     /// Waits for a slot, which is released when the result is disposed; null if too many wait already.
     /// </summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
-    public async ValueTask<IDisposable?> EnterAsync(string client, CancellationToken cancellation)
+    /// <param name="isPatient">
+    /// The request is never refused, and takes no other's place in the queue. Only the server's limit of calls bounds
+    /// how many of them wait.
+    /// </param>
+    public async ValueTask<IDisposable?> EnterAsync(
+        string client, CancellationToken cancellation, bool isPatient = false)
     {
-        var waiter = new SlotTicket(this);
+        var waiter = new SlotTicket(this) { IsPatient = isPatient };
         lock (_lock)
         {
             if (_free > 0)
@@ -60,7 +66,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
     private bool TryAddLocked(string client, SlotTicket waiter)
     {
         int own = _waiters.TryGetValue(client, out Queue<SlotTicket>? queue) ? queue.Count : 0;
-        if (own >= waitingMax - _waiting)
+        if (!waiter.IsPatient && own >= waitingMax - (_waiting - _patient))
         {
             return false;
         }
@@ -74,6 +80,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
 
         queue.Enqueue(waiter);
         _waiting++;
+        _patient += waiter.IsPatient ? 1 : 0;
         return true;
     }
 
@@ -100,6 +107,7 @@ internal sealed class FairGate(int capacity, int waitingMax)
         Queue<SlotTicket> queue = _waiters[client];
         SlotTicket next = queue.Dequeue();
         _waiting--;
+        _patient -= next.IsPatient ? 1 : 0;
         if (queue.Count == 0)
         {
             _waiters.Remove(client);
@@ -116,6 +124,8 @@ internal sealed class FairGate(int capacity, int waitingMax)
     private sealed class SlotTicket(FairGate gate) : IDisposable
     {
         private int _left;
+
+        public bool IsPatient { get; init; }
 
         public TaskCompletionSource Entered { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -11,6 +11,12 @@ internal interface IWideRead
 {
     bool IsTxn { get; }
 
+    /// <summary>
+    /// Whether it looks for a single key among many. Every waiter for a lock or an election does, to find the one
+    /// before it, and fails if that read is refused (etcd 3.5, client/v3/concurrency/key.go: waitDeletes).
+    /// </summary>
+    bool ReturnsOneKey => false;
+
     /// <summary>The size of the response, or why there will be none.</summary>
     StoreError Measure(StoreEngine engine, out ResponseSize size);
 

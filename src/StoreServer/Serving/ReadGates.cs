@@ -110,8 +110,11 @@ internal sealed class ReadGates(AdmissionGate responses)
     /// <summary>
     /// A slot to measure or read this many keys, to be released right afterwards; null when too many wait already.
     /// </summary>
-    public ValueTask<IDisposable?> EnterLongAsync(string client, long keys, CancellationToken cancellation) =>
-        keys > NarrowKeysMax ? _long.EnterAsync(client, cancellation) : new ValueTask<IDisposable?>(NoTurn.Instance);
+    /// <param name="isPatient">Whether it waits however many others do.</param>
+    public ValueTask<IDisposable?> EnterLongAsync(
+        string client, long keys, CancellationToken cancellation, bool isPatient = false) => keys > NarrowKeysMax
+            ? _long.EnterAsync(client, cancellation, isPatient)
+            : new ValueTask<IDisposable?>(NoTurn.Instance);
 
     /// <summary>Admits a watch's events however many wait, since those cannot be refused.</summary>
     public async ValueTask<IDisposable> EnterPatientlyAsync(long bytes, CancellationToken cancellation)

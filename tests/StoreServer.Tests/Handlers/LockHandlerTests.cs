@@ -1,5 +1,7 @@
 using System.Reflection;
+using System.Text;
 using Google.Protobuf;
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
 using Keelson.StoreServer.Handlers;
@@ -46,6 +48,82 @@ internal sealed class LockHandlerTests
         using RangeReply places =
             (await store.RangeAsync(new RangeCommand(KeyBounds.Prefix("lock/"u8.ToArray())), default)).Value!;
         Assert.That((status, places.Values.Count), Is.EqualTo((call.CancellationStatus, 0)));
+    }
+
+    /// <summary>Each waiter reads the whole queue, and more wait for a processor than other reads may.</summary>
+    [Test]
+    public async Task LongQueue_WhileOtherReadsHaveTheProcessors_RefusesNoWaiter([Values] bool isElection)
+    {
+        const int Ahead = 1001;
+        const int Waiters = 1100;
+        await using TestNode node = await TestNode.StartAsync();
+        IKeyValueStore store = node.Node.KeyValues!;
+        await Task.WhenAll(Enumerable.Range(0, Ahead).Select(key =>
+            store.PutAsync(new PutCommand(Encoding.ASCII.GetBytes($"lock/-{key}"), default), default).AsTask()));
+        var turns = new List<IDisposable>();
+        while (turns.Count < Math.Max(1, Environment.ProcessorCount - 1))
+        {
+            turns.Add((await node.Node.Gates.EnterLongAsync("other", long.MaxValue, default))!);
+        }
+
+        using var leaving = new CancellationTokenSource();
+        var name = ByteString.CopyFromUtf8("lock");
+        Task<RpcStatus>[] waits = [.. Enumerable.Range(0, Waiters).Select(_ => WaitAsync())];
+        await TestWait.UntilAsync(() => node.Node.Gates.LongWaiting == Waiters, "all to wait for a processor");
+        await leaving.CancelAsync();
+        turns.ForEach(static turn => turn.Dispose());
+
+        Assert.That(await Task.WhenAll(waits), Is.All.EqualTo(RpcStatus.Canceled));
+        using RangeReply left =
+            (await store.RangeAsync(new RangeCommand(KeyBounds.Prefix("lock/"u8.ToArray())), default)).Value!;
+        Assert.That(left.Values, Has.Count.EqualTo(Ahead));
+
+        async Task<RpcStatus> WaitAsync()
+        {
+            var call = new LocalCall("", leaving.Token);
+            return isElection
+                ? (await new ElectionHandler(store, default).CampaignAsync(call, new() { Name = name })).Status
+                : (await new LockHandler(store, default).LockAsync(call, new() { Name = name })).Status;
+        }
+    }
+
+    [Test]
+    public async Task Candidate_WhoseLeaseEndsWhileItWaits_IsNotElected()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        IKeyValueStore store = node.Node.KeyValues!;
+        var election = new ElectionHandler(store, default);
+        var name = ByteString.CopyFromUtf8("lock");
+        CampaignResponse first = (await election.CampaignAsync(LocalCall.OfServer, new() { Name = name })).Value!;
+        LeaseId lease = (await store.LeaseGrantAsync(default, 600, default)).Value!.Lease;
+        Task<RpcResult<CampaignResponse>> second =
+            election.CampaignAsync(LocalCall.OfServer, new() { Name = name, Lease = lease.Value }).AsTask();
+        var queue = new RangeRequest { Key = name, RangeEnd = ByteString.CopyFromUtf8("m"), CountOnly = true };
+        while ((await node.CallAsync("/etcdserverpb.KV/Range", queue, RangeResponse.Parser)).Count < 2)
+        {
+            Assert.That(second.IsCompleted, Is.False);
+        }
+
+        await node.CallAsync(
+            "/etcdserverpb.Lease/LeaseRevoke", new LeaseRevokeRequest { ID = lease.Value }, LeaseRevokeResponse.Parser);
+        await election.ResignAsync(LocalCall.OfServer, new() { Leader = first.Leader });
+
+        Assert.That((await second).Status, Is.EqualTo(EtcdErrors.NotElected));
+    }
+
+    [Test]
+    public async Task Lock_WhoseWriteIsRefusedAsOneOfTooMany_TriesAgain()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        int writes = 0;
+        IKeyValueStore busy = AlteredStore.Of((method, arguments) =>
+            method.Name == nameof(IKeyValueStore.TxnAsync) && ++writes == 1
+                ? new ValueTask<RpcResult<TxnReply>>(EtcdErrors.TooManyRequests)
+                : method.Invoke(node.Node.KeyValues, arguments));
+
+        RpcResult<LockResponse> held = await LockAsync(busy, new() { Name = ByteString.CopyFromUtf8("lock") });
+
+        Assert.That((held.Status, writes), Is.EqualTo((RpcStatus.OK, 2)));
     }
 
     private static async Task<RpcResult<LockResponse>> LockAsync(IKeyValueStore store, LockRequest request) =>
