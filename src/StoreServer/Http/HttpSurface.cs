@@ -52,11 +52,15 @@ internal sealed class HttpSurface : IHttpFallback
     public Task HandlePageAsync(HttpContext context) =>
         Refuse(context) ?? RespondToBrowser(context) ?? WritePageAsync(context);
 
-    /// <summary>Refuses a host that is not allowed; null if the request may proceed.</summary>
-    private Task? Refuse(HttpContext context) => _browsers.Admit(context)
-        ? null
-        : HttpResponseWriter.WriteTextAsync(
-            context, StatusCodes.Status421MisdirectedRequest, "Host is not allowed\n");
+    /// <summary>Refuses a host or an origin that is not allowed; null if the request may proceed.</summary>
+    private Task? Refuse(HttpContext context) => (_browsers.AdmitOrigin(context), _browsers.AdmitsHost(context)) switch
+    {
+        (_, false) => HttpResponseWriter.WriteTextAsync(
+            context, StatusCodes.Status421MisdirectedRequest, "Host is not allowed\n"),
+        (false, _) => HttpResponseWriter.WriteTextAsync(
+            context, StatusCodes.Status403Forbidden, "Origin is not allowed: name it in the store's --cors\n"),
+        _ => null,
+    };
 
     /// <summary>
     /// Answers a browser's CORS preflight request, which needs only the headers. Some load balancers use OPTIONS as a

@@ -8,8 +8,8 @@ internal static class SecurityFlags
     public static readonly Flag[] All =
     [
         .. TlsFlags.All,
-        Flag.Served("cors", FlagKind.List, "*",
-            "Allowed CORS origins (empty or *: all).",
+        Flag.Served("cors", FlagKind.List, "",
+            "Origins of web pages that may call the store (empty: none; *: all).",
             static (options, value) => options with { Cors = value.Words }),
         Flag.Served("host-whitelist", FlagKind.List, "*",
             "Allowed HTTP Host headers (empty or *: all).",

@@ -207,7 +207,7 @@ public sealed record StoreServerOptions
 
     public string LogRotationJson { get; init; } = Logging.LogRotation.Default;
 
-    public IReadOnlyList<string> Cors { get; init; } = ["*"];
+    public IReadOnlyList<string> Cors { get; init; } = [];
 
     public IReadOnlyList<string> HostWhitelist { get; init; } = ["*"];
 

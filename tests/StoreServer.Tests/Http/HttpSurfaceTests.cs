@@ -207,6 +207,31 @@ internal sealed class HttpSurfaceTests
         Assert.That(await _http.GetStringAsync(new Uri(node.Uri, "/v2/keys/")), Does.Not.Contain("nodes"));
     }
 
+    /// <summary>A browser sends such a request without asking first, so the write itself must be refused.</summary>
+    [TestCase("", "http://site.example", null, ExpectedResult = false)]
+    [TestCase("", "null", null, ExpectedResult = false)]
+    [TestCase("", "http://rebound.example:2379", "rebound.example:2379", ExpectedResult = false)]
+    [TestCase("", "http://localhost:2379", "localhost:2379", ExpectedResult = true)]
+    [TestCase("", "http://127.0.0.1:2379", "127.0.0.1:2379", ExpectedResult = true)]
+    [TestCase("", null, "store.example:2379", ExpectedResult = true)]
+    [TestCase("http://a", "http://site.example", null, ExpectedResult = false)]
+    [TestCase("http://site.example", "http://site.example", null, ExpectedResult = true)]
+    [TestCase("*", "http://site.example", null, ExpectedResult = true)]
+    public async Task<bool> WebPage_CanWrite(string cors, string? origin, string? host)
+    {
+        await using TestNode node = await TestNode.StartAsync(cors.Length == 0 ? [] : ["--cors", cors]);
+        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(node.Uri, "/v3/kv/put"));
+        request.Content = new StringContent("""{"key":"aw=="}""");
+        request.Headers.Host = host;
+        request.Headers.TryAddWithoutValidation("Origin", origin is null ? [] : (string[])[origin]);
+        using HttpResponseMessage response = await _http.SendAsync(request);
+
+        var key = new Etcd.RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("k") };
+        bool isWritten = (await node.CallAsync("/etcdserverpb.KV/Range", key, Etcd.RangeResponse.Parser)).Count == 1;
+        Assert.That(response.StatusCode, Is.EqualTo(isWritten ? HttpStatusCode.OK : HttpStatusCode.Forbidden));
+        return isWritten;
+    }
+
     [Test]
     public async Task Lists_OfAllowedOriginsAndHosts_AreEnforced()
     {
