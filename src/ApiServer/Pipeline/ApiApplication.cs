@@ -8,6 +8,7 @@ using Keelson.ApiServer.Pipeline.Metrics;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Serializers;
 using Keelson.Objects.Json;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -49,9 +50,7 @@ internal sealed class ApiApplication(
 
     public HttpContext CreateContext(IFeatureCollection contextFeatures) => new DefaultHttpContext(contextFeatures);
 
-    public void DisposeContext(HttpContext context, Exception? exception)
-    {
-    }
+    public void DisposeContext(HttpContext context, Exception? exception) => BodyReservation.End(context.Features);
 
     public async Task ProcessRequestAsync(HttpContext context)
     {
@@ -73,6 +72,10 @@ internal sealed class ApiApplication(
         catch (OperationCanceledException) when (ending.IsCancellationRequested)
         {
             await FailAsync(context, StatusErrors.TimedOut);
+        }
+        catch (IOException exception) when (RequestRefusal.IsCause(exception) && !response.HasStarted)
+        {
+            await DocumentResponse.TooManyRequests().SendAsync(context, CancellationToken.None);
         }
         catch (BadHttpRequestException exception)
         {
@@ -132,6 +135,7 @@ internal sealed class ApiApplication(
             : exception switch
             {
                 OperationCanceledException => StatusErrors.TimedOut.Code,
+                BadHttpRequestException when RequestRefusal.IsCause(exception) => StatusCodes.Status429TooManyRequests,
                 BadHttpRequestException => StatusCodes.Status400BadRequest,
                 _ => StatusErrors.Internal.Code,
             };

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.ApiServer.Requests;
@@ -9,6 +10,10 @@ internal static class RequestBody
     /// <summary>apiserver, pkg/server/config.go: MaxRequestBodyBytes.</summary>
     private const int BytesMax = 3 * 1024 * 1024;
 
+    /// <summary>The body, the decoded object, its former version, and their encodings.</summary>
+    private const int Copies = 6;
+
+    /// <exception cref="BadHttpRequestException">There is no memory for the request.</exception>
     public static async ValueTask<ApiResult<PooledBuffer>> ReadAsync(HttpContext http, CancellationToken cancellation)
     {
         if (http.Request.ContentLength > BytesMax)
@@ -16,11 +21,13 @@ internal static class RequestBody
             return StatusErrors.TooLarge(BytesMax);
         }
 
+        var reservation = new BodyReservation(http, Copies);
+        reservation.Reserve(http.Request.ContentLength ?? 0);
         var content = new PooledBuffer();
         PipeReader body = http.Request.BodyReader;
         while (true)
         {
-            ReadResult read = await body.ReadAsync(cancellation);
+            ReadResult read = await reservation.ReadAsync(body, cancellation);
             if (content.Length + read.Buffer.Length > BytesMax)
             {
                 // The rest is skipped, so that the connection can be used again.
@@ -36,8 +43,10 @@ internal static class RequestBody
             }
 
             body.AdvanceTo(read.Buffer.End);
+            reservation.Reserve(content.Length);
             if (read.IsCompleted)
             {
+                reservation.Keep();
                 return content;
             }
         }

@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Net;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -46,6 +47,11 @@ internal sealed class ProxiedResponse(Backend backend, string prefix) : Response
                         StatusCodes.Status502BadGateway).SendAsync(http, cancellation),
                 _ => RelayAsync(response, http, cancellation),
             });
+        }
+        catch (HttpRequestException exception)
+            when (!http.Response.HasStarted && RequestRefusal.IsCause(exception.GetBaseException()))
+        {
+            await DocumentResponse.TooManyRequests().SendAsync(http, cancellation);
         }
         catch (HttpRequestException exception) when (!http.Response.HasStarted)
         {

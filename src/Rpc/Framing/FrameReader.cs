@@ -2,19 +2,21 @@ using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Keelson.Base.Codec;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Framing;
 
 /// <summary>
 /// Splits a byte stream into gRPC messages: one flag byte, four bytes of length, the message (gRPC over HTTP/2,
 /// "Length-Prefixed-Message"). A message in contiguous memory is returned without a copy, and the pipe advances at the
-/// next read. Memory is allocated only for bytes that have arrived, never for a declared length.
+/// next read.
 /// </summary>
 internal sealed class FrameReader
 {
     public const int PrefixBytes = 5;
 
     private PipeReader? _pipe;
+    private RequestShare? _share;
     private string? _encoding;
     private int _messageBytesMax;
     private byte[]? _rented;
@@ -27,8 +29,10 @@ internal sealed class FrameReader
     /// <summary>Why the input is broken; success until then.</summary>
     public RpcStatus Failure { get; private set; }
 
-    public void Start(PipeReader pipe, string? encoding, int messageBytesMax)
+    /// <param name="share">Pays for messages that are decompressed; null for no limit.</param>
+    public void Start(PipeReader pipe, string? encoding, int messageBytesMax, RequestShare? share = null)
     {
+        _share = share;
         _pipe = pipe;
         _encoding = encoding;
         _messageBytesMax = messageBytesMax;
@@ -71,6 +75,7 @@ internal sealed class FrameReader
         {
             BytePool.Return(_rented);
             _rented = null;
+            _share?.Release();
         }
 
         Message = default;
@@ -134,7 +139,7 @@ internal sealed class FrameReader
     {
         if (isCompressed)
         {
-            RpcStatus status = Gunzip.Expand(body, _messageBytesMax, out _rented, out int length);
+            RpcStatus status = Gunzip.Expand(body, _messageBytesMax, _share, out _rented, out int length);
             Message = _rented.AsMemory(0, length);
             Failure = status;
             _pipe!.AdvanceTo(body.End);

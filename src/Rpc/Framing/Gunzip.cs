@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Keelson.Base.Codec;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Framing;
 
@@ -12,7 +13,7 @@ internal static class Gunzip
 
     /// <summary>On success <paramref name="rented"/> is an array of the shared pool, owned by the caller.</summary>
     public static RpcStatus Expand(
-        in ReadOnlySequence<byte> compressed, int lengthMax, out byte[]? rented, out int length)
+        in ReadOnlySequence<byte> compressed, int lengthMax, RequestShare? share, out byte[]? rented, out int length)
     {
         byte[] output = BytePool.Rent(FirstBytes);
         length = 0;
@@ -27,11 +28,17 @@ internal static class Gunzip
                 length += count;
                 if (length == output.Length)
                 {
+                    if (share?.TryReserve(2L * output.Length) == false)
+                    {
+                        status = RequestRefusal.OfCall;
+                        break;
+                    }
+
                     output = Grow(output);
                 }
             }
 
-            status = length > lengthMax ? FrameErrors.TooLargeExpanded(lengthMax) : default;
+            status = length > lengthMax ? FrameErrors.TooLargeExpanded(lengthMax) : status;
         }
         catch (InvalidDataException)
         {

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Text;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Server;
 
@@ -60,6 +61,14 @@ public record HttpServerOptions
     public IConnectionObserver? ConnectionObserver { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    internal RequestMemory Requests { get; init; } = RequestMemory.OfThisProcess;
+
+    /// <summary>How many times its own size a gRPC message takes while it is handled.</summary>
+    internal int MessageCopies { get; init; } = 1;
+
+    /// <summary>The size of the largest gRPC message that is read; 0 if the server takes none.</summary>
+    internal virtual int MessageBytesMax => 0;
 
     /// <summary>
     /// Whether most calls run on the thread that reads them, as gRPC's do. Such a server reads TLS on our own socket

@@ -26,7 +26,7 @@ internal static class PlainConnection
         stream.ContinuesAtOnce = first.Span.SequenceEqual(PrefaceStart);
         await (stream.ContinuesAtOnce
             ? protocols.Http2(connection, stream, first)
-            : Http1Connection.RunAsync(connection, stream, first, protocols.Http1));
+            : Http1Connection.RunAsync(connection, stream, first, protocols));
     }
 
     /// <summary>

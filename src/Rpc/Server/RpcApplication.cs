@@ -1,4 +1,5 @@
 using Keelson.Rpc.Framing;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
@@ -174,6 +175,11 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
             return new ValueTask<RpcStatus>(failure.IsOK ? FrameErrors.UnexpectedEnd : failure);
         }
 
+        if (exchange.Body?.Share.TryKeep() == false)
+        {
+            return new ValueTask<RpcStatus>(RequestRefusal.OfCall);
+        }
+
         _options.Observer?.MessageReceived(exchange.Route!, exchange.Input.Message.Length);
         return handler.HandleAsync(exchange, exchange.Input.Message, exchange.Output);
     }
@@ -235,15 +241,29 @@ internal sealed class RpcApplication : IHttpApplication<RpcExchange>, IBriefAppl
         return HandlerError;
     }
 
-    private Task RunPlainAsync(RpcExchange exchange)
+    private async Task RunPlainAsync(RpcExchange exchange)
     {
         int? refusal = GrpcRequest.Refusal(exchange.Request, _router, _options.Fallback is not null);
         if (refusal is { } status)
         {
             exchange.Features.GetRequiredFeature<IHttpResponseFeature>().StatusCode = status;
-            return Task.CompletedTask;
+            return;
         }
 
-        return _options.Fallback!.HandleAsync(new DefaultHttpContext(exchange.Features));
+        var context = new DefaultHttpContext(exchange.Features);
+        try
+        {
+            await _options.Fallback!.HandleAsync(context);
+        }
+        catch (IOException exception) when (RequestRefusal.IsCause(exception) && !context.Response.HasStarted)
+        {
+            context.Response.StatusCode = StatusCodes.Status429TooManyRequests;
+            context.Response.Headers.RetryAfter = "1";
+            await context.Response.WriteAsync($"{exception.Message}\n");
+        }
+        finally
+        {
+            BodyReservation.End(context.Features);
+        }
     }
 }

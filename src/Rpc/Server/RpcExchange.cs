@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Rpc.Framing;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Http2;
 using Microsoft.AspNetCore.Connections.Features;
@@ -93,6 +94,7 @@ internal sealed class RpcExchange : RpcCall
     /// This does not read the clock, because a timer may fire slightly before the deadline of another clock.
     /// </summary>
     public override RpcStatus CancellationStatus => !_reason.IsOK ? _reason
+        : Body is { IsRefused: true } ? (_isStream ? RequestRefusal.OfStream : RequestRefusal.OfCall)
         : _timeout is not null && !IsAborted && !Aborted.IsCancellationRequested ? RpcStatus.DeadlineExceeded
         : RpcStatus.Canceled;
 
@@ -101,6 +103,9 @@ internal sealed class RpcExchange : RpcCall
 
     /// <summary>Whether the client has ended the stream, which ends its input like a complete one.</summary>
     public bool IsAborted => _features is Http2Stream { Body.IsAborted: true };
+
+    /// <summary>Null for HTTP/1.1.</summary>
+    public ReceivedBody? Body => (_features as Http2Stream)?.Body;
 
     private CancellationToken Aborted => Call.Lifetime.RequestAborted;
 
@@ -131,7 +136,7 @@ internal sealed class RpcExchange : RpcCall
             _timeout = timeout;
         }
 
-        Input.Start(Call.RequestBody.Reader, GetMetadata("grpc-encoding"), messageBytesMax);
+        Input.Start(Call.RequestBody.Reader, GetMetadata("grpc-encoding"), messageBytesMax, Body?.Share);
         Output.Start(Call.ResponseBody.Writer);
         return TimeLeft == TimeSpan.Zero ? RpcStatus.DeadlineExceeded : RpcStatus.OK;
     }

@@ -20,5 +20,7 @@ public sealed record RpcServerOptions : HttpServerOptions
     /// <summary>Checks each gRPC call before its handler; null admits all.</summary>
     public ICallGate? Gate { get; init; }
 
+    internal override int MessageBytesMax => ReceiveMessageBytesMax;
+
     internal override bool HasBriefCalls => true;
 }

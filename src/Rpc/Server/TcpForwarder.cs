@@ -10,6 +10,9 @@ internal sealed class TcpForwarder : IAsyncDisposable
 {
     private const int BufferBytes = 16 << 10;
 
+    /// <summary>The memory that a connection needs: two buffers, and as much for its sockets and the heap.</summary>
+    private const int ConnectionBytes = 4 * BufferBytes;
+
     private readonly Socket _listener;
     private readonly int _connectionsMax;
     private readonly SemaphoreSlim _slots;
@@ -17,7 +20,7 @@ internal sealed class TcpForwarder : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
 
-    /// <param name="connectionsMax">Further clients wait in the kernel's queue.</param>
+    /// <param name="connectionsMax">Lowered to what fits the memory. Further clients wait in the kernel.</param>
     /// <param name="connect">Given a client, connects to its server; null closes the client.</param>
     /// <exception cref="SocketException">The address is in use.</exception>
     public TcpForwarder(
@@ -27,6 +30,8 @@ internal sealed class TcpForwarder : IAsyncDisposable
         TimeProvider time,
         Action<string>? acceptFailed = null)
     {
+        long fitting = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / ConnectionBytes;
+        connectionsMax = (int)Math.Min(connectionsMax, fitting);
         (_connectionsMax, _slots, _connect) = (connectionsMax, new SemaphoreSlim(connectionsMax), connect);
         _listener = Listeners.Open(listen);
         EndPoint = (IPEndPoint)Listeners.NameOf(_listener, listen);

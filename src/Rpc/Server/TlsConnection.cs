@@ -52,7 +52,7 @@ internal static class TlsConnection
         (encrypted as PolledStream)?.ContinuesAtOnce = isHttp2;
         await (isHttp2
             ? protocols.Http2(connection, stream, default)
-            : Http1Connection.RunAsync(connection, stream, default, protocols.Http1));
+            : Http1Connection.RunAsync(connection, stream, default, protocols));
     }
 
     private static async Task AuthenticateAsync(

@@ -64,6 +64,8 @@ internal sealed class JsonGateway(Router router, ICallGate gate, IRpcObserver ob
         var requests = new JsonRequests(context.Request.BodyReader, schema.Request, messageBytesMax)
         {
             Cancellation = call.CancellationToken,
+            Reservation = new BodyReservation(context, JsonRequests.Copies),
+            DeclaredBytes = route.Unary is null ? 0 : context.Request.ContentLength ?? 0,
         };
         if (!status.IsOK)
         {

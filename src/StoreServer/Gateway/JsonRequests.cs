@@ -3,12 +3,17 @@ using System.Text.Json;
 using Keelson.Base.Codec;
 using Keelson.Etcd.Json;
 using Keelson.Rpc;
+using Keelson.Rpc.Reservations;
+using Keelson.Rpc.Server;
 
 namespace Keelson.StoreServer.Gateway;
 
 /// <summary>The JSON objects in the body of a request as encoded messages.</summary>
 internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int messageBytesMax) : IMessageReader
 {
+    /// <summary>The body, its copy for the parser, and the message.</summary>
+    public const int Copies = 3;
+
     /// <summary>Base64 takes a third more than the bytes, and names and spaces take space too.</summary>
     private readonly long _jsonBytesMax = 2L * messageBytesMax;
 
@@ -23,13 +28,40 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
     /// </summary>
     public CancellationToken Cancellation { get; init; }
 
+    public BodyReservation Reservation { get; init; }
+
+    /// <summary>The length of a body that has only one request; 0 if that is not known.</summary>
+    public long DeclaredBytes { get; init; }
+
+    /// <summary>The result is valid until the next call.</summary>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync()
+    {
+        if (_message.Length > RequestMemory.FreeBytesMax)
+        {
+            _message.Release();
+        }
+
+        Reservation.Release();
+        try
+        {
+            Reservation.Reserve(Math.Min(DeclaredBytes, _jsonBytesMax));
+            return await ReadValueAsync();
+        }
+        catch (IOException exception) when (RequestRefusal.IsCause(exception))
+        {
+            // The gateway sends this code as HTTP's 429.
+            Error = RequestRefusal.OfCall with { Code = StatusCode.ResourceExhausted };
+            return null;
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>?> ReadValueAsync()
     {
         var boundary = default(JsonBoundary);
         long examined = 0;
         while (Error.IsOK)
         {
-            ReadResult read = await body.ReadAsync().AsTask().WaitAsync(Cancellation);
+            ReadResult read = await Reservation.ReadAsync(body, default).AsTask().WaitAsync(Cancellation);
             ReadOnlySequence<byte> buffer = read.Buffer;
             long end = FindEnd(buffer.Slice(examined), ref boundary);
             ReadOnlySequence<byte> value = end >= 0 ? buffer.Slice(0, examined + end) : buffer;
@@ -40,12 +72,16 @@ internal sealed class JsonRequests(PipeReader body, MessageSchema schema, int me
             else if (end >= 0 || read.IsCompleted)
             {
                 bool isConverted = Convert(value, isWhole: end >= 0);
+                long length = value.Length;
                 body.AdvanceTo(value.End);
+                Reservation.Reserve(length);
+                Reservation.Keep();
                 return isConverted ? _message.WrittenMemory : default(ReadOnlyMemory<byte>?);
             }
 
             examined = buffer.Length;
             body.AdvanceTo(buffer.Start, buffer.End);
+            Reservation.Reserve(Error.IsOK ? examined : 0);
         }
 
         return null;

@@ -1,3 +1,5 @@
+using System.IO.Pipelines;
+using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.StoreServer.KeysV2;
@@ -6,7 +8,9 @@ namespace Keelson.StoreServer.KeysV2;
 internal static class FormBody
 {
     private const string ContentType = "application/x-www-form-urlencoded";
-    private const int PieceBytes = 4096;
+
+    /// <summary>The body while it grows and when it is whole, its decoded value, and the request for the log.</summary>
+    private const int Copies = 6;
 
     /// <summary>
     /// Empty where Go does not look for parameters: in a GET or DELETE, or with another content type.
@@ -25,17 +29,34 @@ internal static class FormBody
     /// <summary>Null when the body is longer than allowed.</summary>
     public static async ValueTask<byte[]?> ReadAsync(HttpContext context, int bytesMax)
     {
-        var body = new ArrayBufferWriter<byte>();
-        for (int read = -1; read != 0;)
+        if (context.Request.ContentLength > bytesMax)
         {
-            read = await context.Request.Body.ReadAsync(body.GetMemory(PieceBytes), context.RequestAborted);
-            body.Advance(read);
+            return null;
+        }
+
+        var reservation = new BodyReservation(context, Copies);
+        reservation.Reserve(context.Request.ContentLength ?? 0);
+        PipeReader input = context.Request.BodyReader;
+        var body = new ArrayBufferWriter<byte>();
+        for (bool isCompleted = false; !isCompleted;)
+        {
+            ReadResult read = await reservation.ReadAsync(input, context.RequestAborted);
+            foreach (ReadOnlyMemory<byte> part in read.Buffer)
+            {
+                body.Write(part.Span);
+            }
+
+            input.AdvanceTo(read.Buffer.End);
             if (body.WrittenCount > bytesMax)
             {
                 return null;
             }
+
+            reservation.Reserve(body.WrittenCount);
+            isCompleted = read.IsCompleted;
         }
 
+        reservation.Keep();
         return body.WrittenSpan.ToArray();
     }
 }

@@ -1,5 +1,7 @@
 using Keelson.Rpc;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server;
+using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.Gateway;
@@ -91,9 +93,18 @@ internal sealed class V2Service : IDisposable
             V2Permission? permission = await AuthorizeAsync(context);
             await (permission is null ? RefuseAsync(context, target) : Route(context, target, permission));
         }
+        catch (BadHttpRequestException exception) when (!context.Response.HasStarted)
+        {
+            await V2Response.WriteAsync(
+                context,
+                RequestRefusal.IsCause(exception)
+                    ? V2Writer.Refuse(StoreError.TooManyRequests)
+                    : new V2Error(V2ErrorCode.InvalidForm, exception.Message));
+        }
         catch (Exception exception) when (exception is OperationCanceledException or IOException)
         {
-            // The client has left.
+            // Mostly the client has left. If it has not, an empty response must not look like a success.
+            context.Abort();
         }
         catch (Exception exception)
         {

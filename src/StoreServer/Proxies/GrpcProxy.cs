@@ -97,6 +97,8 @@ public sealed class GrpcProxy : IAsyncDisposable
             Observer = new CallObserver(_meter, router, serving, _logger),
             ConnectionObserver = new ConnectionLog(_logger, TimeProvider.System),
             ReceiveMessageBytesMax = (int)serving.RequestBytesMax,
+            // As received, as an array, with its namespace, and as it is sent to the member.
+            MessageCopies = 4,
             StreamsPerConnectionMax = (int)Math.Min(serving.ConcurrentStreamsMax, 1 << 20),
             KeepAliveInterval = ZeroAsInfinite(serving.KeepAliveInterval),
             KeepAliveTimeout = ZeroAsInfinite(serving.KeepAliveTimeout),

@@ -93,7 +93,7 @@ internal static class LayerRules
             ["ForwardedProposal.cs"], ["Log", "Membership", "Replication"], ["Forwarding", "Messages"], [Layers.Top]),
         new("Keelson.Rpc",
             ["IMessageReader.cs", "IMessageWriter.cs", "RpcCall.cs", "RpcResult.cs", "RpcStatus.cs", "StatusCode.cs"],
-            ["Certificates", "Framing", "Health", "Metrics", "Tunnels"], ["Server"], [Layers.Top]),
+            ["Reservations"], ["Certificates", "Framing", "Health", "Metrics", "Tunnels"], ["Server"], [Layers.Top]),
         new("Keelson.Rpc.Server",
             ["AdmissionGate.cs", "AnswerMemory.cs", "HostHeaderEncoding.cs", "Http2Error.cs", "Http2Exception.cs",
                 "HttpServerOptions.cs", "IConnectionObserver.cs", "ListenAddress.cs", "UnixSocket.cs"],

@@ -11,7 +11,6 @@ internal sealed class RequestHead
     /// </summary>
     public const int CountMax = 4096;
 
-    private int _bytes;
     private int _count;
 
     public string Method { get; private set; } = "";
@@ -28,6 +27,9 @@ internal sealed class RequestHead
     /// <summary>The limit of all names and values, with the 32 bytes that HPACK counts for each.</summary>
     public required int BytesMax { get; init; }
 
+    /// <summary>The size so far, counted like <see cref="BytesMax"/>.</summary>
+    public int Bytes { get; private set; }
+
     /// <summary>Whether a rule was broken, which ends the request but not the connection.</summary>
     public bool IsMalformed { get; private set; }
 
@@ -35,7 +37,7 @@ internal sealed class RequestHead
 
     public void Clear()
     {
-        _bytes = _count = 0;
+        Bytes = _count = 0;
         Method = Scheme = Authority = Target = "";
         Headers.Clear();
         IsMalformed = false;
@@ -44,8 +46,8 @@ internal sealed class RequestHead
     /// <exception cref="Http2Exception">There are too many headers.</exception>
     public void Add(HeaderField field)
     {
-        _bytes += field.Size;
-        if (_bytes > BytesMax || ++_count > CountMax)
+        Bytes += field.Size;
+        if (Bytes > BytesMax || ++_count > CountMax)
         {
             throw new Http2Exception(Http2Error.Protocol, "the request has too many headers");
         }

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using Keelson.Base.Codec;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server.Headers;
 
 namespace Keelson.Rpc.Server.Http2;
@@ -13,6 +15,7 @@ internal sealed partial class Http2Connection
     private readonly HeaderDecoder _decoder = new();
     private readonly PooledBuffer _headers = new();
     private readonly RequestHead _trailers;
+    private RequestShare? _headersShare;
     private int _lastStream;
 
     /// <summary>The stream whose headers are not complete; 0 without one.</summary>
@@ -131,12 +134,24 @@ internal sealed partial class Http2Connection
         bool isMore = !payload.IsEmpty || frame.IsEndOfHeaders;
         Require(
             isMore && _headers.Length + payload.Length <= Options.HeaderBytesMax, Http2Error.EnhanceYourCalm);
+        ReserveHeaders(_headers.Length + payload.Length);
         payload.CopyTo(_headers.GetSpan(payload.Length));
         _headers.Advance(payload.Length);
         if (frame.IsEndOfHeaders)
         {
             EndHeaders(_headers.Written);
             _headers.Release();
+            _headersShare?.End();
+        }
+    }
+
+    /// <summary>Headers cannot be skipped, since later ones refer to them. So a refusal ends the connection.</summary>
+    private void ReserveHeaders(int bytes)
+    {
+        if (bytes > Http2Stream.FreeHeadBytesMax)
+        {
+            _headersShare ??= new RequestShare(Options.Requests, StopReading);
+            Require(_headersShare.TryReserve(BitOperations.RoundUpToPowerOf2((uint)bytes)), Http2Error.EnhanceYourCalm);
         }
     }
 
@@ -153,7 +168,7 @@ internal sealed partial class Http2Connection
         _lastStream = id;
         Http2Stream stream = Rent(id);
         _decoder.Decode(block, stream.Head);
-        if (Sender.OpenStreams >= Options.StreamsPerConnectionMax)
+        if (Sender.OpenStreams >= Options.StreamsPerConnectionMax || !stream.TryKeepHead())
         {
             Refuse(stream, Http2Error.RefusedStream);
         }
@@ -190,6 +205,7 @@ internal sealed partial class Http2Connection
         {
             // The client may send it to another server: it knows that this request was not processed.
             Sender.Reset(stream, Http2Error.RefusedStream);
+            stream.FreeHead();
             return;
         }
 
@@ -214,8 +230,8 @@ internal sealed partial class Http2Connection
 
     private void EndTrailers(int id, ReadOnlySpan<byte> block)
     {
-        _trailers.Clear();
         _decoder.Decode(block, _trailers);
+        _trailers.Clear();
         if (Sender.Find(id) is { } stream)
         {
             Require(_headersEndStream && !stream.Body.IsComplete);

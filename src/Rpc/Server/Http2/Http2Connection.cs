@@ -38,7 +38,7 @@ internal sealed partial class Http2Connection
         Func<Http2Connection, Http2Stream> create)
     {
         Features = connection.Features;
-        _incoming = new IncomingFrames(transport);
+        _incoming = new IncomingFrames(transport, options.Requests);
         _create = create;
         Options = options;
         Memory = (ConnectionMemory)connection.Features.GetRequiredFeature<IMemoryPoolFeature>();
@@ -215,6 +215,7 @@ internal sealed partial class Http2Connection
     /// <summary>Keeps a stream that nobody uses any more for a later request.</summary>
     private void Keep(Http2Stream stream)
     {
+        stream.FreeHead();
         lock (_free)
         {
             if (_free.Count < FreeStreamsMax)
@@ -290,6 +291,8 @@ internal sealed partial class Http2Connection
 
     private async Task EndAsync()
     {
+        _incoming.End();
+        _headersShare?.End();
         foreach (Http2Stream stream in Sender.RemoveAll())
         {
             stream.Abort();

@@ -164,6 +164,23 @@ internal abstract partial class Http2Stream :
         }
     }
 
+    /// <summary>Cancels the token of the request.</summary>
+    public void CancelAborted()
+    {
+        CancellationTokenSource? aborted;
+        lock (_lock)
+        {
+            aborted = _aborted;
+        }
+
+        if (aborted is not null)
+        {
+            // The token's callbacks run on the thread pool, not on the thread that reads the connection.
+            ThreadPool.UnsafeQueueUserWorkItem(
+                static source => source.Cancel(), aborted, preferLocal: false);
+        }
+    }
+
     /// <summary>Ends the response. Completes when the connection has taken all of it.</summary>
     protected ValueTask EndAsync()
     {
@@ -218,21 +235,5 @@ internal abstract partial class Http2Stream :
         _requestStream = _responseStream = null;
         _aborted = null;
         ((IHttpRequestFeature)this).PathBase = "";
-    }
-
-    private void CancelAborted()
-    {
-        CancellationTokenSource? aborted;
-        lock (_lock)
-        {
-            aborted = _aborted;
-        }
-
-        if (aborted is not null)
-        {
-            // The token's callbacks run on the thread pool, not on the thread that reads the connection.
-            ThreadPool.UnsafeQueueUserWorkItem(
-                static source => source.Cancel(), aborted, preferLocal: false);
-        }
     }
 }

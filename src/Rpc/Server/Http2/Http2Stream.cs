@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Headers;
 
@@ -11,7 +12,11 @@ namespace Keelson.Rpc.Server.Http2;
 [SuppressMessage("Design", "CA1001", Justification = "The token of an aborted request has no timer.")]
 internal abstract partial class Http2Stream : IThreadPoolWorkItem
 {
+    /// <summary>Headers up to this size are part of the cost of a call. A token may take several kilobytes.</summary>
+    public const int FreeHeadBytesMax = 16 << 10;
+
     private readonly FrameSender _sender;
+    private RequestShare? _headShare;
 
     protected Http2Stream(Http2Connection connection)
     {
@@ -20,7 +25,7 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         ConnectionMemory memory = connection.Memory;
         Head = new RequestHead { BytesMax = connection.Options.HeaderBytesMax };
         Received = new ReceiveWindow(connection.Options.StreamWindowBytes);
-        Body = new ReceivedBody(this, memory);
+        Body = new ReceivedBody(this);
         Response = new ResponseBody(this, _sender, memory);
     }
 
@@ -98,6 +103,31 @@ internal abstract partial class Http2Stream : IThreadPoolWorkItem
         Received.Clear();
         IsDelayed = IsQueued = HasStarted = IsEnding = HasEnded = IsClosed = IsReset = IsReadInline = false;
         ClearFeatures();
+    }
+
+    /// <summary>False if the headers are long, and there is no memory to keep them while the request runs.</summary>
+    public bool TryKeepHead()
+    {
+        if (Head.Bytes <= FreeHeadBytesMax)
+        {
+            return true;
+        }
+
+        // A request that is kept is never evicted.
+        _headShare = new RequestShare(Connection.Options.Requests, static () => { });
+        return _headShare.TryReserve((long)Head.Bytes * sizeof(char)) && _headShare.TryKeep();
+    }
+
+    /// <summary>Called when the request has ended. The object may never be used again.</summary>
+    public void FreeHead()
+    {
+        if (Head.Bytes > FreeHeadBytesMax)
+        {
+            Head.Clear();
+            ClearFeatures();
+            _headShare?.End();
+            _headShare = null;
+        }
     }
 
     /// <summary>Runs the request on the current thread, until it waits for something.</summary>

@@ -1,9 +1,10 @@
 using System.Net.Security;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>Splits what a client sends into frames. Their payloads are valid until the next read.</summary>
-internal sealed class IncomingFrames(Stream transport)
+internal sealed class IncomingFrames(Stream transport, RequestMemory memory)
 {
     /// <summary>The protocol's default payload limit, which the server's settings do not raise.</summary>
     public const int PayloadBytesMax = 16_384;
@@ -19,6 +20,7 @@ internal sealed class IncomingFrames(Stream transport)
     private byte[] _buffer = new byte[FirstBytes];
     private int _start;
     private int _end;
+    private bool _mayBeLarge;
 
     private static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 
@@ -92,11 +94,26 @@ internal sealed class IncomingFrames(Stream transport)
         return true;
     }
 
-    /// <summary>Moves the beginning of a frame to the front. A read that fills the buffer makes it larger.</summary>
+    /// <summary>Called when the connection reads no more.</summary>
+    public void End() => memory.GiveBackReadBuffer(_mayBeLarge ? BytesMax : 0);
+
+    /// <summary>
+    /// Moves the beginning of a frame to the front. A read that fills the buffer makes it larger. Not every connection
+    /// can keep a large one: the others have room for one frame, and only while data is arriving.
+    /// </summary>
     private void CompactOrGrow()
     {
         int length = _end - _start;
-        byte[] target = _end == _buffer.Length && _buffer.Length < BytesMax ? new byte[4 * _buffer.Length] : _buffer;
+        bool isFull = _end == _buffer.Length;
+        _mayBeLarge = _mayBeLarge || (isFull && memory.TryTakeReadBuffer(BytesMax));
+        int size = (isFull, _mayBeLarge) switch
+        {
+            (true, true) => Math.Min(4 * _buffer.Length, BytesMax),
+            (true, false) => FrameHeader.Bytes + PayloadBytesMax,
+            (false, false) when length == 0 => FirstBytes,
+            _ => _buffer.Length,
+        };
+        byte[] target = size == _buffer.Length ? _buffer : new byte[size];
         _buffer.AsSpan(_start, length).CopyTo(target);
         _buffer = target;
         _start = 0;

@@ -1,21 +1,25 @@
+using System.Buffers.Binary;
 using System.IO.Pipelines;
+using System.Numerics;
 using System.Threading.Tasks.Sources;
 using Keelson.Base.Codec;
-using Keelson.Rpc.Server.Connections;
+using Keelson.Rpc.Framing;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Server.Http2;
 
 /// <summary>
 /// The bytes that a client has sent on a stream and nobody has read yet. The connection appends, the call reads; both
-/// may happen at the same time. The client's window limits the size.
+/// may happen at the same time. Bytes that do not fit into the <see cref="RequestMemory"/> are dropped with all others
+/// of the stream, and reads then throw <see cref="RequestRefusal.OfRead"/>.
 /// </summary>
-internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
-    : PipeReader, IValueTaskSource<ReadResult>
+internal sealed class ReceivedBody : PipeReader, IValueTaskSource<ReadResult>
 {
     /// <summary>A stream that is kept for reuse keeps its buffer up to this size.</summary>
     private const int KeptBytesMax = 1024;
 
     private readonly Lock _lock = new();
+    private readonly Http2Stream _stream;
     private ManualResetValueTaskSourceCore<ReadResult> _arrival;
     private CancellationTokenRegistration _cancellation;
     private CancellationToken _token;
@@ -24,9 +28,21 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
     private int _end;
     private int _examined;
     private int _lentStart;
+    private int _dropped;
     private bool _isLent;
     private bool _isWaiting;
     private bool _isCancelled;
+
+    public ReceivedBody(Http2Stream stream)
+    {
+        _stream = stream;
+        Share = new RequestShare(stream.Connection.Options.Requests, DropIfEvicted);
+    }
+
+    public RequestShare Share { get; }
+
+    /// <summary>Whether the body was dropped for lack of memory.</summary>
+    public bool IsRefused { get; private set; }
 
     /// <summary>Whether the client has sent the whole body.</summary>
     public bool IsComplete { get; private set; }
@@ -41,8 +57,8 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
     public void Clear()
     {
         _cancellation = default;
-        _start = _end = _examined = 0;
-        _isLent = _isWaiting = _isCancelled = IsClosed = IsComplete = IsAborted = false;
+        _start = _end = _examined = _dropped = 0;
+        _isLent = _isWaiting = _isCancelled = IsClosed = IsComplete = IsAborted = IsRefused = false;
     }
 
     /// <summary>False if nobody will read the bytes.</summary>
@@ -51,6 +67,7 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
     public bool Append(ReadOnlySpan<byte> bytes, bool isLast, bool resumesInline = false)
     {
         bool isDue;
+        bool isTaken;
         lock (_lock)
         {
             if (IsClosed || IsAborted)
@@ -58,15 +75,23 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
                 return false;
             }
 
-            Reserve(bytes.Length);
-            bytes.CopyTo(_bytes.AsSpan(_end));
-            _end += bytes.Length;
+            isTaken = !IsRefused && TryMakeSpace(bytes);
+            if (isTaken)
+            {
+                bytes.CopyTo(_bytes.AsSpan(_end));
+                _end += bytes.Length;
+            }
+            else
+            {
+                Drop();
+            }
+
             IsComplete |= isLast;
             isDue = TryEndWait();
         }
 
         Resume(isDue, resumesInline);
-        return true;
+        return isTaken;
     }
 
     /// <summary>
@@ -76,10 +101,12 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
     {
         lock (_lock)
         {
-            int unread = _end - _start - _examined;
+            int unread = _end - _start - _examined + _dropped;
             IsClosed = true;
             _start = _end = _examined = 0;
-            Replace(stream.KeepsBuffers && _bytes.Length <= KeptBytesMax ? _bytes : []);
+            Replace(_stream.KeepsBuffers && _bytes.Length <= KeptBytesMax ? _bytes : []);
+            Share.TryBuffer(0);
+            Share.End();
             return unread;
         }
     }
@@ -134,6 +161,12 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
         int count;
         lock (_lock)
         {
+            if (IsRefused)
+            {
+                _isLent = false;
+                return;
+            }
+
             int taken = consumed.GetInteger() - _lentStart;
             int seen = Math.Max(examined.GetInteger() - _lentStart, _examined);
             count = seen - _examined;
@@ -143,12 +176,13 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
             if (_start == _end)
             {
                 _start = _end = 0;
+                FreeLargeBuffer();
             }
         }
 
         if (count > 0)
         {
-            stream.Connection.Read(stream, count);
+            _stream.Connection.Read(_stream, count);
         }
     }
 
@@ -185,10 +219,15 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _arrival.OnCompleted(continuation, state, token, flags);
 
-    private bool IsReady => _end - _start > _examined || IsComplete || IsAborted || _isCancelled;
+    private bool IsReady => _end - _start > _examined || IsComplete || IsAborted || IsRefused || _isCancelled;
 
     private ReadResult Lend()
     {
+        if (IsRefused)
+        {
+            throw RequestRefusal.OfRead();
+        }
+
         bool isCancelled = _isCancelled;
         _isCancelled = false;
         _isLent = true;
@@ -229,45 +268,93 @@ internal sealed class ReceivedBody(Http2Stream stream, ConnectionMemory memory)
     /// <summary>
     /// Makes space in the buffer. Bytes that a reader still uses stay where they are, and the others move.
     /// </summary>
-    private void Reserve(int count)
+    private bool TryMakeSpace(ReadOnlySpan<byte> next)
     {
-        if (_bytes.Length - _end >= count)
+        if (_bytes.Length - _end >= next.Length)
+        {
+            return true;
+        }
+
+        int length = _end - _start;
+        byte[] target = _bytes;
+        if (_isLent || _bytes.Length - length < next.Length)
+        {
+            // The pool's arrays have these sizes. A gRPC message gets all its memory at once, or none.
+            ReadOnlySpan<byte> first = length > 0 ? _bytes.AsSpan(_start, length) : next;
+            long needed = Math.Max(length + next.Length, FindMessageBytes(first));
+            long size = (long)BitOperations.RoundUpToPowerOf2((ulong)Math.Max(needed, KeptBytesMax));
+            int copies = _stream.Connection.Options.MessageCopies;
+            if (!Share.TryBuffer(size > RequestMemory.FreeBytesMax ? size * copies : 0))
+            {
+                return false;
+            }
+
+            target = BytePool.Rent((int)Math.Min(size, Array.MaxLength));
+        }
+
+        _bytes.AsSpan(_start, length).CopyTo(target);
+        Replace(target);
+        _start = 0;
+        _end = length;
+        return true;
+    }
+
+    /// <summary>The size of the gRPC message that begins with these bytes; 0 if no such message will be read.</summary>
+    private long FindMessageBytes(ReadOnlySpan<byte> first)
+    {
+        long length = first.Length >= FrameReader.PrefixBytes ? BinaryPrimitives.ReadUInt32BigEndian(first[1..]) : 0;
+        return length is > KeptBytesMax && length <= _stream.Connection.Options.MessageBytesMax && _stream.IsGrpc
+            ? FrameReader.PrefixBytes + length
+            : 0;
+    }
+
+    private void DropIfEvicted()
+    {
+        bool isDue;
+        lock (_lock)
+        {
+            if (Share.IsEvicted)
+            {
+                Drop();
+            }
+
+            isDue = TryEndWait();
+        }
+
+        Resume(isDue, isInline: false);
+    }
+
+    private void Drop()
+    {
+        if (IsRefused)
         {
             return;
         }
 
-        int length = _end - _start;
-        byte[] target = !_isLent && _bytes.Length - length >= count
-            ? _bytes
-            : BytePool.Rent(Math.Max(length + count, Math.Max(2 * length, KeptBytesMax)));
-        _bytes.AsSpan(_start, length).CopyTo(target);
-        if (target != _bytes)
+        IsRefused = true;
+        _dropped = _end - _start - _examined;
+        _start = _end = _examined = 0;
+        FreeLargeBuffer();
+        if (_isLent && _stream.IsGrpc)
         {
-            Replace(target);
+            // The call still holds the buffer, and may be waiting for a client that does not read.
+            _stream.CancelAborted();
         }
+    }
 
-        _start = 0;
-        _end = length;
+    /// <summary>A stream that stays open must not keep the memory of its largest message.</summary>
+    private void FreeLargeBuffer()
+    {
+        if (_bytes.Length > RequestMemory.FreeBytesMax)
+        {
+            Replace([]);
+            Share.TryBuffer(0);
+        }
     }
 
     private void Replace(byte[] bytes)
     {
-        if (bytes == _bytes)
-        {
-            return;
-        }
-
-        if (bytes.Length > KeptBytesMax)
-        {
-            memory.HoldArray(bytes.Length);
-        }
-
-        if (_bytes.Length > KeptBytesMax)
-        {
-            memory.FreeArray(_bytes.Length);
-        }
-
-        if (_bytes.Length > 0 && !_isLent)
+        if (bytes != _bytes && _bytes.Length > 0 && !_isLent)
         {
             BytePool.Return(_bytes);
         }
