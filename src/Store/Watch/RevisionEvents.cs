@@ -16,13 +16,13 @@ internal sealed class RevisionEvents
     /// <summary>Each previous value may load a page and a block, which stay until the epoch pin ends.</summary>
     public const int PartFrames = 256;
 
-    /// <summary>The largest useful <see cref="EventWindow"/>. With its gaps, it takes up to twice as much.</summary>
+    /// <summary>How much is read ahead at most. With the list of gaps, that takes up to twice as much.</summary>
     public const int WindowBytesMax = 16 << 20;
 
     private readonly HistoryCursor _cursor;
     private readonly IPreviousValues _previous;
     private readonly WatchItem.LargeRevision _item;
-    private readonly EventWindow? _window;
+    private readonly GappedEvents? _window;
 
     /// <param name="windowBytes">How many bytes of events with previous values may be read ahead.</param>
     public RevisionEvents(
@@ -33,7 +33,7 @@ internal sealed class RevisionEvents
         _previous = previous;
         _item = item;
         _window = item.Watcher.Group.Range.PreviousKeyValue
-            ? new EventWindow(history, (int)Math.Clamp(windowBytes, PartBytes, WindowBytesMax))
+            ? new GappedEvents(history, (int)Math.Clamp(windowBytes, PartBytes, WindowBytesMax))
             : null;
     }
 

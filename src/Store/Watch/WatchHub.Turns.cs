@@ -324,7 +324,7 @@ internal sealed partial class WatchHub
 
     /// <summary>
     /// The hub reads previous values one by one, and all watches wait for it. A consumer reads many of them faster
-    /// (<see cref="EventWindow"/>). The hub only goes on if several watches may share the result.
+    /// (<see cref="GappedEvents"/>). The hub only goes on if several watches may share the result.
     /// </summary>
     private bool IsBetterLeftToConsumer(WatchGroup group, long revision, bool isLive) =>
         group.Found.CountOf(revision) >= PreviousValuesMax && group.Range.PreviousKeyValue

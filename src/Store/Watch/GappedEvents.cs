@@ -12,7 +12,7 @@ namespace Keelson.Store.Watch;
 /// A deletion's events are in key order, and the deleted values lie in the order in which they were written. Read one
 /// by one, each value would cost a block once the history is larger than its cache.
 /// </remarks>
-internal sealed class EventWindow(HistoryStore history, int bytesMax)
+internal sealed class GappedEvents(HistoryStore history, int bytesMax)
 {
     private readonly List<Gap> _gaps = [];
 
