@@ -97,6 +97,7 @@ internal static class MachineDirectory
             HintFile.KeptFlags.PathIn(directory), HintFile.UnitFlags.PathIn(directory),
             SpareSpace.PathIn(directory), HintFile.Applied.PathIn(directory), HintFile.Backups.PathIn(directory),
             HintFile.ContinuousBackup.PathIn(directory), HintFile.LastName.PathIn(directory),
+            HintFile.Replacing.PathIn(directory),
         ];
         Array.ForEach(Array.FindAll(files, File.Exists), File.Delete);
         if (isDrained || !PodFolder.All(Path.Combine(directory, "node")).Any())
