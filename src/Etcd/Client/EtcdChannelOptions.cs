@@ -31,4 +31,10 @@ public sealed record EtcdChannelOptions
     public Func<SslClientAuthenticationOptions>? TlsPerConnection { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>How much a server may send on a new stream before any is read. Reading raises it.</summary>
+    internal int StreamWindowBytes { get; init; } = 1 << 20;
+
+    /// <summary>Puts a handler between gRPC's client and the connections to a server.</summary>
+    internal Func<HttpMessageHandler, HttpMessageHandler> Intercept { get; init; } = static transport => transport;
 }

@@ -13,12 +13,14 @@ internal sealed class EtcdEndpoint : IDisposable
     public const int PageBytesMax = 16 << 20;
 
     private readonly ReachabilityHandler _reachability;
+    private readonly HttpMessageHandler _handler;
     private readonly GrpcChannel _channel;
     private readonly GrpcChannel _pageChannel;
 
     public EtcdEndpoint(Uri address, EtcdChannelOptions options)
     {
         _reachability = new ReachabilityHandler(CreateTransport(address, options), options);
+        _handler = options.Intercept(_reachability);
         // Like etcd's client, this one does not limit the size of messages.
         _channel = CreateChannel(address, receivedBytesMax: null);
         _pageChannel = CreateChannel(address, PageBytesMax);
@@ -45,12 +47,12 @@ internal sealed class EtcdEndpoint : IDisposable
     {
         _channel.Dispose();
         _pageChannel.Dispose();
-        _reachability.Dispose();
+        _handler.Dispose();
     }
 
     private GrpcChannel CreateChannel(Uri address, int? receivedBytesMax) => GrpcChannel.ForAddress(
         StoreDialer.ToHttp(address),
-        new GrpcChannelOptions { HttpHandler = _reachability, MaxReceiveMessageSize = receivedBytesMax });
+        new GrpcChannelOptions { HttpHandler = _handler, MaxReceiveMessageSize = receivedBytesMax });
 
     private static SocketsHttpHandler CreateTransport(Uri address, EtcdChannelOptions options)
     {
@@ -77,7 +79,7 @@ internal sealed class EtcdEndpoint : IDisposable
             KeepAlivePingDelay = options.KeepAliveInterval,
             KeepAlivePingTimeout = options.KeepAliveTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-            InitialHttp2StreamWindowSize = 1024 * 1024,
+            InitialHttp2StreamWindowSize = options.StreamWindowBytes,
         }.DialWith((_, cancellation) => failure.DialAsync(() => ConnectAsync(cancellation)));
     }
 

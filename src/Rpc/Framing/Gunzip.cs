@@ -38,7 +38,10 @@ internal static class Gunzip
                 }
             }
 
-            status = length > lengthMax ? FrameErrors.TooLargeExpanded(lengthMax) : status;
+            if (length > lengthMax)
+            {
+                status = FrameErrors.TooLargeExpanded(lengthMax);
+            }
         }
         catch (InvalidDataException)
         {

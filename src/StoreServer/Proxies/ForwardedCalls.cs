@@ -3,6 +3,7 @@ using Grpc.Core;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
+using Keelson.StoreServer.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Proxies;
@@ -16,9 +17,12 @@ internal sealed class ForwardedCalls(
 
     private readonly MonotonicReads? _order = options.OrdersReads ? new MonotonicReads() : null;
 
+    public required ReadGates Gates { get; init; }
+
     public async ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
+        using var turn = ResponseTurn.Begin(Gates);
         try
         {
             byte[] message = keys.Enter(call.Method, request.ToArray());

@@ -12,6 +12,7 @@ using Keelson.StoreServer.Certificates;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Metrics;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Serving;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Proxies;
@@ -38,10 +39,12 @@ public sealed class GrpcProxy : IAsyncDisposable
         _options = options;
         _logger = logger;
         _exporter = new PrometheusExporter(_meter);
-        _upstream = new Upstream(options.Members);
+        _upstream = new Upstream(ResponseTurn.ApplyTo(options.Members));
         _members = new ProxyMembers(_upstream, options, logger);
         ProcessMetrics.AddTo(_meter);
     }
+
+    internal ReadGates Gates { get; } = new(AnswerMemory.OfThisProcess());
 
     /// <summary>With the port that was chosen.</summary>
     public EndPoint EndPoint => _servers[0].EndPoints[0];
@@ -99,6 +102,7 @@ public sealed class GrpcProxy : IAsyncDisposable
             ReceiveMessageBytesMax = (int)serving.RequestBytesMax,
             // As received, as an array, with its namespace, and as it is sent to the member.
             MessageCopies = 4,
+            UnsentAnswers = Gates.Responses,
             StreamsPerConnectionMax = (int)Math.Min(serving.ConcurrentStreamsMax, 1 << 20),
             KeepAliveInterval = ZeroAsInfinite(serving.KeepAliveInterval),
             KeepAliveTimeout = ZeroAsInfinite(serving.KeepAliveTimeout),
@@ -135,7 +139,7 @@ public sealed class GrpcProxy : IAsyncDisposable
     {
         var router = new Router();
         var keys = new KeyNamespace(Encoding.UTF8.GetBytes(_options.Namespace));
-        var forwarded = new ForwardedCalls(_upstream, keys, _options, _logger, _stopping.Token);
+        var forwarded = new ForwardedCalls(_upstream, keys, _options, _logger, _stopping.Token) { Gates = Gates };
         foreach (string path in ApiSchema.Etcd.Methods)
         {
             string[] names = path[1..].Split('/');

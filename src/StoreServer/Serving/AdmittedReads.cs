@@ -107,7 +107,8 @@ internal sealed class AdmittedReads(ServedStore store, ReadGates gates)
 
     private async ValueTask<(RpcStatus Status, ResponseSize Size)> MeasureAsync(RpcCall call, long keys, IWideRead read)
     {
-        using IDisposable? turn = await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken, read.ReturnsOneKey);
+        using IDisposable? turn =
+            await gates.EnterLongAsync(call.Peer, keys, call.CancellationToken, read.ReturnsOneKey);
         return turn is null
             ? (EtcdErrors.TooManyRequests, ResponseSize.Nothing)
             : (ErrorStatus.Of(read.Measure(store.Engine, out ResponseSize size)), size);

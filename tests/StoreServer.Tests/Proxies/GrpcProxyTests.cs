@@ -132,6 +132,26 @@ internal sealed class GrpcProxyTests
             new(new RangeResponse { Header = new() { Revision = revision } }.ToByteArray());
     }
 
+    [Test]
+    public async Task LargeResponse_WhileTheMemoryIsTaken_WaitsForIt_AndASmallOneDoesNot()
+    {
+        const string Range = "/etcdserverpb.KV/Range";
+        var put = new PutRequest { Key = Text("large"), Value = ByteString.CopyFrom(new byte[1_000_000]) };
+        await CallAsync("/etcdserverpb.KV/Put", put, PutResponse.Parser);
+        Task<RangeResponse> large;
+        using (await _proxy.Gates.Responses.EnterAsync(long.MaxValue, default))
+        {
+            large = CallAsync(Range, new RangeRequest { Key = put.Key }, RangeResponse.Parser);
+            await TestWait.UntilAsync(() => _proxy.Gates.WideWaiting == 1, "the response to wait for memory");
+            var small = new RangeRequest { Key = put.Key, KeysOnly = true };
+            Assert.That((await CallAsync(Range, small, RangeResponse.Parser)).Count, Is.EqualTo(1));
+        }
+
+        Assert.That((await large).Kvs.Single().Value, Is.EqualTo(put.Value));
+        await TestWait.UntilAsync(
+            () => _proxy.Gates.Responses.Free == _proxy.Gates.Responses.Capacity, "all memory to be released");
+    }
+
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);
 
     private static async Task<WatchResponse> NextAsync(ByteStream stream) =>
