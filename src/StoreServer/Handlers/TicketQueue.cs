@@ -1,5 +1,4 @@
 using System.Text;
-using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;

@@ -1,5 +1,4 @@
 using System.IO.Pipelines;
-using Keelson.Base;
 using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Server.Connections;
