@@ -182,15 +182,23 @@ public sealed class CertificateFiles : IDisposable
     internal RotatingCertificate LoadNode(IPAddress address) =>
         LoadServer("node-serving", "CN=keelson-node", [], [address]);
 
-    /// <summary>TLS settings with which the API server connects to nodes.</summary>
-    internal SslClientAuthenticationOptions NodeClientTls()
+    /// <summary>TLS settings with which the API server connects to nodes as a master.</summary>
+    internal SslClientAuthenticationOptions NodeClientTls() =>
+        NodeClientTls("node-client", new("CN=keelson-apiserver, O=system:masters"));
+
+    /// <summary>
+    /// TLS settings with which the API server connects to nodes for its users. The role of that name allows a
+    /// kubelet's API, and nothing that is for masters.
+    /// </summary>
+    internal SslClientAuthenticationOptions NodeProxyTls() =>
+        NodeClientTls("node-proxy", new("CN=system:keelson-node-proxy"));
+
+    private SslClientAuthenticationOptions NodeClientTls(string file, X500DistinguishedName subject)
     {
-        // Nodes elsewhere ask the API server what the members of a group may do.
-        var subject = new X500DistinguishedName("CN=keelson-apiserver, O=system:masters");
         return new SslClientAuthenticationOptions
         {
             LocalCertificateSelectionCallback = Track(
-                "node-client",
+                file,
                 () => NodeClients.Signer.Sign(subject, Authority.ClientAuthentication, null, Now, Validity),
                 kept => kept.SubjectName.RawData.AsSpan().SequenceEqual(subject.RawData)).ClientSelector(),
             CertificateChainPolicy = ChainPolicies.Rooted(ServerCAs.Trusted),

@@ -60,9 +60,10 @@ internal sealed class ServerKeys(KeyFileOptions given, CertificateFiles? own, IL
     }
 
     /// <summary>TLS settings for connections to nodes.</summary>
-    public SslClientAuthenticationOptions NodeClientTls()
+    /// <param name="isMaster">False for the requests of users. A certificate that was given serves both.</param>
+    public SslClientAuthenticationOptions NodeClientTls(bool isMaster)
     {
-        SslClientAuthenticationOptions? signed = own?.NodeClientTls();
+        SslClientAuthenticationOptions? signed = isMaster ? own?.NodeClientTls() : own?.NodeProxyTls();
         SslClientAuthenticationOptions tls = given.NodeClient is { } files
             ? ClientTls.Read(null, files.Certificate, files.Key)
             : signed ?? new();

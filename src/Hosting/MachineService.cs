@@ -118,17 +118,18 @@ internal sealed class MachineService
             _ => await RespondToAnyAsync(path, cancellation),
         };
 
-    /// <summary>For masters, at a node's port.</summary>
-    public async Task<byte[]?> RespondToMasterAsync(string path, CancellationToken cancellation) =>
+    /// <summary>For masters that call a node's port themselves.</summary>
+    public async Task<byte[]?> ObeyMasterAsync(string path) =>
         path.Split('/') switch
         {
             [RestoreHold.Path, RestoreHold.Follow, var server, var text]
                 when GenerationHeader.TryParse(text, out long began) =>
                 await FollowMasterAsync(Uri.UnescapeDataString(server), began),
-            _ => await RespondToAnyAsync(path, cancellation),
+            _ => null,
         };
 
-    private async Task<byte[]?> RespondToAnyAsync(string path, CancellationToken cancellation) => path.Split('/') switch
+    /// <summary>The paths of all ways in. None of them decides anything.</summary>
+    public async Task<byte[]?> RespondToAnyAsync(string path, CancellationToken cancellation) => path.Split('/') switch
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),

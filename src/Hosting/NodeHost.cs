@@ -48,6 +48,12 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
             await credentials.PrepareAsync(stop);
         }
 
+        if (HasJoined(options))
+        {
+            // The node has its certificate. The token would let whoever gets this disk become any other node.
+            OwnFiles.Delete(_node.DataDirectory, [OwnFiles.BootstrapKubeconfig]);
+        }
+
         await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {
@@ -65,8 +71,11 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
     private static ApiClient Connect(ClientOptions access) =>
         ApiClient.Connect(access).WithFieldManager(ComponentClients.NodeAgent);
 
-    private NodeCredentials? CreateCredentials() =>
-        _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
+    private NodeCredentials? CreateCredentials()
+    {
+        string? own = HasJoined(options) ? Path.Combine(_node.DataDirectory, OwnFiles.BootstrapKubeconfig) : null;
+        return _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig ?? own);
+    }
 
     private async Task RunSessionAsync(ClusterSession session, CancellationToken stop)
     {
@@ -114,8 +123,11 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         return detour;
     }
 
-    private NodeServerOptions ServerAt(IPAddress own) =>
-        _node.Server!(own) with { RespondAsMachine = _service.RespondToMasterAsync };
+    private NodeServerOptions ServerAt(IPAddress own) => _node.Server!(own) with
+    {
+        RespondAsMachine = _service.RespondToAnyAsync,
+        ObeyMaster = _service.ObeyMasterAsync,
+    };
 
     /// <summary>Follows the masters and renews the certificate, until it is cancelled.</summary>
     private async Task StayConnectedAsync(ApiClient client, ApiClient watcher, Meter meter, CancellationToken stop)

@@ -27,4 +27,7 @@ public sealed record NodeServerOptions(IPEndPoint Listen, Func<SslServerAuthenti
 
     /// <summary>Responds to a master's request for a path below /keelson, with null for an unknown one.</summary>
     internal Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
+
+    /// <summary>The same for orders, which count only on a master's own connection: never through a proxy.</summary>
+    internal Func<string, Task<byte[]?>>? ObeyMaster { get; init; }
 }

@@ -95,6 +95,10 @@ internal sealed class TestCluster : IAsyncDisposable
         return await response.Content.ReadAsStringAsync();
     }
 
+    /// <summary>An administrator's connection over TLS, which can be upgraded.</summary>
+    public (HttpMessageInvoker Client, string Address) ConnectOverHttps() =>
+        (_server.ConnectPlainlyOverHttps(), _server.Address);
+
     /// <summary>What kubectl logs would get.</summary>
     public async Task<string> ReadLogAsync(string pod, string query)
     {

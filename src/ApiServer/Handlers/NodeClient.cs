@@ -22,20 +22,27 @@ internal sealed class NodeClient : IDisposable
     /// <summary>Enough for thousands of containers.</summary>
     private const int SummaryBytesMax = 8 << 20;
 
-    private readonly HttpMessageInvoker _agents;
+    private readonly HttpMessageInvoker _asMaster;
+    private readonly HttpMessageInvoker _forUsers;
 
-    /// <param name="tls">The trusted CAs and the client certificate.</param>
+    /// <param name="tls">The trusted CAs and the client certificate: a master's for true, else the users'.</param>
     /// <param name="connectTimeout">How long a node may take to accept a connection; null for the default.</param>
     /// <param name="keyVersion">Changes with the client certificate.</param>
     /// <param name="dialer">Null to dial each node at its address.</param>
     public NodeClient(
-        SslClientAuthenticationOptions tls,
+        Func<bool, SslClientAuthenticationOptions> tls,
         TimeSpan? connectTimeout = null,
         Func<int>? keyVersion = null,
         Dialer? dialer = null)
     {
-        tls.RemoteCertificateValidationCallback = Check;
-        _agents = (dialer ?? Dialer.Direct).CreateClient(tls, connectTimeout, keyVersion);
+        HttpMessageInvoker Connect(bool isMaster)
+        {
+            SslClientAuthenticationOptions options = tls(isMaster);
+            options.RemoteCertificateValidationCallback = Check;
+            return (dialer ?? Dialer.Direct).CreateClient(options, connectTimeout, keyVersion);
+        }
+
+        (_asMaster, _forUsers) = (Connect(isMaster: true), Connect(isMaster: false));
     }
 
     /// <summary>Any certificate is accepted from a node that has named none.</summary>
@@ -50,7 +57,7 @@ internal sealed class NodeClient : IDisposable
     /// <summary>Forwards the request to the pod's node; null if the node has no agent that can be reached.</summary>
     public async Task<Response?> ForwardAsync(Node node, Pod pod, ApiCall call)
     {
-        if (AgentOf(node, PathOf(pod, call)) is not { } agent)
+        if (AgentOf(node, PathOf(pod, call), call.User) is not { } agent)
         {
             return null;
         }
@@ -71,7 +78,7 @@ internal sealed class NodeClient : IDisposable
     /// <exception cref="HttpRequestException">The agent does not respond, or refuses.</exception>
     public async Task<byte[]?> ReadSummaryAsync(Node node, CancellationToken cancellation) =>
         Summaries.TryGetValue(node.Metadata.Name, out Func<byte[]>? summarize) ? summarize()
-        : AgentOf(node, "/stats/summary?only_cpu_and_memory=true") is { } agent
+        : AgentOf(node, "/stats/summary?only_cpu_and_memory=true", _asMaster) is { } agent
             ? await agent.ReadAsync(SummaryBytesMax, null, cancellation)
             : null;
 
@@ -80,15 +87,25 @@ internal sealed class NodeClient : IDisposable
         "",
         $"the node {node} serves no logs and accepts no connections; simulated nodes never do");
 
-    public void Dispose() => _agents.Dispose();
+    public void Dispose()
+    {
+        _asMaster.Dispose();
+        _forUsers.Dispose();
+    }
 
     public static IPAddress? AddressOf(Node node) => IPText.TryParse(
         node.Status.Addresses?.Find(static address => address.Type == "InternalIP")?.Address, out IPAddress? address)
         ? address
         : null;
 
-    /// <summary>Null if the node has no agent that can be reached.</summary>
-    public Backend? AgentOf(Node node, string path)
+    /// <summary>
+    /// Null if the node has no agent that can be reached. Only a user who is a master gets a master's connection, so
+    /// no path, header or body gives anybody else a master's authority.
+    /// </summary>
+    public Backend? AgentOf(Node node, string path, UserInfo user) =>
+        AgentOf(node, path, user.IsMember(UserInfo.Masters) ? _asMaster : _forUsers);
+
+    private Backend? AgentOf(Node node, string path, HttpMessageInvoker client)
     {
         int port = node.Status.DaemonEndpoints.KubeletEndpoint.Port;
         if (HostOf(node) is not { } host || port is not (> 0 and <= IPEndPoint.MaxPort))
@@ -97,7 +114,7 @@ internal sealed class NodeClient : IDisposable
         }
 
         // A node whose certificate no shared CA has signed is identified by its fingerprint.
-        return new Backend(_agents, new Uri($"https://{host}:{port}{path}"), NodeFingerprint.Of(node)?.HostName)
+        return new Backend(client, new Uri($"https://{host}:{port}{path}"), NodeFingerprint.Of(node)?.HostName)
         {
             Via = new(node.Metadata.Name),
         };

@@ -83,7 +83,15 @@ internal sealed class ProxyHandler(ObjectReader objects, RandomNames random, Nod
         // An agent is authenticated by its certificate, so any address is allowed, such as a single-machine cluster's.
         if (port == agentPort)
         {
-            return nodes.AgentOf(node, path) is { } agent ? agent : NodeClient.Unreachable(target.Name);
+            // An upgraded GET runs programs in any pod of the node, and monitoring often has the verb "get".
+            RequestInfo creation = call.Info with { Verb = "create" };
+            if (ProxiedResponse.IsUpgrade(call.Http)
+                && await call.Authorize(call.User, creation, call.Cancellation) is { } refusal)
+            {
+                return refusal;
+            }
+
+            return nodes.AgentOf(node, path, call.User) is { } agent ? agent : NodeClient.Unreachable(target.Name);
         }
 
         return NodeClient.AddressOf(node) is { } address && ProxiedName.IsAllowed(address)

@@ -20,8 +20,11 @@ internal static partial class OwnFiles
     /// <summary>The certificate of a node that has joined, with its key.</summary>
     public const string NodeCertificate = "node.kubeconfig.pem";
 
+    /// <summary>Has the join token, from the join until the node has its certificate.</summary>
+    public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
+
     private static readonly string[] Kubeconfigs =
-        ["admin.kubeconfig", "bootstrap.kubeconfig", "node.kubeconfig", NodeCertificate];
+        ["admin.kubeconfig", BootstrapKubeconfig, "node.kubeconfig", NodeCertificate];
 
     /// <summary>
     /// Whether a master has kept its objects here. The folder "member" is etcd's, and can be taken over.
@@ -118,7 +121,7 @@ internal static partial class OwnFiles
     /// What a master signs for itself, the key of a rotation, and the copied files of an external store.
     /// </summary>
     [GeneratedRegex(
-        @"^((admin|serving|front-proxy-client|store-peer|(store|node)-(client|serving))\.(crt|key)|rotation\.key"
-        + @"|etcd-(ca|cert|key)file\.pem)\z")]
+        @"^((admin|serving|front-proxy-client|store-peer|node-proxy|(store|node)-(client|serving))\.(crt|key)"
+        + @"|rotation\.key|etcd-(ca|cert|key)file\.pem)\z")]
     private static partial Regex KeyFile();
 }

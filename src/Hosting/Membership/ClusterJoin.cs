@@ -21,8 +21,6 @@ namespace Keelson.Hosting.Membership;
 /// <param name="Key">Decrypts the <see cref="MasterSecrets"/>; null for a node.</param>
 internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, string Hash, byte[]? Key)
 {
-    public const string BootstrapKubeconfig = "bootstrap.kubeconfig";
-
     /// <summary>Roles that were made a moment ago may not have reached every API server.</summary>
     private static readonly TimeSpan RbacTimeout = TimeSpan.FromSeconds(3);
 
@@ -123,7 +121,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         if (token is not null)
         {
             PrivateFiles.Write(
-                Path.Combine(directory, BootstrapKubeconfig),
+                Path.Combine(directory, OwnFiles.BootstrapKubeconfig),
                 ClusterInfo.Read(directory).KubeconfigFor(servers[0], token));
         }
 
@@ -193,7 +191,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     private void WriteNodeFiles(string directory, JoinConnection master)
     {
         PrivateFiles.Write(
-            Path.Combine(directory, BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
+            Path.Combine(directory, OwnFiles.BootstrapKubeconfig), master.Info.KubeconfigFor(master.Server, Token));
         PrivateFiles.Write(Path.Combine(directory, ClusterInfo.NodeClientCAFile), master.Info.NodeClientCA);
         PrivateFiles.Write(Path.Combine(directory, ClusterInfo.ServingCAFile), master.Info.ServingCA);
     }

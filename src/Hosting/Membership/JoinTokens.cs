@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Keelson.Client;
@@ -25,6 +26,7 @@ internal sealed class JoinTokens(ApiClient client)
     private const string Group = "system:bootstrappers:kubeadm:default-node-token";
     private const string Approval = "system:certificates.k8s.io:certificatesigningrequests";
     private const string ForMasters = "for masters";
+    private const string FromSetup = "for nodes, from keelson setup";
     private const string Letters = "abcdefghijklmnopqrstuvwxyz0123456789";
     private const int IdLength = 6;
     private const int SecretLength = 16;
@@ -40,6 +42,12 @@ internal sealed class JoinTokens(ApiClient client)
         Encoding.UTF8.GetString(token.Data?.GetValueOrDefault(key) ?? []);
 
     public static bool IsForMasters(Secret token) => TextOf(token, "description") == ForMasters;
+
+    /// <summary>Null for a token that never expires.</summary>
+    public static DateTimeOffset? EndOf(Secret token) =>
+        DateTimeOffset.TryParse(TextOf(token, "expiration"), CultureInfo.InvariantCulture, out DateTimeOffset end)
+            ? end
+            : null;
 
     /// <summary>Lets everybody read cluster-info, and holders of tokens become nodes.</summary>
     public async Task OpenClusterAsync(ConfigMap info)
@@ -70,32 +78,24 @@ internal sealed class JoinTokens(ApiClient client)
     /// <param name="end">Null for never.</param>
     /// <param name="encrypted">The <see cref="MasterSecrets"/>, which end with the token; null for a node's.</param>
     /// <returns>ID.SECRET.</returns>
-    public async Task<string> CreateAsync(MachineRole role, DateTimeOffset? end, byte[]? encrypted)
+    public Task<string> CreateAsync(MachineRole role, DateTimeOffset? end, byte[]? encrypted) =>
+        CreateAsync(role, $"for {role.Noun()}s", end, encrypted);
+
+    /// <summary>
+    /// The nodes' token that <c>keelson setup</c> prints. A setup that is repeated gets the same token for the first
+    /// half of its life, so that such tokens do not pile up.
+    /// </summary>
+    public async Task<(string Token, DateTimeOffset End)> FindOrCreateForSetupAsync(DateTimeOffset now, TimeSpan ttl)
     {
-        string id = RandomNumberGenerator.GetString(Letters, IdLength);
-        string secret = RandomNumberGenerator.GetString(Letters, SecretLength);
-        Dictionary<string, string> texts = new()
+        foreach (Secret token in await ListAsync())
         {
-            ["token-id"] = id,
-            ["token-secret"] = secret,
-            ["usage-bootstrap-authentication"] = "true",
-            ["usage-bootstrap-signing"] = "true",
-            ["auth-extra-groups"] = Group,
-            ["description"] = $"for {role.Noun()}s",
-        };
-        if (end is { } time)
-        {
-            texts["expiration"] = Rfc3339.InSeconds(time);
+            if (TextOf(token, "description") == FromSetup && EndOf(token) is { } end && end - now >= ttl / 2)
+            {
+                return ($"{TextOf(token, "token-id")}.{TextOf(token, "token-secret")}", end);
+            }
         }
 
-        var metadata = new ObjectMeta { Namespace = SystemNamespace, Name = NamePrefix + id };
-        Secret token = await client.CreateAsync(new Secret { Metadata = metadata, Type = Type, StringData = texts });
-        if (encrypted is not null)
-        {
-            await ShareAsync(token, id, encrypted, role);
-        }
-
-        return $"{id}.{secret}";
+        return (await CreateAsync(MachineRole.Node, FromSetup, now + ttl, encrypted: null), now + ttl);
     }
 
     public async Task<bool> HasAsync(string token, CancellationToken cancellation) =>
@@ -115,6 +115,35 @@ internal sealed class JoinTokens(ApiClient client)
 
     public static PolicyRule ReadRule(string resource, params string[] names) =>
         new() { Verbs = ["get"], ApiGroups = [""], Resources = [resource], ResourceNames = [.. names] };
+
+    private async Task<string> CreateAsync(
+        MachineRole role, string description, DateTimeOffset? end, byte[]? encrypted)
+    {
+        string id = RandomNumberGenerator.GetString(Letters, IdLength);
+        string secret = RandomNumberGenerator.GetString(Letters, SecretLength);
+        Dictionary<string, string> texts = new()
+        {
+            ["token-id"] = id,
+            ["token-secret"] = secret,
+            ["usage-bootstrap-authentication"] = "true",
+            ["usage-bootstrap-signing"] = "true",
+            ["auth-extra-groups"] = Group,
+            ["description"] = description,
+        };
+        if (end is { } time)
+        {
+            texts["expiration"] = Rfc3339.InSeconds(time);
+        }
+
+        var metadata = new ObjectMeta { Namespace = SystemNamespace, Name = NamePrefix + id };
+        Secret token = await client.CreateAsync(new Secret { Metadata = metadata, Type = Type, StringData = texts });
+        if (encrypted is not null)
+        {
+            await ShareAsync(token, id, encrypted, role);
+        }
+
+        return $"{id}.{secret}";
+    }
 
     private async Task ShareAsync(Secret token, string id, byte[] encrypted, MachineRole role)
     {

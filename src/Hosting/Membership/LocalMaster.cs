@@ -54,6 +54,26 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     /// <param name="ttl">Zero for a token that never expires.</param>
     public async Task<string> CreateJoinCommandAsync(SharedFlags shared, MachineRole role, TimeSpan ttl)
     {
+        ClusterInfo info = await OpenClusterAsync(shared);
+        MasterSecrets? secrets = role == MachineRole.Node ? null : await ReadSecretsAsync(shared, role);
+        byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
+        string token = await new JoinTokens(Admin).CreateAsync(
+            role, ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl, secrets?.Encrypt(key));
+        return await DescribeJoinAsync(info, role, token)
+            + (secrets is not null ? $" --{role.Noun()} --key {Convert.ToHexStringLower(key)}" : "");
+    }
+
+    /// <summary>The command for nodes that <c>keelson setup</c> prints, and when its token expires.</summary>
+    public async Task<(string Command, DateTimeOffset End)> FindSetupCommandAsync(SharedFlags shared, TimeSpan ttl)
+    {
+        ClusterInfo info = await OpenClusterAsync(shared);
+        (string token, DateTimeOffset end) =
+            await new JoinTokens(Admin).FindOrCreateForSetupAsync(Time.GetUtcNow(), ttl);
+        return (await DescribeJoinAsync(info, MachineRole.Node, token), end);
+    }
+
+    private async Task<ClusterInfo> OpenClusterAsync(SharedFlags shared)
+    {
         if (HintFile.RotationKey.IsIn(Directory))
         {
             throw new IOException("a rotation of the cluster's keys is under way: finish it with `keelson rotate`");
@@ -64,18 +84,18 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
             throw new IOException(NoAddress);
         }
 
-        MasterSecrets? secrets = role == MachineRole.Node ? null : await ReadSecretsAsync(shared, role);
-        var tokens = new JoinTokens(Admin);
         ClusterInfo info = ClusterInfo.Read(Directory) with
         {
             NodeFlags = shared.ForNodes(Machine.Flags),
             Ranges = Machine.Cluster.Ranges,
         };
+        await new JoinTokens(Admin).OpenClusterAsync(info.ToConfigMap(Machine.Cluster.ServerFor(Machine.Servers[0])));
+        return info;
+    }
+
+    private async Task<string> DescribeJoinAsync(ClusterInfo info, MachineRole role, string token)
+    {
         string server = Machine.Cluster.ServerFor(Machine.Servers[0]);
-        await tokens.OpenClusterAsync(info.ToConfigMap(server));
-        byte[] key = RandomNumberGenerator.GetBytes(MasterSecrets.KeyBytes);
-        string token = await tokens.CreateAsync(
-            role, ttl == TimeSpan.Zero ? null : Time.GetUtcNow() + ttl, secrets?.Encrypt(key));
         string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
         bool namesOwn = NamesOwnAddress || new FormerCluster(Directory).ListMembers(Time.GetUtcNow()).Length > 0
             || (server != Machine.Servers[0] && await IsOfOtherClusterAsync(server, token));
@@ -86,8 +106,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
             servers = $"{shown},{servers}";
         }
 
-        return $"{command} {servers} --token {token} --ca-hash {info.Hash}"
-            + (secrets is not null ? $" --{role.Noun()} --key {Convert.ToHexStringLower(key)}" : "");
+        return $"{command} {servers} --token {token} --ca-hash {info.Hash}";
     }
 
     /// <summary>Whether the server at the virtual IP responds, and does not know a token that was just made.</summary>

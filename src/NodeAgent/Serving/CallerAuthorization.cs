@@ -40,7 +40,8 @@ internal sealed class CallerAuthorization(AgentContext agent, Func<X509Certifica
             return (StatusCodes.Status401Unauthorized, "Unauthorized");
         }
 
-        string verb = VerbOf(context.Request.Method);
+        // A WebSocket begins with a GET, and the right to read must not run programs in pods.
+        string verb = path is ["exec" or "attach" or "portForward", ..] ? "create" : VerbOf(context.Request.Method);
         string[] subresources = SubresourcesOf(path);
         foreach (string subresource in subresources)
         {

@@ -31,6 +31,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     private readonly AgentContext _agent;
     private readonly CallerAuthorization? _access;
     private readonly Func<string, CancellationToken, Task<byte[]?>>? _machine;
+    private readonly Func<string, Task<byte[]?>>? _orders;
     private readonly HttpServer _server;
 
     public NodeServer(AgentContext agent, PodWorkers workers, NodeServerOptions options)
@@ -42,7 +43,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         _pods = new PodMetrics(agent, workers);
         _agent = agent;
         _access = options.Identify is { } identify ? new CallerAuthorization(agent, identify) : null;
-        _machine = options.RespondAsMachine;
+        (_machine, _orders) = (options.RespondAsMachine, options.ObeyMaster);
         _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(options.Listen, options.Tls)] });
     }
 
@@ -126,7 +127,10 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         byte[]? page;
         try
         {
-            page = await _machine!(path, cancellation);
+            // The proxy of every API server adds this header, and its client cannot prevent that.
+            bool isDirect = !context.Request.Headers.ContainsKey("X-Forwarded-Uri");
+            page = isDirect && _orders is not null ? await _orders(path) : null;
+            page ??= await _machine!(path, cancellation);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -112,7 +112,8 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
         var own = new UnitPlan("join", []);
         await new Tool("systemd-run", TimeProvider.System).RunAsync(
             [
-                $"--unit={RejoinUnit}", "--collect", "--quiet",
+                // Without a description, systemd would write the whole line with its token into the journal.
+                $"--unit={RejoinUnit}", "--description=Keelson rejoins a restored cluster", "--collect", "--quiet",
                 .. own.Variables.Select(static variable => $"--setenv={variable}"), "--",
                 .. own.Program, "setup", "join", .. line, $"--{machine.Role.Noun()}", SetupRecovery.RejoinFlag,
                 "--ignore-checks",

@@ -301,11 +301,12 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
         else if (plan.Role == "up" && machine is not null)
         {
-            string join = await LocalMaster.Open(_directory, TimeProvider.System)
-                .CreateJoinCommandAsync(shared, MachineRole.Node, ClusterAccess.NodeTtl);
+            (string join, DateTimeOffset end) = await LocalMaster.Open(_directory, TimeProvider.System)
+                .FindSetupCommandAsync(shared, ClusterAccess.NodeTtl);
+            double hours = (end - TimeProvider.System.GetUtcNow()).TotalHours;
             await Console.Out.WriteLineAsync($"""
 
-                To add a node, run this on it within a day:
+                To add a node, run this on it within {hours:0} hours:
                   {join}
                 `keelson token create` prints a new line, and with --master one for a master.
                 """);

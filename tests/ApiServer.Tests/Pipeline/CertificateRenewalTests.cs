@@ -17,8 +17,8 @@ public sealed class CertificateRenewalTests
 
     private static readonly string[] Signed =
     [
-        "admin", "front-proxy-client", "node-client", "node-serving", "serving", "store-client", "store-peer",
-        "store-serving",
+        "admin", "front-proxy-client", "node-client", "node-proxy", "node-serving", "serving", "store-client",
+        "store-peer", "store-serving",
     ];
 
     [Test]
@@ -60,6 +60,7 @@ public sealed class CertificateRenewalTests
             files.PreparePeer(IPAddress.Loopback);
             files.ServeNode(IPAddress.Loopback);
             files.NodeClientTls();
+            files.NodeProxyTls();
             files.LoadAdmin();
             files.LoadFrontProxy();
             ServingTls.Load(files, "serving", []);

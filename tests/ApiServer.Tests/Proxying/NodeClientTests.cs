@@ -37,7 +37,7 @@ public sealed class NodeClientTests
             Unsent = new AdmissionGate(1, 1),
             Authorize = static (_, _, _) => default,
         };
-        using var nodes = new NodeClient(new SslClientAuthenticationOptions(), TimeSpan.FromMilliseconds(100));
+        using var nodes = new NodeClient(static _ => new(), TimeSpan.FromMilliseconds(100));
         Response? response = await nodes.ForwardAsync(node, pod, call);
         await response!.SendAsync(http, CancellationToken.None);
         await http.Response.BodyWriter.FlushAsync();

@@ -31,9 +31,17 @@ internal sealed class JoinedNodeTests
             await machines.RunAsync(3, [.. line, "--hostname-override", "annex", "--node-ip", "127.0.0.3"]);
         Assert.That(text, Does.Contain("the cluster has a machine named annex"));
 
+        string[] FilesWithToken() => Array.FindAll(
+            Directory.GetFiles(machines.DirectoryOf(2)),
+            file => new FileInfo(file).Length is > 0 and < 100_000 && File.ReadAllText(file).Contains(line[3]));
+        Assert.That(FilesWithToken(), Is.Empty);
+
         await machines.RunAsync(1, "token", "delete", line[3]);
         await machines[2].KillAsync();
+        // Earlier releases kept the token in this file.
+        await File.WriteAllTextAsync($"{machines.DirectoryOf(2)}/bootstrap.kubeconfig", $"token: {line[3]}");
         await machines.Start(2, ["join", .. own]).WaitForLineAsync("node annex is registered");
+        Assert.That(FilesWithToken(), Is.Empty);
         client = await MissRotationAsync(machines, own);
         await ReturnWithARefusedCertificateAsync(machines, own);
         PodDisruptionBudget budget = await client.CreateAsync(new PodDisruptionBudget

@@ -38,7 +38,6 @@ internal sealed class NodeFailoverTests
         await machines[1].KillAsync();
         await machines[4].KillAsync();
         machines[2].Signal("STOP");
-        File.Delete(Path.Combine(machines.DirectoryOf(4), "bootstrap.kubeconfig"));
         await machines.Start(4, ["join", .. flags]).WaitForLineAsync("no API server is ready");
         machines[2].Signal("CONT");
         await machines[4].WaitForLineAsync("is registered");

@@ -13,6 +13,8 @@ namespace Keelson.NodeAgent.Tests.Serving;
 public sealed class NodePortTests
 {
     private const string Name = "gatehouse";
+    private const string Monitor = "system:serviceaccount:default:monitor";
+    private const string Proxy = $"nodes/{Name}/proxy";
 
     private TestCluster _cluster = null!;
     private NodeCertificates _certificates = null!;
@@ -37,6 +39,8 @@ public sealed class NodePortTests
                 Identify = certificate => _certificates.Identify(certificate) is var (user, groups)
                     ? new NodeCaller(user, groups) : null,
                 Fingerprint = _certificates.Fingerprint,
+                RespondAsMachine = static (path, _) => Task.FromResult(path == "machine" ? "report"u8.ToArray() : null),
+                ObeyMaster = static path => Task.FromResult(path == "order" ? "obeyed"u8.ToArray() : null),
             },
             Logger = NullLogger.Instance,
         });
@@ -53,6 +57,11 @@ public sealed class NodePortTests
             Subjects = [new Subject { Kind = "ServiceAccount", Namespace = "default", Name = "pilot" }],
         };
         await _cluster.Client.CreateAsync(Named(binding, "", "pilots"));
+        await _cluster.Client.CreateAsync(Named(new ServiceAccount(), "default", "monitor"));
+        var rule = new PolicyRule { ApiGroups = [""], Resources = ["nodes/proxy", "pods/log"], Verbs = ["get"] };
+        await _cluster.Client.CreateAsync(Named(new ClusterRole { Rules = [rule] }, "", "monitors"));
+        (binding.RoleRef.Name, binding.Subjects[0].Name) = ("monitors", "monitor");
+        await _cluster.Client.CreateAsync(Named(binding, "", "monitors"));
     }
 
     [OneTimeTearDown]
@@ -117,6 +126,50 @@ public sealed class NodePortTests
         Assert.That((await AskAsync(token, "/exec/default/quiet/main")).Code, Is.EqualTo(403));
     }
 
+    [TestCase("/keelson/machine")]
+    [TestCase("/keelson/order")]
+    [TestCase("//keelson//machine")]
+    [TestCase("/%6Beelson/machine")]
+    [TestCase("/metrics/%2E%2E/keelson/machine")]
+    public async Task UsersProxiedRequest_ReachesNoPathOfMasters(string path) =>
+        Assert.That((await AskThroughServerAsync(Monitor, Proxy + path)).Code, Is.EqualTo(404));
+
+    [Test]
+    public async Task UsersRequests_ReachTheNodesOwnPages()
+    {
+        await _cluster.RunAsync(Name, "talker", "'containers':[{'name':'main','image':'x'}]");
+        await _cluster.UntilAsync("talker", static pod => pod?.Status.Phase == "Running");
+
+        Assert.That(await AskThroughServerAsync(Monitor, $"{Proxy}/healthz"), Is.EqualTo((200, "ok")));
+        Assert.That((await AskThroughServerAsync(Monitor, $"{Proxy}/metrics/resource")).Code, Is.EqualTo(200));
+        Assert.That(
+            (await AskThroughServerAsync(Monitor, "namespaces/default/pods/talker/log")).Text,
+            Does.Contain("failed to open log file"));
+    }
+
+    [Test]
+    public async Task Master_GetsAReportThroughTheProxy_ButGivesOrdersOnlyItself()
+    {
+        Assert.That(await AskThroughServerAsync(null, $"{Proxy}/keelson/machine"), Is.EqualTo((200, "report")));
+        Assert.That((await AskThroughServerAsync(null, $"{Proxy}/keelson/order")).Code, Is.EqualTo(404));
+
+        string files = Path.Combine(Path.GetDirectoryName(_cluster.NodeCA)!, "node-client");
+        using var master = X509Certificate2.CreateFromPemFile($"{files}.crt", $"{files}.key");
+        Assert.That(await AskAsync(token: null, "/keelson/order", master), Is.EqualTo((200, "obeyed")));
+    }
+
+    [Test]
+    public async Task RightToGetTheProxy_RunsNoProgram()
+    {
+        const string Exec = "/exec/default/absent/main?command=id&output=1";
+
+        (int code, string text) = await AskThroughServerAsync(Monitor, Proxy + Exec, isUpgrade: true);
+
+        Assert.That((code, text.Contains("cannot create", StringComparison.Ordinal)), Is.EqualTo((403, true)), text);
+        Assert.That((await AskAsync(await TokenOfAsync("monitor"), Exec)).Text, Does.Contain("verb=create"));
+        Assert.That((await AskAsync(await TokenOfAsync("pilot"), Exec)).Text, Does.Contain("does not exist"));
+    }
+
     [Test]
     public void Certificate_WithAnEd25519Key_IsServed()
     {
@@ -163,7 +216,30 @@ public sealed class NodePortTests
         return ((TokenRequest)await _cluster.Client.Connection.SendAsync(request, default)).Status.Token;
     }
 
-    private async Task<(int Code, string Text)> AskAsync(string? token, string path = "/healthz")
+    /// <param name="user">Null for an administrator.</param>
+    private async Task<(int Code, string Text)> AskThroughServerAsync(string? user, string path, bool isUpgrade = false)
+    {
+        (HttpMessageInvoker client, string address) = _cluster.ConnectOverHttps();
+        using HttpMessageInvoker connection = client;
+        var asItIs = new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true };
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri($"{address}/api/v1/{path}", asItIs));
+        if (user is not null)
+        {
+            request.Headers.Add("Impersonate-User", user);
+        }
+
+        if (isUpgrade)
+        {
+            request.Headers.Connection.Add("Upgrade");
+            request.Headers.Upgrade.Add(new("websocket"));
+        }
+
+        using HttpResponseMessage response = await connection.SendAsync(request, default);
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    private async Task<(int Code, string Text)> AskAsync(
+        string? token, string path = "/healthz", X509Certificate2? own = null)
     {
         Node node = await _cluster.Client.GetAsync<Node>("", Name);
         string fingerprint = node.Metadata.Annotations![Rpc.Server.ServingFingerprint.Annotation];
@@ -171,6 +247,7 @@ public sealed class NodePortTests
         {
             SslOptions =
             {
+                LocalCertificateSelectionCallback = (_, _, _, _, _) => own!,
                 RemoteCertificateValidationCallback = (_, certificate, _, _) =>
                     Rpc.Server.ServingFingerprint.Of((X509Certificate2)certificate!) == fingerprint,
             },

@@ -28,7 +28,7 @@ internal sealed class HandlerStage : IAsyncDisposable
         Aggregator.Registered.Changed += new AvailabilityMetrics(Aggregator.Registered, context.Meter).Update;
         admission.Writer.AddObservers(Aggregator);
         Nodes = new NodeClient(
-            context.Keys.NodeClientTls(),
+            context.Keys.NodeClientTls,
             keyVersion: () => context.Keys.Version,
             dialer: new Dialer { Nodes = context.Nodes })
         {
