@@ -48,6 +48,12 @@ public static class NodeDirectories
     /// <summary>Set by a node with such data: for each volume, a line "NAME NAMESPACE/CLAIM".</summary>
     internal const string ReleasedAnnotation = "volumes.keelson/released";
 
+    /// <summary>
+    /// "true" on a claim that may get the released data of the volume that it names. Only users who may create volumes
+    /// can set it.
+    /// </summary>
+    internal const string RecoveryAnnotation = "volumes.keelson/recover";
+
     /// <summary>A volume's name follows. Set by the provisioner: it exists again, and needs its data.</summary>
     internal const string ReturnPrefix = "return.volumes.keelson/";
 

@@ -40,7 +40,9 @@ internal static class ProvisionPlan
 
         if (MissesVolume(claim) && nodes.FirstOrDefault(each => ReleasedList.HasDataOf(each, claim)) is { } keeper)
         {
-            return Recreate(claim, storageClass, keeper);
+            return claim.Annotation(NodeDirectories.RecoveryAnnotation) is null
+                ? AwaitPermission(claim)
+                : Recreate(claim, storageClass, keeper);
         }
 
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
@@ -97,6 +99,15 @@ internal static class ProvisionPlan
 
     private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node) =>
         Create(claim, VolumeOf(claim, storageClass, node), "Successfully provisioned volume");
+
+    /// <summary>The data may be that of the namespace's former tenant.</summary>
+    private static Plan AwaitPermission(PersistentVolumeClaim claim)
+    {
+        string why = $"a node still has the data of {claim.Spec.VolumeName}, which only a user who may create "
+            + $"persistentvolumes can give to this claim: kubectl annotate pvc -n {claim.Metadata.Namespace} "
+            + $"{claim.Metadata.Name} {NodeDirectories.RecoveryAnnotation}=true";
+        return new Plan { Events = [Failure(claim, why)], RequeueAfter = StorageWrites.EventInterval };
+    }
 
     /// <summary>The volume counts as created, so that no pod starts on an empty one if its data expires now.</summary>
     private static Plan Recreate(PersistentVolumeClaim claim, StorageClass? storageClass, Node node)

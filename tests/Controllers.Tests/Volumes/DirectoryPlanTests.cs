@@ -166,10 +166,22 @@ public sealed class DirectoryPlanTests
     {
         Node node = Able();
         node.Metadata.Annotations![NodeDirectories.ReleasedAnnotation] = released;
-        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim("data Lost volume=a"), null, null, [Able("other"), node]);
+        PersistentVolumeClaim claim = VolumeSamples.Claim("data Lost volume=a");
+        (claim.Metadata.Annotations ??= [])[NodeDirectories.RecoveryAnnotation] = "true";
+        Plan plan = ProvisionPlan.Of(claim, null, null, [Able("other"), node]);
         Assert.That(
             plan.Writes.Select(static write => write.Target.Annotation(NodeDirectories.CreatedAnnotation)),
             Is.EqualTo(getsIt ? ["true"] : (string[])[]));
+    }
+
+    [Test]
+    public void Claim_OfTheNamespacesNextTenant_GetsNoReleasedData_AndIsToldWhoCanAllowThat()
+    {
+        Node node = Able();
+        node.Metadata.Annotations![NodeDirectories.ReleasedAnnotation] = "a default/data";
+        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim("data Lost volume=a"), null, null, [node]);
+        Assert.That(plan.Writes, Is.Empty);
+        Assert.That(plan.Events.Single().Message, Does.EndWith($"data {NodeDirectories.RecoveryAnnotation}=true"));
     }
 
     [TestCase($"a Bound claim=data {Made}", true)]

@@ -137,6 +137,7 @@ internal sealed class AdmissionStage : IDisposable
             .. Named("PersistentVolumeClaimResize", () => new PersistentVolumeClaimResize(objects)),
             new CreateOnUpdate(authorizer),
             new RoleAdmission(authorization.Rbac, authorizer),
+            new VolumeRecovery(authorizer),
             new DeviceAdminAccess(objects),
             new CertificateAdmission(authorizer, options.Admission),
             .. Named("DefaultIngressClass", () => new DefaultIngressClass(objects)),
