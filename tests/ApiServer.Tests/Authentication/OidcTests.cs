@@ -99,6 +99,16 @@ internal sealed class OidcTests
     public async Task Claims_ByExpressions_GiveAUserOrAReason(string claims, string expected) =>
         Assert.That(await AskAsync(Create(_issuer.Section(Rich)), _issuer.Sign(claims)), Does.EndWith(expected));
 
+    [TestCase("claim: groups, prefix: ''", """{"groups":["system:masters","x"]}""", "ann x system:authenticated")]
+    [TestCase("expression: claims.groups", """{"groups":["system:nodes"]}""", "ann system:authenticated")]
+    [TestCase("expression: '\"system:\" + claims.groups'", """{"groups":"x"}""", "ann system:x system:authenticated")]
+    [TestCase("claim: groups, prefix: ''", """{"sub":"system:kube-scheduler"}""", "this issuer's names a prefix")]
+    public async Task SystemNames_CountOnlyIfTheConfigurationSpellsThem(string groups, string claims, string expected)
+    {
+        string mappings = $"claimMappings: {{username: {{claim: sub, prefix: ''}}, groups: {{{groups}}} }}";
+        Assert.That(await AskAsync(Create(_issuer.Section(mappings)), _issuer.Sign(claims)), Does.EndWith(expected));
+    }
+
     [TestCase("sub", "", """{"groups":"x"}""", "RS256", "#ann g:x system:authenticated")]
     [TestCase("sub", "-", "{}", "ES256", "expected one of [RS256]")]
     [TestCase("email", "", """{"email":"a@b","email_verified":true}""", "RS256", "^a@b system:authenticated")]

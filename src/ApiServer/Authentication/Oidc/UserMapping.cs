@@ -18,6 +18,8 @@ namespace Keelson.ApiServer.Authentication.Oidc;
 internal sealed class UserMapping(
     JwtSection section, IReadOnlyDictionary<object, ConfiguredExpression> compiled, ClaimSet claims)
 {
+    private const string SystemPrefix = "system:";
+
     public static readonly CelEnvironment ClaimsEnvironment =
         CelEnvironment.ForStored.With("claims", CelType.MapOf(CelType.String, CelType.Dyn));
 
@@ -38,8 +40,23 @@ internal sealed class UserMapping(
         section.ClaimValidationRules.ForEach(Check);
         _bindings.Set("user", () => CelMap.Of(UserVariable.ValuesOf(user, "username")));
         section.UserValidationRules.ForEach(rule => Check(rule, rule.Message, "user info validation rule"));
+        if (IsReserved(user.Name, mappings.Username))
+        {
+            Refuse($"the user name \"{user.Name}\" is reserved for the cluster: give this issuer's names a prefix");
+        }
+
+        // Other clusters, as issuers, list their own system groups. Those are dropped, so that their users can work.
+        user = user with { Groups = [.. user.Groups.Where(group => !IsReserved(group, mappings.Groups))] };
         return _error is null ? new TokenResult(user.AsAuthenticated()) : TokenResult.Refuse($"oidc: {_error}");
     }
+
+    /// <summary>
+    /// Whoever can name a group at the issuer must not become system:masters, a node or a controller. Such names count
+    /// only if the configuration itself spells them.
+    /// </summary>
+    private static bool IsReserved(string name, PrefixedClaimSource source) =>
+        name.StartsWith(SystemPrefix, StringComparison.Ordinal)
+        && !$"{source.Prefix} {source.Expression}".Contains(SystemPrefix, StringComparison.Ordinal);
 
     /// <summary>Only the first error is reported.</summary>
     private string Refuse(string why)
