@@ -29,6 +29,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private const int IntervalsAfterFailureMin = 2;
 
     private readonly TimelinePruner _pruner = new(context);
+    private readonly PlainPieces _plain = new();
     private BaseUpload? _upload;
     private (PieceName? Name, ulong KeyId, long FeedBytes) _base;
 
@@ -77,7 +78,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
         {
             Review(files);
         }
-        else if (!TryBeginBase(files) && !_pruner.TryRemove(files))
+        else if (!TryBeginBase(files) && !_pruner.TryRemove(files) && !_plain.TryEncrypt(files))
         {
             return context.Options.Interval;
         }
@@ -127,6 +128,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
     private void Resume(TimelineListing timeline, PieceFiles files)
     {
         _inherited = timeline.Moments.LastOrDefault()?.Index ?? 0;
+        _plain.Plan(files, timeline);
         if (timeline.Bases is not [.., var start])
         {
             shipper.Begin(files, shipped: 0);

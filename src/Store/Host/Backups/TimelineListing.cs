@@ -34,6 +34,10 @@ internal sealed class TimelineListing
     /// <summary>Bases and changes in the order of the log, whether or not they can be restored.</summary>
     public PieceName[] Moments { get; }
 
+    /// <summary>All files in the order of the log.</summary>
+    public IEnumerable<PieceName> Pieces => _bytes.Keys
+        .OrderBy(static piece => piece.Index).ThenBy(static piece => piece.Kind).ThenBy(static piece => piece.Number);
+
     /// <summary>The bases that have all their parts, the oldest first.</summary>
     public PieceName[] Bases => Array.FindAll(
         Moments, piece => piece.Kind == PieceKind.Base && piece.ListParts().All(Has));

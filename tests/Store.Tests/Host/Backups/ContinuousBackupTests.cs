@@ -286,6 +286,29 @@ public sealed class ContinuousBackupTests : IDisposable
     }
 
     [Test]
+    public async Task Key_ThatIsAddedLater_CoversTheEarlierPieces_AndTheirMoments()
+    {
+        await using (KeyValueStore plain = await OpenAsync(Backup with { KeyFile = null }))
+        {
+            await plain.PutAsync("k", "old");
+            await ShippedAsync(plain);
+        }
+
+        var place = BackupLocation.OfFolder(Folder);
+        Assert.That(PlainPieces.AreIn(place.Target, place.ReadTimelines().Single()));
+        await using KeyValueStore store = await OpenAsync();
+        await store.PutAsync("k", "new");
+        await ShippedAsync(store);
+        await UntilAsync(() => !PlainPieces.AreIn(place.Target, place.ReadTimelines().Single()));
+
+        TimelineListing timeline = place.ReadTimelines().Single();
+        var keyless = new PieceFiles(place.Target, timeline.Name, PieceCipher.Of(null));
+        Assert.That(timeline.Pieces.Select(piece => keyless.Read(piece, new())), Is.All.Contains("is encrypted"));
+        Assert.That(await ReadAsync(new() { AtRevision = new Revision(2) }), Is.EqualTo("old"));
+        Assert.That(await ReadAsync(new()), Is.EqualTo("new"));
+    }
+
+    [Test]
     public async Task Key_ThatChanges_IsEnoughForLaterMoments()
     {
         await using KeyValueStore store = await OpenAsync();
