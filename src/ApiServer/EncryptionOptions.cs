@@ -12,6 +12,12 @@ public sealed record EncryptionOptions(string ConfigurationFile)
     /// </summary>
     internal bool IsOwn { get; init; }
 
+    /// <summary>
+    /// The master's own configuration beside a given one; null for none. Its keys read what they have written, and
+    /// still encrypt the resources that the given configuration does not name.
+    /// </summary>
+    internal string? OwnFile { get; init; }
+
     /// <summary>How often the server checks the file for changes.</summary>
     internal TimeSpan ReloadInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -70,6 +70,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
         StoreServerOptions member = options.Store with
         {
             IsArbiter = true,
+            RefusesClientWrites = true,
             QuotaBackendBytes = -1,
             RespondAsMachine = service.RespondToMemberAsync,
         };
@@ -89,9 +90,13 @@ internal sealed class ArbiterHost : IAsyncDisposable
                 new RotationStore(values), directory, member.Name, static () => Task.CompletedTask, context.Time)
             {
                 IsArbiter = true,
+                HasMember = true,
             };
             var loops = new ServerLoops(context.Time, context.LoggerOf("Arbiter"), _stop.Token);
-            _following = Task.WhenAll(loops.RunAsync(follower.RunAsync), service.RunAsync(values, _stop.Token));
+            _following = Task.WhenAll(
+                loops.RunAsync(follower.RunAsync),
+                loops.RunAsync(new StaleSecrets(directory, store, context.Time).RunAsync),
+                service.RunAsync(values, _stop.Token));
         }
     }
 }

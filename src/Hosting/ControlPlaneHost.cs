@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Encryption;
 using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Client;
@@ -56,6 +57,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             : new(Directory, options.Name, MachineRole.Master, options.Upgrades, _context)
             {
                 HasMember = options.ExternalStore is null,
+                WantsEncryption = options.EncryptsSecrets || options.EncryptsSecretsByDefault,
             };
     }
 
@@ -278,11 +280,22 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
                 _options.PublicAddress is { } host ? new PublicHost(host, _context.Time, troubles).FindAddress : null,
             GuardsPodRanges = _options.Cluster.Flags.Find(FlagNames.PodNetwork) is "wireguard" or "vxlan" or "routes",
             OwnNode = _options.Node?.Name,
-            Encryption = api.Encryption
-                ?? (_options.RotatesKeys ? new(SecretsKeyFile.PathIn(Directory)) { IsOwn = true } : null),
+            Encryption = EncryptionOf(api.Encryption),
             History = api.History is { } history ? history with { Report = ReportHistory } : null,
             MasterName = _options.Address is null ? null : _options.Name,
         };
+    }
+
+    /// <summary>Secrets stay readable with the master's own key, also if a configuration is given later.</summary>
+    private EncryptionOptions? EncryptionOf(EncryptionOptions? given)
+    {
+        string own = SecretsKeyFile.PathIn(Directory);
+        if (given is not null)
+        {
+            return given with { OwnFile = own };
+        }
+
+        return _options.RotatesKeys || File.Exists(own) ? new(own) { IsOwn = true } : null;
     }
 
     private void ReportHistory(HistoryTrouble? trouble)
@@ -335,11 +348,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _service?.ListTunnels = Server.Tunnels.ListNodes;
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
-        _services.Push(new ControlPlaneTasks(_options, components, _store?.Backup, _context));
+        _services.Push(new ControlPlaneTasks(_options, components, store, _store?.Backup, _context));
         if (_options.RotatesKeys)
         {
-            var keys = new MasterKeys(_options, store, _context);
+            var keys = new MasterKeys(_options, store, _context) { Member = _store };
             _services.Push(new BackgroundWork(stop => keys.RunAsync(Admin, ReloadKeysAsync, stop)));
+            await keys.WaitForFirstEncryptionAsync();
         }
 
         if (_service is not null && _options.RotatesKeys)

@@ -1,8 +1,10 @@
 using Keelson.Client;
+using Keelson.Etcd;
 using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
+using Keelson.Hosting.Upgrades;
 using Keelson.Rpc.Server;
 using Keelson.Store.Host.Backups;
 
@@ -15,7 +17,11 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
     private readonly List<Task> _running = [];
 
     public ControlPlaneTasks(
-        ControlPlaneOptions options, ControlPlaneComponents components, ContinuousBackup? backup, HostContext context)
+        ControlPlaneOptions options,
+        ControlPlaneComponents components,
+        IKeyValueStore store,
+        ContinuousBackup? backup,
+        HostContext context)
     {
         string directory = options.DataDirectory;
         var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), _stop.Token);
@@ -25,24 +31,8 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
             troubles.Report($"setting-{index}", setting);
         }
 
-        bool hasTraefik = options.HasIngressController || options.HasGatewayApi;
-        if (options.ManifestDirectory is not null || hasTraefik)
-        {
-            ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
-            var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
-            {
-                MustExist = options.ManifestDirectory != Path.Combine(directory, "manifests"),
-                OtherFiles = hasTraefik
-                    ? [IngressManifest.Write(directory, options.HasGatewayApi, context.Warnings.WriteLine)]
-                    : [],
-            };
-            _running.Add(loops.RunAsync(manifests.RunAsync));
-            if (options.HasGatewayApi)
-            {
-                _running.Add(loops.RunAsync(new GatewayDefinitions(client, troubles, context.Time).RunAsync));
-            }
-        }
-
+        Task SettleAsync(CancellationToken stop) => new UpgradeStore(store).WaitUntilSettledAsync(context.Time, stop);
+        StartManifests(options, components, SettleAsync, loops, context);
         if (options.VirtualAddress is { } address)
         {
             var api = new ApiAddress(address, components.Admin, context);
@@ -57,6 +47,16 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
         if (options is { CloudConfig: { } cloud, HasControllers: true })
         {
             _running.Add(loops.RunAsync(new CloudFileCheck(cloud, context.Time, context.LoggerOf("Master")).RunAsync));
+        }
+
+        KeyedFolder.Record(options.KeyedBackups, directory, context.Warnings.WriteLine);
+        if (options.KeyedBackups is { } keyed)
+        {
+            _running.Add(loops.RunAsync(async stop =>
+            {
+                await SettleAsync(stop);
+                await new PlainBackups(keyed, directory, options.Name, context).RunAsync(stop);
+            }));
         }
 
         if (options.Backups is { } schedule)
@@ -83,5 +83,48 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
         await _stop.CancelAsync();
         await Task.WhenAll(_running);
         _stop.Dispose();
+    }
+
+    /// <param name="settle">Returns once no upgrade may go back.</param>
+    private void StartManifests(
+        ControlPlaneOptions options,
+        ControlPlaneComponents components,
+        Func<CancellationToken, Task> settle,
+        ServerLoops loops,
+        HostContext context)
+    {
+        string directory = options.DataDirectory;
+        bool hasTraefik = options.HasIngressController || options.HasGatewayApi;
+        if (options.ManifestDirectory is null && !hasTraefik)
+        {
+            return;
+        }
+
+        // A program that comes back would not remove the objects that only this release's manifest has.
+        async Task<string[]> WriteIngressAsync()
+        {
+            string path =
+                IngressManifest.Write(directory, options.HasGatewayApi, options.PodRanges, context.Warnings.WriteLine);
+            await settle(_stop.Token);
+            return [path];
+        }
+
+        ApiClient client = components.ClientOf(ManifestFolder.User, "system:masters");
+        var troubles = new Troubles(directory, context.Warnings.WriteLine);
+        var manifests = new ManifestFolder(options.ManifestDirectory, directory, client, context)
+        {
+            MustExist = options.ManifestDirectory != Path.Combine(directory, "manifests"),
+            OtherFiles = hasTraefik ? WriteIngressAsync() : Task.FromResult<string[]>([]),
+        };
+        _running.Add(loops.RunAsync(manifests.RunAsync));
+        if (options.HasGatewayApi)
+        {
+            _running.Add(loops.RunAsync(new GatewayDefinitions(client, troubles, context.Time).RunAsync));
+        }
+
+        if (hasTraefik && options is { Node: null, Address: not null })
+        {
+            _running.Add(loops.RunAsync(new IngressPlacement(client, troubles, context.Time).RunAsync));
+        }
     }
 }

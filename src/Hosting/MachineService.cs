@@ -56,6 +56,9 @@ internal sealed class MachineService
     /// <summary>Whether the machine has a store member, started or not.</summary>
     public bool HasMember { get; init; }
 
+    /// <summary>Whether this master's settings ask for encrypted Secrets, if only by default.</summary>
+    public bool WantsEncryption { get; init; }
+
     /// <summary>Null until the member has started.</summary>
     public StoreNode? Store
     {
@@ -215,6 +218,7 @@ internal sealed class MachineService
         {
             VoteObstacle = await vote,
             Tunnels = ListTunnels?.Invoke(),
+            AwaitsEncryption = WantsEncryption && !SecretsKeyFile.Encrypts(_directory),
             UpgradeExclusion = _upgrades.Exclusion,
             Upgrade = _upgrades.Progress,
         };

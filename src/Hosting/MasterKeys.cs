@@ -1,35 +1,82 @@
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Membership;
+using Keelson.Hosting.Status;
+using Keelson.Hosting.Upgrades;
+using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
+using Keelson.StoreServer;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Hosting;
 
 /// <summary>Follows rotations of keys, and leads the one that turns the encryption of Secrets on.</summary>
 internal sealed class MasterKeys(ControlPlaneOptions options, IKeyValueStore store, HostContext context)
 {
-    /// <summary>Runs until it is cancelled.</summary>
-    /// <param name="reload">Makes the running master use its files.</param>
-    public Task RunAsync(ApiClient admin, Func<Task> reload, CancellationToken stop)
-    {
-        var loops = new ServerLoops(context.Time, context.LoggerOf("Master"), stop);
-        var follower = new RotationFollower(new(store), options.DataDirectory, options.Name, reload, context.Time);
-        return Task.WhenAll(
-            loops.RunAsync(follower.RunAsync),
-            options.EncryptsSecrets ? loops.RunAsync(end => EncryptAsync(admin, end)) : Task.CompletedTask);
-    }
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Enough for the first encryption of a small cluster. A larger one finishes in the background.</summary>
+    private static readonly TimeSpan StartDelayMax = TimeSpan.FromSeconds(10);
+
+    private readonly ILogger _logger = context.LoggerOf("Master");
+
+    /// <summary>Completes when the encryption is on, or will not be soon.</summary>
+    private readonly TaskCompletionSource _decided = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private string? _lastReason;
+
+    /// <summary>Null with an external store.</summary>
+    public StoreNode? Member { get; init; }
+
+    private string Directory => options.DataDirectory;
+
+    private bool WantsEncryption => options.EncryptsSecrets || options.EncryptsSecretsByDefault;
 
     /// <summary>A new cluster has no other master yet, and must not store a single Secret in plain text.</summary>
     public static void PrepareNewCluster(ControlPlaneOptions options)
     {
         string directory = options.DataDirectory;
-        if (options is { EncryptsSecrets: true, HasJoined: false, ExternalStore: null }
-            && !OwnFiles.HasStore(directory) && !SecretsKeyFile.Encrypts(directory))
+        // A master that has only lost its store gets it back from the others, which would lack a key made here.
+        bool isNew = options is { HasJoined: false, ExternalStore: null } && !OwnFiles.HasStore(directory)
+            && OwnFiles.ListPeerUrls(directory).Length == 0;
+        if ((options.EncryptsSecrets || options.EncryptsSecretsByDefault) && isNew
+            && !SecretsKeyFile.Encrypts(directory))
         {
             SecretsKeyFile.Write(directory, [SecretsKeyFile.CreateProvider(), SecretsKeyFile.Plain]);
+        }
+    }
+
+    /// <summary>Runs until it is cancelled.</summary>
+    /// <param name="reload">Makes the running master use its files.</param>
+    public Task RunAsync(ApiClient admin, Func<Task> reload, CancellationToken stop)
+    {
+        var loops = new ServerLoops(context.Time, _logger, stop);
+        var follower = new RotationFollower(new(store), Directory, options.Name, reload, context.Time)
+        {
+            HasMember = Member is not null,
+        };
+        StaleSecrets? stale = Member is null ? null : new(Directory, Member, context.Time);
+        return Task.WhenAll(
+            loops.RunAsync(follower.RunAsync),
+            stale is null ? Task.CompletedTask : loops.RunAsync(stale.RunAsync),
+            WantsEncryption ? loops.RunAsync(end => EncryptAsync(admin, end)) : Task.CompletedTask);
+    }
+
+    /// <summary>
+    /// No machine can join during a rotation, and scripts ask for a token as soon as the first master is ready. So a
+    /// master that is alone turns the encryption on as part of its start.
+    /// </summary>
+    public async Task WaitForFirstEncryptionAsync()
+    {
+        if (WantsEncryption && !options.HasJoined && !SecretsKeyFile.Encrypts(Directory)
+            && OwnFiles.ListPeerUrls(Directory).Length == 0)
+        {
+            await _decided.Task.WaitAsync(StartDelayMax).IgnoreFailure();
         }
     }
 
@@ -37,32 +84,95 @@ internal sealed class MasterKeys(ControlPlaneOptions options, IKeyValueStore sto
     private async Task EncryptAsync(ApiClient admin, CancellationToken stop)
     {
         await Task.Yield();
-        (string directory, var plans) = (options.DataDirectory, new RotationStore(store));
-        var wait = new RotationWait(context with { Output = TextWriter.Null }, TimeSpan.FromMinutes(1), stop);
-        var rotation = new KeyRotation(plans, wait, directory)
-        {
-            Connect = () => admin,
-            ListMasters = () => MasterNames.ListAsync(directory, store, context.Time),
-        };
         while (true)
         {
             try
             {
-                bool isDone = (await plans.ReadAsync(stop)).Plan?.Kind != RotationKind.SecretsKey
-                    && SecretsKeyFile.Encrypts(directory);
-                if (!isDone)
+                string? awaited = await TryEncryptAsync(admin, stop);
+                _logger.Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
+                if (awaited is null)
                 {
-                    await rotation.RunAsync(RotationKind.SecretsKey);
+                    return;
                 }
 
-                context.LoggerOf("Master").Recovered(nameof(MasterLogMessages.SecretsNotEncrypted));
-                return;
+                if (awaited != _lastReason)
+                {
+                    _logger.EncryptionWaits(_lastReason = awaited);
+                }
             }
-            catch (IOException exception)
+            catch (Exception exception) when (exception is IOException || ApiException.IsFailedRequest(exception))
             {
-                context.LoggerOf("Master").SecretsNotEncrypted(exception.Message.Split('\n')[0]);
-                await Task.Delay(RetryDelays.WithoutEvent, context.Time, stop);
+                _logger.SecretsNotEncrypted(exception.Message.Split('\n')[0]);
+            }
+            finally
+            {
+                _decided.TrySetResult();
+            }
+
+            await Task.Delay(RetryDelays.WithoutEvent, context.Time, stop);
+        }
+    }
+
+    /// <returns>Null if Secrets are encrypted; otherwise an obstacle that will pass by itself.</returns>
+    /// <exception cref="IOException">An obstacle needs an operator.</exception>
+    private async Task<string?> TryEncryptAsync(ApiClient admin, CancellationToken stop)
+    {
+        var plans = new RotationStore(store);
+        var wait = new RotationWait(context with { Output = TextWriter.Null }, TimeSpan.FromMinutes(1), stop);
+        bool isUnderWay = (await plans.ReadAsync(stop)).Plan?.Kind == RotationKind.SecretsKey;
+        if (!isUnderWay && !SecretsKeyFile.Encrypts(Directory) && !options.EncryptsSecrets
+            && await FindPassingObstacleAsync(admin, wait) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        // The file is read again, since another master may have done it all meanwhile.
+        if (isUnderWay || !SecretsKeyFile.Encrypts(Directory))
+        {
+            await new KeyRotation(plans, wait, Directory)
+            {
+                Connect = () => admin,
+                ListMasters = () => MasterNames.ListAsync(Directory, store, context.Time),
+            }.RunAsync(RotationKind.SecretsKey);
+        }
+
+        return null;
+    }
+
+    /// <summary>Nobody has asked for this rotation, so it begins only if it can end, and breaks nothing.</summary>
+    /// <inheritdoc cref="TryEncryptAsync" path="/exception"/>
+    private async Task<string?> FindPassingObstacleAsync(ApiClient admin, RotationWait wait)
+    {
+        if ((await new UpgradeStore(store).ReadAsync(wait.Stop)).Plan is { MayGoBack: true })
+        {
+            return "an upgrade is under way";
+        }
+
+        if (options.Address is not null)
+        {
+            var survey = new MachineSurvey(Directory, SurveyTimeout, context.Time)
+            {
+                IsInside = true,
+                AsksNode = static _ => false,
+            };
+            if (EncryptionRule.FindObstacle(await survey.RunAsync().WaitAsync(wait.Stop)) is { } obstacle)
+            {
+                throw new IOException(obstacle);
             }
         }
+
+        // A webhook or a policy that refuses one Secret would leave the rotation stuck, and no machine could join.
+        await new SecretRewrite(admin, wait with { Timeout = TimeSpan.Zero }) { IsDryRun = true }
+            .RunAsync("", static _ => true);
+        Secret[] tokens =
+            EncryptionRule.FindMasterTokens(await new JoinTokens(admin).ListAsync(), context.Time.GetUtcNow());
+        if (Array.Find(tokens, static token => JoinTokens.EndOf(token) is null) is { } lasting)
+        {
+            throw new IOException(
+                "a master could still join without the key, with a token that never expires: run "
+                + $"`keelson token delete {JoinTokens.TextOf(lasting, "token-id")}`");
+        }
+
+        return tokens.Length > 0 ? $"a master may join without the key until {tokens.Max(JoinTokens.EndOf):u}" : null;
     }
 }

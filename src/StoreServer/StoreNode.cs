@@ -167,6 +167,20 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     /// </summary>
     internal ValueTask<StoreError> SynchronizeAsync() => _member!.Replica.ReadAsync();
 
+    /// <summary>Starts a thorough pass over the files, as Defragment does, if a revision is compacted.</summary>
+    /// <returns>The present revision; null if no pass was started.</returns>
+    internal Revision? ReclaimIfCompacted(Revision revision)
+    {
+        StoreEngine engine = Engine;
+        if (engine.State.CompactRevision < revision.Value)
+        {
+            return null;
+        }
+
+        engine.StartReclaim();
+        return new Revision(engine.State.Revision.Value);
+    }
+
     ValueTask<StoreError> IStoreMember.SynchronizeAsync() => SynchronizeAsync();
 
     /// <inheritdoc cref="VoteCheck.FindObstacleAsync"/>

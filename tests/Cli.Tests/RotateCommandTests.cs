@@ -64,7 +64,7 @@ internal sealed class RotateCommandTests
     {
         var secret = new Secret { Metadata = { Namespace = "default", Name = "token" }, StringData = new() };
         secret.StringData["token"] = "kept";
-        using (KeelsonProcess plain = await StartAsync())
+        using (KeelsonProcess plain = await StartAsync("--secrets-encryption=false"))
         {
             secret = await Admin.CreateAsync(secret);
         }
@@ -81,12 +81,30 @@ internal sealed class RotateCommandTests
             Assert.That(await ReadTokenAsync(), Is.EqualTo("kept"));
         }
 
-        await File.WriteAllTextAsync($"{_directory}/other.yaml", """
-            {apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration,
-              resources: [{resources: [secrets], providers: [{identity: {}}]}]}
-            """);
-        using KeelsonProcess withoutKey = await StartAsync($"--encryption-provider-config={_directory}/other.yaml");
+        File.Delete($"{_directory}/pki/secrets-encryption.yaml");
+        using KeelsonProcess withoutKey = await StartAsync();
         Assert.That(ReadTokenAsync, Throws.InstanceOf<ApiException>());
+        Assert.That($"{_directory}/pki/secrets-encryption.yaml", Does.Not.Exist, "a new key would hide the loss");
+    }
+
+    [Test]
+    public async Task Encryption_ByDefault_WaitsUntilAllMastersWantIt()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes=0", "--secrets-encryption=false");
+        string[] line = await machines.CreateLineAsync(1, "--master");
+        await machines.JoinAsync(2, line);
+        await machines.RunAsync(1, "token", "delete", line[3]);
+        string[] files = [.. from at in (int[])[1, 2] select $"{machines.DirectoryOf(at)}/pki/secrets-encryption.yaml"];
+        await machines[2].WaitForLineAsync("the master m1 runs an earlier release or has other settings");
+        Assert.That(files.Where(File.Exists), Is.Empty);
+
+        await machines[1].KillAsync();
+        await machines.UpAsync(1, "--simulated-nodes=0");
+
+        await machines.UntilAsync("the key", () => Task.FromResult(files.All(File.Exists)));
+        await machines.ExpectStatusAsync(1, 1, "two masters are worse than one", "1 warning");
+        Assert.That(await File.ReadAllTextAsync(files[1]), Is.EqualTo(await File.ReadAllTextAsync(files[0])));
     }
 
     [Test]

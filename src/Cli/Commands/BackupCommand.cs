@@ -23,10 +23,11 @@ internal static class BackupCommand
             string path = Path.GetFullPath(flags.GetRequiredValue(file));
             await new ClusterBackup(ProcessHost.Console, new DownloadProgress())
                 .RunAsync(flags.FindDataDirectory(directory), path, stop);
-            await Console.Out.WriteLineAsync($"""
-                saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}
-                It has the cluster's keys and secrets: keep it on another machine, where nobody else reads it.
-                """);
+            string advice = BackupCipher.IsEncrypted(path)
+                ? "It is encrypted like all backups in that folder: a restore needs the master's --backup-key-file."
+                : "It has the cluster's keys and secrets: keep it on another machine, where nobody else reads it.";
+            await Console.Out.WriteLineAsync(
+                $"saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}\n{advice}");
             return ExitCode.Success;
         }));
         return command.WithExamples("""

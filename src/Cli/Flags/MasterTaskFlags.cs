@@ -68,7 +68,8 @@ internal static class MasterTaskFlags
     private static readonly S3Flags S3 = new();
 
     private static readonly Option<bool> Encrypts = Define.Flag<bool>(
-        FlagNames.SecretsEncryption, "Encrypt Secrets in the store, with a key that the masters share. It stays on.");
+        FlagNames.SecretsEncryption,
+        "Encrypt Secrets now. By default they are once all masters can; false prevents that. It stays on.");
 
     public static void AddTo(Command command)
     {
@@ -85,6 +86,9 @@ internal static class MasterTaskFlags
             Path.GetFullPath(flags.GetValue(option) ?? Path.Combine(options.DataDirectory, name));
         string manifests = Folder(Manifests, "manifests");
         IPAddress? address = flags.GetValue(VirtualAddress) is { } text ? ApiAddressFlags.Parse(text) : null;
+        string? keyFile = S3.FindKeyFile(option => flags.GetValue<string?>(option.Name));
+        // A bad key is refused at the start, and not hours later.
+        _ = BackupCipher.Of(keyFile);
         return options with
         {
             HasIngressController = flags.GetValue(Ingress) != "none",
@@ -93,15 +97,20 @@ internal static class MasterTaskFlags
             RotatesKeys = true,
             IdleSettings = [.. FindIdle(flags), .. IdleFlags.Find(flags, options)],
             EncryptsSecrets = flags.GetValue(Encrypts),
+            // An external store does not record masters on loopback, so nothing would show that all get the key.
+            EncryptsSecretsByDefault = flags.GetResult(Encrypts) is not { Implicit: false }
+                && EncryptionFlags.Read(flags) is null && options is not { ExternalStore: not null, Address: null },
             ComponentPorts = flags.GetValue(Metrics) ? new() : null,
             ManifestDirectory =
                 flags.GetValue(Manifests) is null && HasStaticPods(manifests, options) ? null : manifests,
             ReleasedVolumeRetention = ReadReleased(flags),
+            KeyedBackups = keyFile is null ? null : new KeyedFolder(Folder(Backups, "backups"), keyFile),
             ContinuousBackup = ReadContinuous(flags, Folder(Backups, "backups")),
             Backups = flags.ReadDuration(Interval) is { Ticks: > 0 } interval
                 ? new BackupSchedule(Folder(Backups, "backups"), interval, flags.GetValue(Kept))
                 {
                     Copies = ReadCopies(flags),
+                    KeyFile = keyFile,
                 }
                 : null,
         };
@@ -203,26 +212,16 @@ internal static class MasterTaskFlags
         }
 
         if ((isScheduled || isContinuous) && !IsGiven(Bucket)
-            && Array.Find(isContinuous ? S3.OfService : S3.Options, IsGiven) is { } remote)
+            && Array.Find(S3.OfService, IsGiven) is { } remote)
         {
             yield return new Trouble(
                 "backups", $"{remote.Name} has no effect, and no backup is copied", $"add {Bucket.Name}");
         }
     }
 
-    /// <exception cref="IOException">The key cannot be used.</exception>
-    private static S3Backups? ReadCopies(ParseResult flags)
-    {
-        if (flags.GetValue(Bucket) is not { } url)
-        {
-            return null;
-        }
-
-        S3Location place = S3.Read(url, option => flags.GetValue<string?>(option.Name));
-        // A bad key is refused at the start, and not hours later.
-        _ = new BackupCipher(place.KeyFile);
-        return new S3Backups(place, TimeProvider.System);
-    }
+    private static S3Backups? ReadCopies(ParseResult flags) => flags.GetValue(Bucket) is { } url
+        ? new S3Backups(S3.Read(url, option => flags.GetValue<string?>(option.Name)), TimeProvider.System)
+        : null;
 
     /// <summary>Null unless the master could not serve at its virtual IP.</summary>
     private static string? FindAddressError(ControlPlaneOptions options) =>

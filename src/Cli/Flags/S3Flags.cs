@@ -10,7 +10,7 @@ internal sealed class S3Flags
     private const string CredentialsFile = "--backup-s3-credentials-file";
 
     private readonly Option<string?> _key =
-        Define.File(KeyFile, "File with the random text that encrypts continuous backups and those in S3.");
+        Define.File(KeyFile, "File with the random text that encrypts all backups in the folder and in S3.");
 
     private readonly Option<string> _endpoint =
         Define.Flag<string>("--backup-s3-endpoint", "URL of an S3 service other than Amazon's.").Accepting(

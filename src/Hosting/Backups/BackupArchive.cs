@@ -28,42 +28,36 @@ internal static class BackupArchive
     public static bool IsArchive(string file) =>
         ReadHead(file).StartsWith(Encoding.ASCII.GetBytes($"{ManifestName}\0"));
 
-    /// <param name="file">A new file, which is durable afterwards.</param>
     /// <param name="manifest">Comes first.</param>
-    /// <param name="files">Names in the archive, and where their content is.</param>
+    /// <param name="files">Names in the archive, and their contents, which are disposed one by one.</param>
     /// <param name="stop">Ends it between two files.</param>
     public static void Write(
-        string file, BackupManifest manifest, IEnumerable<(string Name, string Path)> files, CancellationToken stop)
+        Stream output, BackupManifest manifest, IEnumerable<(string Name, Stream Data)> files, CancellationToken stop)
     {
-        using FileStream output = Create(file);
-        using (var tar = new TarWriter(output, TarEntryFormat.Gnu, leaveOpen: true))
+        using var tar = new TarWriter(output, TarEntryFormat.Gnu, leaveOpen: true);
+        var sums = new StringBuilder();
+        void Add(string name, Stream content)
         {
-            var sums = new StringBuilder();
-            void Add(string name, Stream content)
+            using (content)
             {
-                using (content)
+                sums.Append(Copy(name, content, Stream.Null, stop));
+                content.Position = 0;
+                tar.WriteEntry(new GnuTarEntry(TarEntryType.RegularFile, name)
                 {
-                    sums.Append(Copy(name, content, Stream.Null, stop));
-                    content.Position = 0;
-                    tar.WriteEntry(new GnuTarEntry(TarEntryType.RegularFile, name)
-                    {
-                        DataStream = content,
-                        Mode = Private,
-                        ModificationTime = manifest.Created,
-                    });
-                }
+                    DataStream = content,
+                    Mode = Private,
+                    ModificationTime = manifest.Created,
+                });
             }
-
-            Add(ManifestName, StreamOf(JsonSerializer.Serialize(manifest, BackupJson.Default.BackupManifest) + "\n"));
-            foreach ((string name, string path) in files)
-            {
-                Add(name, File.OpenRead(path));
-            }
-
-            Add(SumsName, StreamOf(sums.ToString()));
         }
 
-        output.FlushDurably();
+        Add(ManifestName, StreamOf(JsonSerializer.Serialize(manifest, BackupJson.Default.BackupManifest) + "\n"));
+        foreach ((string name, Stream content) in files)
+        {
+            Add(name, content);
+        }
+
+        Add(SumsName, StreamOf(sums.ToString()));
     }
 
     /// <exception cref="IOException">The file is missing, or is not a backup archive.</exception>
@@ -98,6 +92,13 @@ internal static class BackupArchive
     {
         RequireArchive(file);
         using FileStream input = File.OpenRead(file);
+        return Read(input, file, folder, stop);
+    }
+
+    /// <inheritdoc cref="Read(string, string?, CancellationToken)"/>
+    /// <param name="input">The plain content of the file.</param>
+    public static BackupManifest Read(Stream input, string file, string? folder, CancellationToken stop)
+    {
         try
         {
             using var tar = new TarReader(input, leaveOpen: true);
@@ -156,6 +157,15 @@ internal static class BackupArchive
         or FormatException or OverflowException or ArgumentException or InvalidOperationException
         or NotSupportedException;
 
+    /// <summary>A new file that only this user can read.</summary>
+    public static FileStream Create(string path)
+    {
+        PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
+        return new FileStream(
+            path,
+            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Private });
+    }
+
     private static void RequireEqual(string listed, Dictionary<string, string> sums)
     {
         if (listed != string.Concat(sums.Values))
@@ -207,12 +217,4 @@ internal static class BackupArchive
     }
 
     private static MemoryStream StreamOf(string text) => new(Encoding.UTF8.GetBytes(text));
-
-    private static FileStream Create(string path)
-    {
-        PrivateFiles.CreateDirectory(Path.GetDirectoryName(path)!);
-        return new FileStream(
-            path,
-            new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Private });
-    }
 }

@@ -4,8 +4,8 @@ using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting.Backups;
 
-/// <summary>Encrypts a backup that leaves its machine (docs/formats/cluster-backup.md).</summary>
-internal sealed class BackupCipher
+/// <summary>Encrypts the archive of a cluster (docs/formats/cluster-backup.md).</summary>
+internal sealed partial class BackupCipher
 {
     private const int SaltBytes = 32;
     private const int KeyBytes = 32;
@@ -18,6 +18,14 @@ internal sealed class BackupCipher
     public BackupCipher(string keyFile) => _secrets = BackupKey.ReadSecrets(keyFile);
 
     private static ReadOnlySpan<byte> Magic => "keelson-encrypted-backup-1\n"u8;
+
+    /// <summary>Null without a key file.</summary>
+    /// <inheritdoc cref="BackupCipher(string)" path="/exception"/>
+    public static BackupCipher? Of(string? keyFile) => keyFile is null ? null : new(keyFile);
+
+    /// <summary>Whether the key is wrong or the bytes are damaged, as opposed to a failure to read them.</summary>
+    public static bool IsUndecryptable(IOException exception) =>
+        exception.InnerException is CryptographicException or ArgumentException;
 
     public static bool IsEncrypted(string file)
     {
@@ -36,9 +44,7 @@ internal sealed class BackupCipher
         for (long index = 0, length = ChunkBytes; length == ChunkBytes; index++)
         {
             length = plain.ReadAtLeast(chunk.AsSpan(..ChunkBytes), ChunkBytes, throwOnEndOfStream: false);
-            Span<byte> text = chunk.AsSpan(..(int)length);
-            cipher.Encrypt(NonceOf(index), text, text, chunk.AsSpan((int)length, TagBytes));
-            yield return chunk.AsMemory(..((int)length + TagBytes));
+            yield return Encrypt(cipher, index, chunk, (int)length);
         }
     }
 
@@ -72,6 +78,13 @@ internal sealed class BackupCipher
 
         async ValueTask<int> ReadChunkAsync() =>
             await encrypted.ReadAtLeastAsync(chunk, chunk.Length, throwOnEndOfStream: false, stop) - TagBytes;
+    }
+
+    private static ReadOnlyMemory<byte> Encrypt(AesGcm cipher, long index, byte[] chunk, int length)
+    {
+        Span<byte> text = chunk.AsSpan(..length);
+        cipher.Encrypt(NonceOf(index), text, text, chunk.AsSpan(length, TagBytes));
+        return chunk.AsMemory(..(length + TagBytes));
     }
 
     private static void Decrypt(AesGcm cipher, long index, byte[] chunk, int length)

@@ -11,33 +11,38 @@ internal sealed record BackupHead(ClusterIdentity Cluster, long Revision)
     /// <summary>The head lies within so many bytes.</summary>
     public const int BytesMax = 1 << 16;
 
+    /// <summary>Of a backup that cannot be opened.</summary>
+    public static BackupHead Unknown { get; } = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
+
     /// <summary>
     /// Those of any cluster. A link, or another file with such a name, is no backup that a master made.
     /// </summary>
-    public static IEnumerable<SavedBackup> ListIn(BackupFolder folder)
+    /// <param name="cipher">Opens the encrypted ones; null for none.</param>
+    public static IEnumerable<SavedBackup> ListIn(BackupFolder folder, BackupCipher? cipher = null)
     {
         foreach (DateTimeOffset time in folder.FindTimes(""))
         {
             string path = folder.PathOf(time);
             if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 }
-                && Find(path) is { } head)
+                && Find(path, cipher) is { } head)
             {
                 yield return new SavedBackup(path, time, head.Cluster, head.Revision);
             }
         }
     }
 
-    /// <summary>Null if the file is not the backup of a cluster, or this user may not read it.</summary>
-    public static BackupHead? Find(string file)
+    /// <summary>Null if the file is not the backup of a cluster, or this user or key cannot read it.</summary>
+    public static BackupHead? Find(string file, BackupCipher? cipher = null)
     {
         try
         {
-            using FileStream input = File.OpenRead(file);
+            using Stream input = BackupCipher.OpenFile(file, cipher);
             byte[] start = new byte[BytesMax];
             return Parse(start[..input.ReadAtLeast(start, BytesMax, throwOnEndOfStream: false)]);
         }
         catch (Exception exception) when (exception is FileNotFoundException or DirectoryNotFoundException
-            or UnauthorizedAccessException)
+            or UnauthorizedAccessException
+            || (exception is IOException failure && BackupCipher.IsUndecryptable(failure)))
         {
             return null;
         }

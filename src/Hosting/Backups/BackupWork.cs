@@ -8,10 +8,11 @@ namespace Keelson.Hosting.Backups;
 /// </summary>
 internal sealed class BackupWork : IDisposable
 {
+    private readonly string _file;
     private readonly string _folder;
     private readonly FileStream _held;
 
-    private BackupWork(string folder, FileStream held) => (_folder, _held) = (folder, held);
+    private BackupWork(string file, string folder, FileStream held) => (_file, _folder, _held) = (file, folder, held);
 
     public string Store => Path.Combine(_folder, BackupArchive.StoreName);
 
@@ -26,7 +27,7 @@ internal sealed class BackupWork : IDisposable
             return null;
         }
 
-        var work = new BackupWork(folder, held);
+        var work = new BackupWork(file, folder, held);
         work.Clear();
         return work;
     }
@@ -44,6 +45,13 @@ internal sealed class BackupWork : IDisposable
         }
     }
 
+    /// <summary>Gives the checked <see cref="Archive"/> the backup's name, durably.</summary>
+    public void Publish()
+    {
+        File.Move(Archive, _file, overwrite: true);
+        SnapshotRestore.Sync(Path.GetDirectoryName(_file)!);
+    }
+
     /// <summary>Deletes only a backup's own files: the folder may have existed before.</summary>
     public void Dispose()
     {
@@ -59,7 +67,7 @@ internal sealed class BackupWork : IDisposable
         }
     }
 
-    /// <summary>The store's download has a suffix until it is complete.</summary>
+    /// <summary>Earlier releases gave the store's download a suffix until it was complete.</summary>
     private void Clear() =>
         Array.ForEach([Archive, .. Directory.GetFiles(_folder, $"{BackupArchive.StoreName}*")], File.Delete);
 }

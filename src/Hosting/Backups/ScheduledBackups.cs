@@ -85,7 +85,7 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         catch (IOException)
         {
             // A store that is not ready is reported by the first check. Until then, the records tell the cluster.
-            _files = Examine(BackupHead.ListIn(_folder), ClusterIdentity.Of(directory, _lineage?.Cluster));
+            _files = Examine(ListFiles(), ClusterIdentity.Of(directory, _lineage?.Cluster));
         }
     }
 
@@ -165,8 +165,11 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         }
 
         _skipped = source.Skipped;
-        _files = Examine(BackupHead.ListIn(_folder), source.Cluster);
+        _files = Examine(ListFiles(), source.Cluster);
     }
+
+    /// <summary>The key file is read each time, since its text may be replaced.</summary>
+    private IEnumerable<SavedBackup> ListFiles() => BackupHead.ListIn(_folder, BackupCipher.Of(schedule.KeyFile));
 
     private BackupLineage? FindLineage(ClusterIdentity cluster) => _lineage?.For(cluster.Id);
 
@@ -219,7 +222,8 @@ internal sealed class ScheduledBackups(BackupSchedule schedule, string directory
         var room = new BackupRoom(schedule.Folder, schedule.FreeBytesMin);
         try
         {
-            await new ClusterBackup(context, room).RunAsync(source, directory, file, stop);
+            await new ClusterBackup(context, room)
+                .RunAsync(source, directory, file, BackupCipher.Of(schedule.KeyFile), stop);
         }
         catch (IOException) when (room.LackingBytes > 0 && source.HasMajority)
         {

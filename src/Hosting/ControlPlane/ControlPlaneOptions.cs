@@ -122,8 +122,14 @@ internal sealed record ControlPlaneOptions
     /// <summary>Turns the encryption of Secrets on, for all masters and for good.</summary>
     public bool EncryptsSecrets { get; init; }
 
+    /// <summary>The same, but an existing cluster waits until that is safe, and all its masters want it.</summary>
+    public bool EncryptsSecretsByDefault { get; init; }
+
     /// <summary>Null to make no backups.</summary>
     public BackupSchedule? Backups { get; init; }
+
+    /// <summary>Null without a key for backups.</summary>
+    public KeyedFolder? KeyedBackups { get; init; }
 
     /// <summary>Null for none. It needs a store member of the master's own.</summary>
     public ContinuousBackupOptions? ContinuousBackup { get; init; }

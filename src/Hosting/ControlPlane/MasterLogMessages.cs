@@ -25,4 +25,7 @@ internal static partial class MasterLogMessages
 
     [LoggerMessage(7, LogLevel.Error, "the cloud provider cannot use its file")]
     public static partial void CloudConfigUnusable(this ILogger logger, string reason);
+
+    [LoggerMessage(8, LogLevel.Information, "Secrets will be encrypted later")]
+    public static partial void EncryptionWaits(this ILogger logger, string reason);
 }

@@ -34,15 +34,12 @@ internal sealed class MasterNode(ControlPlaneOptions options, CertificateFiles c
             await runtime.RunAsync(stop);
             await StartOverAsync(_ownInformers ?? shared, stop);
         });
-        if (options.Address is not null)
-        {
-            // Nodes may not give themselves a role.
-            await retries.RunAsync("the node's role", () => Admin.PatchAsync(
-                new Node { Metadata = new() { Name = options.Name } },
-                """{"metadata":{"labels":{"node-role.kubernetes.io/control-plane":""}}}"""u8.ToArray(),
-                PatchType.Merge,
-                stop));
-        }
+        // Nodes may not give themselves a role.
+        await retries.RunAsync("the node's role", () => Admin.PatchAsync(
+            new Node { Metadata = new() { Name = options.Node!.Name } },
+            """{"metadata":{"labels":{"node-role.kubernetes.io/control-plane":""}}}"""u8.ToArray(),
+            PatchType.Merge,
+            stop));
     }
 
     /// <inheritdoc cref="MachineNode.StopWhenRemovedAsync"/>

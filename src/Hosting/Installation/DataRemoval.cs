@@ -122,7 +122,9 @@ internal sealed class DataRemoval(string directory)
 
         BackupFolder backups = last.Folder with { Folder = folder };
         BackupWork.RemoveKilled(backups);
-        SavedBackup[] all = [.. BackupHead.ListIn(backups)];
+        // Without their key, encrypted backups are not known to be this cluster's, and stay.
+        string? keyFile = KeyedFolder.Find(directory)?.KeyFile;
+        SavedBackup[] all = [.. BackupHead.ListIn(backups, BackupCipher.Of(File.Exists(keyFile) ? keyFile : null))];
         var cluster = ClusterIdentity.Of(directory, all.FirstOrDefault(each => each.Time == last.Newest)?.Cluster.Id);
         var later = new LaterBackups(directory, static warning => throw new IOException(warning));
         SavedBackup[] own = Array.FindAll(all, backup => backup.Cluster.IsSameAs(cluster));

@@ -54,7 +54,7 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
         string? id = state.Plan?.Id;
         while (state.Plan is { } plan && plan.Id == id)
         {
-            IReadOnlyList<string> masters = plan is { Kind: RotationKind.CAs, Stage: RotationStage.Begun }
+            IReadOnlyList<string> masters = plan.Stage == RotationStage.Begun
                 ? await BeginOrWithdrawAsync(state, plan)
                 : await WaitForMastersAsync(plan, wait);
             RotationPlan? next =
@@ -80,7 +80,8 @@ internal sealed class KeyRotation(RotationStore store, RotationWait wait, string
         RotationWait brief = wait with
         {
             Timeout = wait.Timeout < BeginTimeout ? wait.Timeout : BeginTimeout,
-            Outcome = "The rotation has not begun, and nothing was changed. It needs all masters and arbiters",
+            Outcome = "The rotation has not begun, and nothing was changed. It needs all masters"
+                + (plan.Kind == RotationKind.CAs ? " and arbiters" : ""),
         };
         try
         {

@@ -10,6 +10,11 @@ namespace Keelson.Hosting.Keys;
 internal sealed class RotationFollower(
     RotationStore store, string directory, string name, Func<Task> reload, TimeProvider time)
 {
+    private bool _sawSecretsPlan;
+
+    /// <summary>Whether this machine has files of the store.</summary>
+    public bool HasMember { get; init; }
+
     /// <summary>An arbiter follows only rotations of the CAs, and gets only <see cref="ArbiterFiles"/>.</summary>
     public bool IsArbiter { get; init; }
 
@@ -46,6 +51,12 @@ internal sealed class RotationFollower(
     /// <returns>False if it has to be tried again.</returns>
     private async Task<bool> FollowAsync(RotationState state, CancellationToken stop)
     {
+        if (_sawSecretsPlan && state.Plan?.Kind != RotationKind.SecretsKey && HasMember)
+        {
+            StaleSecrets.Note(directory, state.Revision);
+        }
+
+        _sawSecretsPlan = state.Plan is { Kind: RotationKind.SecretsKey, Stage: > RotationStage.Begun };
         if (state.Plan is not { } plan || (IsArbiter && plan.Kind != RotationKind.CAs))
         {
             File.Delete(KeyPath);

@@ -13,6 +13,9 @@ internal sealed class SecretRewrite(ApiClient client, RotationWait wait)
     /// <summary>A Secret may have a megabyte.</summary>
     private const int PageSize = ListPages.DefaultSize / 10;
 
+    /// <summary>Only finds out whether every Secret could be written.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <param name="selector">A field selector; empty for all.</param>
     /// <param name="change">Changes a Secret, and says whether to write it.</param>
     public async Task RunAsync(string selector, Func<Secret, bool> change)
@@ -54,7 +57,14 @@ internal sealed class SecretRewrite(ApiClient client, RotationWait wait)
         {
             try
             {
-                await client.UpdateAsync(secret, wait.Stop);
+                var update = new ApiRequest(ApiVerb.Update, Secret.Definition)
+                {
+                    Namespace = secret.Metadata.Namespace,
+                    Name = secret.Metadata.Name,
+                    Body = secret,
+                    IsDryRun = IsDryRun,
+                };
+                await client.Connection.SendAsync(update, wait.Stop);
                 return;
             }
             catch (ApiException exception) when (exception.IsConflict || exception.IsNotFound)

@@ -7,6 +7,9 @@ internal sealed record BackupFolder(string Folder, string Master)
 {
     public const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
 
+    /// <summary>Takes the place of the master's name in the backups of <c>keelson upgrade</c>.</summary>
+    public const string BeforeUpgrade = "before-upgrade";
+
     public string PathOf(DateTimeOffset time) =>
         Path.Combine(Folder, $"{Master}-{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.tar");
 

@@ -40,6 +40,12 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="BackupResult"/>.</summary>
     public static HintFile Backups { get; } = new("backed-up");
 
+    /// <summary>See <see cref="KeyedFolder"/>.</summary>
+    public static HintFile BackupKey { get; } = new("backup-key-path");
+
+    /// <summary>While the store has yet to drop earlier versions of Secrets: a revision, and the passes left.</summary>
+    public static HintFile StaleSecrets { get; } = new("stale-secrets");
+
     /// <summary>Where this master's continuous backup goes.</summary>
     public static HintFile ContinuousBackup { get; } = new("backing-up");
 
@@ -88,7 +94,7 @@ internal sealed record HintFile(string Name)
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
             KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation, BeginsEncrypted,
-            Replacing, Rejoining,
+            Replacing, Rejoining, BackupKey, StaleSecrets,
         ],
         static file => file.Name);
 

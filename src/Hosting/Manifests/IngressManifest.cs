@@ -1,3 +1,4 @@
+using System.Net;
 using Keelson.Hosting.Machines;
 
 namespace Keelson.Hosting.Manifests;
@@ -13,7 +14,8 @@ internal static class IngressManifest
     private static readonly HintFile File = new("ingress.yaml");
 
     /// <returns>The manifest's path.</returns>
-    public static string Write(string directory, bool hasGatewayApi, Action<string> warn)
+    public static string Write(
+        string directory, bool hasGatewayApi, IEnumerable<IPNetwork> podRanges, Action<string> warn)
     {
         using var text = new StreamReader(typeof(IngressManifest).Assembly.GetManifestResourceStream("traefik.yaml")!);
         // Traefik matches a listener's port with those of its entry points (entryPointName in its Gateway provider).
@@ -22,6 +24,7 @@ internal static class IngressManifest
             from line in text.ReadToEnd().TrimEnd().Split('\n')
             where hasGatewayApi || !line.StartsWith(GatewayMark, StringComparison.Ordinal)
             select line.Replace(GatewayMark, "", StringComparison.Ordinal)
+                .Replace("$POD_RANGES", string.Join(',', podRanges), StringComparison.Ordinal)
                 .Replace("$HTTP_PORT", hasGatewayApi ? "80" : "8000", StringComparison.Ordinal)
                 .Replace("$HTTPS_PORT", hasGatewayApi ? "443" : "8443", StringComparison.Ordinal);
         File.TryWrite(directory, lines, warn);

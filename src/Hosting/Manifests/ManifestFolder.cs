@@ -1,3 +1,5 @@
+using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
 
@@ -27,8 +29,8 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
     private ManifestResult[] _recorded = ManifestResult.ReadAll(directory);
     private long _check;
 
-    /// <summary>Manifests outside the folder.</summary>
-    public IReadOnlyList<string> OtherFiles { get; init; } = [];
+    /// <summary>Manifests outside the folder. They are applied once they are known.</summary>
+    public Task<string[]> OtherFiles { get; init; } = Task.FromResult<string[]>([]);
 
     /// <summary>Whether a missing folder is an error, as it is for one that somebody has named.</summary>
     public bool MustExist { get; init; }
@@ -37,16 +39,17 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
     {
         // The master's start does not wait for this.
         await Task.Yield();
+        await OtherFiles.WaitAsync(CheckPeriod, stop).IgnoreFailure();
         for (; ; _check++)
         {
-            FindChanges();
+            FindChanges(OtherFiles.IsCompleted ? await OtherFiles : []);
             await ApplyAsync([.. _files.Values.Where(file => file.DueAt <= _check)], stop);
             Record();
             await Task.Delay(CheckPeriod, context.Time, stop);
         }
     }
 
-    private void FindChanges()
+    private void FindChanges(string[] others)
     {
         Dictionary<string, string> found = folder is null ? [] : ManifestFiles.Find(folder);
         if (MustExist && folder is not null && !Directory.Exists(folder))
@@ -54,7 +57,7 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
             found[folder] = $"the directory {folder} does not exist";
         }
 
-        foreach (string path in OtherFiles)
+        foreach (string path in others)
         {
             found[path] = "";
         }

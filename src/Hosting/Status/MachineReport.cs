@@ -39,6 +39,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>The nodes that have a tunnel to this master, and its own; null on other machines.</summary>
     public IReadOnlyList<string>? Tunnels { get; init; }
 
+    /// <summary>Whether this master wants Secrets encrypted, and has no key for that yet.</summary>
+    public bool AwaitsEncryption { get; init; }
+
     /// <summary>Null if it has no directory volumes.</summary>
     public VolumeFolder? Volumes { get; init; }
 

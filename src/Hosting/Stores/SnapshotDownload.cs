@@ -34,7 +34,14 @@ internal static class SnapshotDownload
     {
         string partial = file + PartialSuffix;
         // Fails while another download to the same file goes on, whose data must stay.
-        FileStream created = File.Create(partial);
+        var created = new FileStream(partial, new FileStreamOptions
+        {
+            Mode = FileMode.Create,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.None,
+            // It has all values, and is as private as the store's own files.
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
         try
         {
             T result;
@@ -44,9 +51,9 @@ internal static class SnapshotDownload
                 output.FlushDurably();
             }
 
-            using (IDiskFile written = SnapshotRestore.OpenSnapshot(partial))
+            await using (FileStream written = File.OpenRead(partial))
             {
-                new SnapshotReader(written, partial).VerifyTrailer(cancellationToken.ThrowIfCancellationRequested);
+                Verify(written, partial, cancellationToken);
             }
 
             File.Move(partial, file, overwrite: true);
@@ -59,9 +66,17 @@ internal static class SnapshotDownload
         }
     }
 
-    // There is no asynchronous equivalent.
-    private static async Task<string> ReceiveAsync(
-        ServerConnection server, FileStream output, IProgress<ulong> remaining, CancellationToken cancellationToken)
+    /// <exception cref="Store.StoreDamageException">The snapshot does not match its checksum.</exception>
+    public static void Verify(Stream snapshot, string name, CancellationToken cancellationToken)
+    {
+        using var file = new StreamFile(snapshot);
+        new SnapshotReader(file, name).VerifyTrailer(cancellationToken.ThrowIfCancellationRequested);
+    }
+
+    /// <summary>Copies the server's snapshot without verifying it, and returns its storage version.</summary>
+    /// <exception cref="IOException">The server refused, or the connection was lost.</exception>
+    public static async Task<string> ReceiveAsync(
+        ServerConnection server, Stream output, IProgress<ulong> remaining, CancellationToken cancellationToken)
     {
         using AsyncServerStreamingCall<SnapshotResponse> call = server.Channel.AsyncServerStreamingCall(
             Snapshot, null, server.Options.ToCallOptions(cancellationToken), new SnapshotRequest());
@@ -86,6 +101,30 @@ internal static class SnapshotDownload
         {
             RpcStatus end = CallStatus.Of(exception);
             throw new IOException($"{end.Code}: {end.Message}", exception);
+        }
+    }
+
+    /// <summary>Lets the store's reader read a stream, which stays open.</summary>
+    private sealed class StreamFile(Stream content) : IDiskFile
+    {
+        public long Length => content.Length;
+
+        public int Read(long offset, Span<byte> destination)
+        {
+            content.Position = offset;
+            return content.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false);
+        }
+
+        public void Write(long offset, ReadOnlySpan<byte> source) => throw new NotSupportedException();
+
+        public void WriteDurable(long offset, ReadOnlySpan<byte> source) => throw new NotSupportedException();
+
+        public void Sync() => throw new NotSupportedException();
+
+        public void Truncate(long length) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
         }
     }
 }

@@ -33,6 +33,10 @@ internal sealed record UpgradePlan(Release Release, UpgradeStage Stage)
     [JsonIgnore]
     public bool IsBusy => IsActive && (!IsLate || Turn.Count > 0);
 
+    /// <summary>Whether machines that run the new program may yet return to the former one.</summary>
+    [JsonIgnore]
+    public bool MayGoBack => IsBusy || Stage == UpgradeStage.Returning;
+
     public static UpgradePlan Begin(Release release) => new(release, UpgradeStage.Checking)
     {
         Pending = [],

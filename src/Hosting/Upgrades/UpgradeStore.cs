@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Hosting.Machines;
@@ -33,6 +34,33 @@ internal sealed class UpgradeStore(IKeyValueStore store)
     /// <inheritdoc cref="PlanKey.WaitForChangeAsync"/>
     public Task WaitForChangeAsync(StoredPlan read, CancellationToken stop) =>
         _key.WaitForChangeAsync(read.Revision, stop);
+
+    /// <summary>
+    /// Returns once no upgrade may go back. Changes that the former program would not expect wait for this. A store
+    /// that fails is asked again.
+    /// </summary>
+    public async Task WaitUntilSettledAsync(TimeProvider time, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                StoredPlan read = await ReadAsync(stop);
+                if (read.Plan is not { MayGoBack: true })
+                {
+                    return;
+                }
+
+                await WaitForChangeAsync(read, stop);
+            }
+            catch (IOException)
+            {
+                // A store that fails is reported elsewhere.
+            }
+
+            await Task.Delay(RetryDelays.AfterFailure, time, stop);
+        }
+    }
 
     private static UpgradePlan? Parse(ReadOnlySpan<byte> value)
     {

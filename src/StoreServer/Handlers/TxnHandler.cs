@@ -35,8 +35,8 @@ internal sealed class TxnHandler(ServedStore store, StoreMetrics metrics, ReadGa
         var txn = new Store.Requests.TxnRequest(request.Span);
         if (!RequestValidator.IsReadOnly(txn))
         {
-            return store.Options.IsReadOnly
-                ? new ValueTask<RpcStatus>(ClientGate.OnlyAView)
+            return ClientGate.FindWriteRefusal(store, call) is { } refusal
+                ? new ValueTask<RpcStatus>(refusal)
                 : Write(call, request, response);
         }
 

@@ -298,6 +298,9 @@ public sealed record StoreServerOptions
     /// <summary>Whether clients can only read, as when a backup is served.</summary>
     internal bool IsReadOnly { get; init; }
 
+    /// <summary>Whether only this process may write through this member, as on the arbiter of masters.</summary>
+    internal bool RefusesClientWrites { get; init; }
+
     /// <summary>
     /// Responds to a path that a peer asks of the machine around this member, with null for an unknown one. It is null
     /// for a store alone, whose peers may not be authenticated.

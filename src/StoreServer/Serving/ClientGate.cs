@@ -19,20 +19,34 @@ internal sealed class ClientGate(
     private const string WatchService = "etcdserverpb.Watch";
     private const int ElectionTimeoutsMax = 3;
 
-    public static readonly RpcStatus OnlyAView =
+    private static readonly RpcStatus OnlyAView =
         new(StatusCode.PermissionDenied, "this store is a view of a backup, and can only be read");
+
+    private static readonly RpcStatus OnlyAVote =
+        new(StatusCode.PermissionDenied, "an arbiter takes no writes from clients: use the socket of a master");
 
     private readonly Lock _lock = new();
     private readonly HashSet<RpcCall> _streams = [];
     private readonly HashSet<RpcCall> _watches = [];
     private int _electionTimeouts;
 
+    /// <summary>Null if the caller may change the store through this member.</summary>
+    public static RpcStatus? FindWriteRefusal(ServedStore store, RpcCall call)
+    {
+        if (store.Options.IsReadOnly)
+        {
+            return OnlyAView;
+        }
+
+        return store.Options.RefusesClientWrites && call is not LocalCall { IsForClient: false } ? OnlyAVote : null;
+    }
+
     public RpcStatus Enter(RpcRoute route, RpcCall call)
     {
         requests.Count(route, call);
-        if (store.Options.IsReadOnly && !OnlyReads(route))
+        if (FindWriteRefusal(store, call) is { } refusal && !OnlyReads(route))
         {
-            return OnlyAView;
+            return refusal;
         }
 
         // Renewals have ways around a stalled or full disk: see LeaseRenewals.

@@ -12,6 +12,8 @@ internal sealed class LocalCall(string method, CancellationToken cancellation, R
     /// <summary>For requests that the server itself starts.</summary>
     public static LocalCall OfServer { get; } = new("", CancellationToken.None);
 
+    public bool IsForClient => caller is not null;
+
     public override string Method => method;
 
     public override string Peer => caller?.Peer ?? "local";

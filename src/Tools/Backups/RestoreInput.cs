@@ -109,16 +109,33 @@ internal sealed class RestoreInput(
         return use(ClusterSource.OfMoment(restore, RestoreReport.Write) with { MayGrow = !AsksForMoment });
     }
 
-    private static (string Name, BackupHead Head)[] ListScheduled(BackupLocation folder)
+    /// <summary>An archive that no key here opens is listed without its cluster and revision.</summary>
+    private (string Name, BackupHead Head)[] ListScheduled(BackupLocation folder)
     {
         BackupHead? FindHead(string name)
         {
             if (folder.Target is S3Target)
             {
-                return CopyName.Parse(name) is { } copy ? copy.Head ?? new(new(null, null), Revision: 0) : null;
+                return CopyName.Parse(name) is { } copy ? copy.Head ?? BackupHead.Unknown : null;
             }
 
-            return Path.GetExtension(name) == ".tar" ? BackupHead.Find(Path.Combine(folder.Target.Place, name)) : null;
+            string file = Path.Combine(folder.Target.Place, name);
+            if (Path.GetExtension(name) != ".tar")
+            {
+                return null;
+            }
+
+            try
+            {
+                return BackupCipher.IsEncrypted(file)
+                    ? BackupHead.Find(file, BackupCipher.Of(findKeyFile())) ?? BackupHead.Unknown
+                    : BackupHead.Find(file);
+            }
+            catch (Exception exception) when (exception is UnauthorizedAccessException or FileNotFoundException)
+            {
+                // It is another user's, or has just been pruned.
+                return null;
+            }
         }
 
         return folder.Only is not null ? [] :

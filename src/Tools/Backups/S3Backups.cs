@@ -17,7 +17,6 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     /// <summary>Each upload is a whole backup, so a failure that lasts costs at most 24 a day.</summary>
     private static readonly ExponentialBackoff UploadPauses = new(TimeSpan.FromSeconds(5), TimeSpan.FromHours(1));
 
-    private static readonly BackupHead Unknown = new(new ClusterIdentity(Id: null, Authority: null), Revision: 0);
 
     /// <summary>What was read from the copies of the last listing, by their keys.</summary>
     private Dictionary<string, BackupHead> _heads = [];
@@ -38,7 +37,8 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
 
     public Task CopyAsync(string file, Func<SavedBackup[], IEnumerable<SavedBackup>> chooseOld, CancellationToken stop)
     {
-        BackupHead head = BackupHead.Find(file) ?? throw new IOException($"{file} is no longer a backup");
+        BackupHead head = BackupHead.Find(file, new BackupCipher(place.KeyFile))
+            ?? throw new IOException($"{file} is no longer a backup");
         CopyName name = CopyName.Parse(Path.GetFileName(file) + CopyName.Suffix)! with { Head = head };
         string key = place.Folder + name;
         return CallAsync(place.Key, StoreAsync, stop);
@@ -77,9 +77,6 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     private static async Task<CopyName[]> ListAsync(S3Bucket bucket, string start, CancellationToken stop) =>
         [.. (await bucket.ListAsync(start, stop)).Select(CopyName.Parse).OfType<CopyName>()];
 
-    private static bool IsUndecryptable(IOException exception) =>
-        exception.InnerException is CryptographicException or ArgumentException;
-
     /// <param name="key">The key of the object or folder that errors name.</param>
     private async Task CallAsync(string key, Func<S3Bucket, CancellationToken, Task> work, CancellationToken stop)
     {
@@ -116,7 +113,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
     private SavedBackup Describe(CopyName name)
     {
         string key = place.Folder + name;
-        BackupHead head = _heads.GetValueOrDefault(key) ?? name.Head ?? Unknown;
+        BackupHead head = _heads.GetValueOrDefault(key) ?? name.Head ?? BackupHead.Unknown;
         return new SavedBackup(place.UrlOf(key), name.Time, head.Cluster, head.Revision);
     }
 
@@ -129,7 +126,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         {
             string key = place.Folder + name;
             BackupHead? read = _heads.GetValueOrDefault(key) ?? await FindHeadAsync(bucket, key, stop);
-            heads[key] = read ?? name.Head ?? Unknown;
+            heads[key] = read ?? name.Head ?? BackupHead.Unknown;
         }
 
         _heads = heads;
@@ -146,7 +143,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
             await cipher.DecryptAsync(encrypted, start, BackupHead.BytesMax, stop);
             return BackupHead.Parse(start.ToArray());
         }
-        catch (IOException exception) when (IsUndecryptable(exception))
+        catch (IOException exception) when (BackupCipher.IsUndecryptable(exception))
         {
             return null;
         }
@@ -178,9 +175,10 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
 
     private async Task UploadAsync(S3Bucket bucket, string file, string key, CancellationToken stop)
     {
-        await using (FileStream plain = File.OpenRead(file))
+        var cipher = new BackupCipher(place.KeyFile);
+        await using (Stream plain = BackupCipher.OpenFile(file, cipher))
         {
-            await bucket.WriteAsync(key, new BackupCipher(place.KeyFile).Encrypt(plain), stop);
+            await bucket.WriteAsync(key, cipher.Encrypt(plain), stop);
         }
 
         if (!await IsEqualAsync(bucket, file, key, stop))
@@ -215,12 +213,12 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
             await using var hashing = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write);
             await DecryptAsync(bucket, key, hashing, stop);
         }
-        catch (IOException exception) when (IsUndecryptable(exception))
+        catch (IOException exception) when (BackupCipher.IsUndecryptable(exception))
         {
             return false;
         }
 
-        await using FileStream original = File.OpenRead(file);
+        await using Stream original = BackupCipher.OpenFile(file, new BackupCipher(place.KeyFile));
         return (await SHA256.HashDataAsync(original, stop)).SequenceEqual(hash.Hash!);
     }
 

@@ -6,6 +6,7 @@ using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
+using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
 using Keelson.Store;
 using Keelson.StoreServer;
@@ -18,8 +19,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Tools.Serving;
 
 /// <summary>
-/// Serves a backup on a free port of the loopback address, for reading, until a signal comes. It is restored into a
-/// temporary directory that only this user can enter.
+/// Serves a backup on this machine, for reading, until a signal comes. It is restored into a temporary directory that
+/// only this user can enter, and only what lies in there gives access.
 /// </summary>
 internal static class BackupView
 {
@@ -32,9 +33,9 @@ internal static class BackupView
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, folder, stop);
         // With CAs of its own, the view and the real cluster accept none of each other's credentials.
         OwnFiles.Delete(Path.Combine(folder, "pki"), CertificateFiles.SharedFiles);
-        string? keys = SecretsKeyFile.PathIn(folder) is var own && File.Exists(own)
-            ? own
-            : FlagSet.Parse(manifest.Flags).Find(FlagNames.EncryptionFile);
+        // The backup's own key may be all that its Secrets need, also on a machine that lacks the cluster's file.
+        string? keys = FlagSet.Parse(manifest.Flags).Find(FlagNames.EncryptionFile);
+        keys = File.Exists(keys) || !File.Exists(SecretsKeyFile.PathIn(folder)) ? keys : null;
         var options = new ControlPlaneOptions
         {
             DataDirectory = folder,
@@ -59,14 +60,17 @@ internal static class BackupView
             var server = new StoreServerOptions
             {
                 DataDirectory = folder,
-                ListenClientUrls = [EndpointUrl.Parse("http://127.0.0.1:0", out _)!],
+                // A store asks for no credentials, and every user of the machine could reach a port.
+                ListenClientUrls = [EndpointUrl.Unix(StoreMembers.SocketIn(folder))],
                 ListenPeerUrls = [EndpointUrl.Unix(Path.Combine(folder, "peers.sock"))],
                 IsReadOnly = true,
             };
             await using StoreNode node = await StoreNode.OpenAsync(server, NullLogger.Instance, stop);
             await WaitAsync(
-                $"revision {restored.Revision}", $"etcdctl --endpoints {node.Addresses[0]} get --prefix ''",
-                node.Failed, stop);
+                $"revision {restored.Revision}",
+                $"{ShellLine.Of("etcdctl", "--endpoints", node.Addresses[0])} get --prefix ''",
+                node.Failed,
+                stop);
         });
 
     /// <summary>Serves a copy of a stopped store, so that its member can start again meanwhile.</summary>

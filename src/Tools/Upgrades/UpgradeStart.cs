@@ -143,7 +143,7 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
     private async Task BackUpAsync()
     {
         string folder = BackupResult.Find(directory)?.Folder.Folder ?? Path.Combine(directory, "backups");
-        var backups = new BackupFolder(folder, "before-upgrade");
+        var backups = new BackupFolder(folder, BackupFolder.BeforeUpgrade);
         string file = backups.PathOf(Time.GetUtcNow());
         BackupWork.RemoveKilled(backups);
         PrivateFiles.CreateDirectory(folder);

@@ -200,7 +200,11 @@ internal sealed class S3BackupsTests : IDisposable
         };
         File.WriteAllText($"{_root}/ca", cluster.Authority);
         File.Delete(file);
-        BackupArchive.Write(file, manifest, [(ClusterInfo.ServingCAFile, $"{_root}/ca")], default);
+        using (FileStream output = File.Create(file))
+        {
+            BackupArchive.Write(output, manifest, [(ClusterInfo.ServingCAFile, File.OpenRead($"{_root}/ca"))], default);
+        }
+
         return file;
     }
 }

@@ -1,4 +1,7 @@
+using Keelson.Etcd;
+using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
+using Keelson.Rpc;
 
 namespace Keelson.Cli.Tests.Machines;
 
@@ -14,12 +17,13 @@ internal sealed class ArbiterMachineTests
     public async Task Arbiter_ThroughRotationsAMoveAndALostStore_KeepsOneMasterWriting()
     {
         using var machines = new LoopbackMachines();
-        await machines.UpAsync(1, "--simulated-nodes=0", "--secrets-encryption");
+        await machines.UpAsync(1, "--simulated-nodes=0");
         await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
         await machines.ExpectStatusAsync(1, 1, "two masters are worse than one", "--arbiter");
         await StartAsync(machines, await machines.CreateLineAsync(2, "--arbiter"));
         await machines.ExpectStatusAsync(1, 0, Votes, "2 of 2 ready");
         string before = ReadOnlyKey(machines);
+        await ExpectOnlyReadsAsync(machines);
 
         await ExpectAsync(machines, 1, ["rotate", "cas"], 0, "new CAs");
         await machines.ExpectStatusAsync(Arbiter, 0, "the arbiter m3", Votes);
@@ -104,5 +108,19 @@ internal sealed class ArbiterMachineTests
             Directory.GetFiles(folder).Select(Path.GetFileName),
             Is.EquivalentTo(new[] { "serving-ca.crt", "node-ca.crt", "store-ca.crt", "store-arbiter.pem" }));
         return File.ReadAllText($"{folder}/store-arbiter.pem");
+    }
+
+    private static async Task ExpectOnlyReadsAsync(LoopbackMachines machines)
+    {
+        using var channel = new EtcdChannel(new() { Endpoints = [StoreMembers.UrlIn(machines.DirectoryOf(Arbiter))] });
+        var store = new EtcdClient(channel);
+        var put = new PutCommand("/planted"u8.ToArray(), "x"u8.ToArray());
+        RpcStatus[] ends =
+        [
+            (await store.PutAsync(put, default)).Status,
+            (await store.TxnAsync(new() { Success = [new TxnOperation.Put(put)] }, default)).Status,
+        ];
+        Assert.That(ends.Select(static end => end.Message), Is.All.Contains("an arbiter takes no writes"));
+        Assert.That((await store.RangeAsync(new RangeCommand(KeyBounds.Single(put.Key)), default)).IsOK);
     }
 }

@@ -219,8 +219,8 @@ public sealed class RemoteStoreTests(string program)
         await servers.StartAsync();
         await servers.RunEtcdctlAsync("put a 1", $"snapshot save {servers.Root}/backup.db");
         using ChildProcess view = TestServers.Serve($"{servers.Root}/backup.db");
-        await view.WaitForLineAsync("127.0.0.1:");
-        var address = new Uri($"http://{Regex.Match(view.Text, @"127\.0\.0\.1:\d+").Value}");
+        await view.WaitForLineAsync("unix://");
+        var address = new Uri(Regex.Match(view.Text, @"unix://\S+\.sock").Value);
         await using var store = new RemoteStore(servers.Options with { Endpoints = [address] });
 
         Assert.That((await store.GetAsync("a"))!.Value == "1");

@@ -243,8 +243,10 @@ internal sealed class BackupFileTests : IDisposable
     {
         string source = Path.Combine(_root, "source");
         File.WriteAllText(source, "content");
-        BackupArchive.Write(Backup, manifest, names.Select(name => (name, source)), default);
+        using var output = new MemoryStream();
+        BackupArchive.Write(output, manifest, names.Select(name => (name, (Stream)File.OpenRead(source))), default);
         File.Delete(source);
-        return File.ReadAllBytes(Backup);
+        File.WriteAllBytes(Backup, output.ToArray());
+        return output.ToArray();
     }
 }

@@ -42,6 +42,9 @@ internal sealed class EncryptionRules
 
     public IReadOnlyList<KmsProvider> Plugins => _plugins;
 
+    /// <summary>The master's own rules beside these; null for none.</summary>
+    public EncryptionRules? Own { get; init; }
+
     public static string HashOf(byte[] bytes) => $"sha256:{Convert.ToHexStringLower(SHA256.HashData(bytes))}";
 
     /// <summary>Null if the configuration does not name the resource that the key belongs to.</summary>
@@ -81,11 +84,19 @@ internal sealed class EncryptionRules
         };
     }
 
+    private ProviderKey[] KeysFor(ResourceName resource)
+    {
+        ProviderKey[] own = Own?.KeysFor(resource) ?? [];
+        // Only the given configuration says whether plain values of its resources are accepted.
+        return Array.FindAll(resource.Patterns, _keys.Contains) is [var narrowest, ..]
+            ? [.. _keys[narrowest], .. own.Where(static key => key.Prefix.Length > 0)]
+            : own;
+    }
+
     private ProviderChain? Add(string folder)
     {
-        ProviderChain? chain = _resources.Find(folder) is { } resource
-            && Array.FindAll(resource.Patterns, _keys.Contains) is [var narrowest, ..]
-            ? new ProviderChain(resource.ToString(), [.. _keys[narrowest]], _metrics)
+        ProviderChain? chain = _resources.Find(folder) is { } resource && KeysFor(resource) is [_, ..] keys
+            ? new ProviderChain(resource.ToString(), keys, _metrics)
             : null;
         return _byFolder.Count < FoldersMax ? _byFolder.GetOrAdd(folder, chain) : chain;
     }

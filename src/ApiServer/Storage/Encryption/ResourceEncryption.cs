@@ -141,7 +141,12 @@ internal sealed class ResourceEncryption : IValueTransformer
         ? null
         : Load(File.ReadAllBytes(_options.ConfigurationFile));
 
-    private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics, Connect);
+    private EncryptionRules Load(byte[] text) => new(text, new StoredResources(_kinds), _metrics, Connect)
+    {
+        Own = File.Exists(_options!.OwnFile)
+            ? new(File.ReadAllBytes(_options.OwnFile), new StoredResources(_kinds), _metrics, Connect)
+            : null,
+    };
 
     /// <summary>A plugin that stays in the file keeps its keys.</summary>
     private KmsProvider Connect(KmsSettings settings) =>

@@ -1,0 +1,24 @@
+namespace Keelson.Hosting.Machines;
+
+/// <summary>A master's folder of backups, and the key that covers all of them. Both are absolute paths.</summary>
+internal sealed record KeyedFolder(string Folder, string KeyFile)
+{
+    /// <summary>That of the master's last start, for commands on its machine; null if it has no key.</summary>
+    public static KeyedFolder? Find(string directory) =>
+        HintFile.BackupKey.Read(directory) is [var folder, var key] ? new(folder, key) : null;
+
+    public static void Record(KeyedFolder? keyed, string directory, Action<string> warn)
+    {
+        if (keyed is null)
+        {
+            File.Delete(HintFile.BackupKey.PathIn(directory));
+        }
+        else if (keyed != Find(directory))
+        {
+            HintFile.BackupKey.TryWrite(directory, [keyed.Folder, keyed.KeyFile], warn);
+        }
+    }
+
+    /// <param name="path">An absolute path.</param>
+    public bool Contains(string path) => path.StartsWith($"{Folder.TrimEnd('/')}/", StringComparison.Ordinal);
+}
