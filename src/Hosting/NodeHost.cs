@@ -71,11 +71,8 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
     private static ApiClient Connect(ClientOptions access) =>
         ApiClient.Connect(access).WithFieldManager(ComponentClients.NodeAgent);
 
-    private NodeCredentials? CreateCredentials()
-    {
-        string? own = HasJoined(options) ? Path.Combine(_node.DataDirectory, OwnFiles.BootstrapKubeconfig) : null;
-        return _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig ?? own);
-    }
+    private NodeCredentials? CreateCredentials() =>
+        _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
 
     private async Task RunSessionAsync(ClusterSession session, CancellationToken stop)
     {

@@ -86,6 +86,7 @@ internal static class SetupCommand
         UnitPlan plan = new UnitPlanner(root).Read(role, line.Flags);
         var recovery = new SetupRecovery(line.Former, UpFlags.Shared);
         await recovery.RequireNoRejoinAsync(plan.Machine!);
+        naming.RequireTokenForNewName(plan.Machine!);
         await naming.CheckAsync(MachineNaming.Of(plan.Machine!));
         var setup = new MachineSetup(plan, line.Former, UpFlags.Shared) { Interruption = interruption };
         int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));

@@ -185,15 +185,20 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
         _ => DefaultsOfNode(machine),
     };
 
-    private FlagSet DefaultsOfNode(MachineFile machine) =>
-    [
-        new("--kubeconfig", Path.Combine(_directory, "node.kubeconfig")),
-        new("--server", KnownMasters.ReadNamed(_directory, machine)),
-        new("--client-ca-file", Path.Combine(_directory, ClusterInfo.NodeClientCAFile)),
-        new("--root-dir", _directory),
-        new(FlagNames.NodeIP, machine.Address),
-        new(FlagNames.TakeOver, "false"),
-    ];
+    private FlagSet DefaultsOfNode(MachineFile machine)
+    {
+        FlagSet defaults =
+        [
+            new("--kubeconfig", Path.Combine(_directory, "node.kubeconfig")),
+            new("--server", KnownMasters.ReadNamed(_directory, machine)),
+            new("--client-ca-file", Path.Combine(_directory, ClusterInfo.NodeClientCAFile)),
+            new("--root-dir", _directory),
+            new(FlagNames.NodeIP, machine.Address),
+            new(FlagNames.TakeOver, "false"),
+        ];
+        string bootstrap = Path.Combine(_directory, OwnFiles.BootstrapKubeconfig);
+        return File.Exists(bootstrap) ? [new("--bootstrap-kubeconfig", bootstrap), .. defaults] : defaults;
+    }
 
     /// <summary>Unlike a first master, a master that joins is never somebody's workstation.</summary>
     private FlagSet DefaultsOfMaster(IPAddress address)

@@ -18,6 +18,19 @@ internal sealed class MachineNaming(FormerMachine former, Confirmation confirmat
             : MachineFile.Find(settings.DataDirectory)?.Name)
         ?? MachineSettings.HostName;
 
+    /// <summary>A node's certificate is for one name, and the node has not kept the token that got it.</summary>
+    /// <exception cref="IOException">The service could not start under the new name.</exception>
+    public void RequireTokenForNewName(MachineSettings settings)
+    {
+        if (settings is { Role: MachineRole.Node, Join.Token: null } && _last is not null && Of(settings) != _last
+            && File.Exists(Path.Combine(former.Directory, OwnFiles.NodeCertificate)))
+        {
+            throw new IOException(
+                $"the node's certificate is for {_last}, and the name {Of(settings)} needs a new one: add your "
+                + "flags to the line that `keelson token create` prints on a master");
+        }
+    }
+
     /// <param name="name">The machine's name from now on; null if it keeps its own.</param>
     /// <exception cref="IOException">The name is another machine's, or nobody agrees to end the pods.</exception>
     public async Task CheckAsync(string? name)

@@ -231,8 +231,10 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     /// <summary>Turning encryption on is a rotation of keys, which the service leads by itself.</summary>
     private async Task WaitForEncryptionAsync()
     {
-        bool IsPending() => HintFile.RotationKey.IsIn(_directory) || !SecretsKeyFile.Encrypts(_directory);
-        if (!_settings.EncryptsSecrets || !IsPending())
+        bool IsPending() => HintFile.RotationKey.IsIn(_directory)
+            || (_settings.EncryptsSecrets && !SecretsKeyFile.Encrypts(_directory));
+        // A backup from before the encryption gets it by default, and the other masters can rejoin only afterwards.
+        if (!(_settings.EncryptsSecrets || HintFile.Restored.IsIn(_directory)) || !IsPending())
         {
             return;
         }

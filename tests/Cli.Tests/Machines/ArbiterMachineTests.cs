@@ -1,4 +1,5 @@
 using Keelson.Etcd;
+using Keelson.Etcd.Client;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc;

@@ -95,7 +95,7 @@ internal sealed class KeyPageTests : PageFixture
         }
 
         other.Write("key", master.Run(commands[0], "cat /etc/keelson/backup.key"));
-        RunningCommand up = master.Start("keelson up --secrets-encryption --backup-interval 2s --backup-keep 1", Ready);
+        RunningCommand up = master.Start("keelson up --backup-interval 2s --backup-keep 1", Ready);
         master.Run(
             "export KUBECONFIG=data/admin.kubeconfig",
             "kubectl create secret generic kept --from-literal a=findme",
@@ -105,7 +105,7 @@ internal sealed class KeyPageTests : PageFixture
             // The second begins after these writes, and is copied before the third begins.
             "touch mark seen; until [ $(sort -u seen | wc -l) -ge 3 ]",
             "do find data/backups -maxdepth 1 -name '*.tar' -newer mark >>seen || true; sleep 0.2; done",
-            "grep -c findme data/backups/*.tar");
+            "test -z \"$(grep -rl findme data/backups)\"");
         master.Interrupt(up);
         Assert.That(up.Output, Does.Not.Contain("backup failed"));
 
