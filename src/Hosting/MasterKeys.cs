@@ -76,6 +76,7 @@ internal sealed class MasterKeys(ControlPlaneOptions options, IKeyValueStore sto
         if (WantsEncryption && !options.HasJoined && !SecretsKeyFile.Encrypts(Directory)
             && OwnFiles.ListPeerUrls(Directory).Length == 0)
         {
+            // After a timeout, the encryption goes on in the background.
             await _decided.Task.WaitAsync(StartDelayMax).IgnoreFailure();
         }
     }

@@ -155,6 +155,8 @@ internal sealed class StoreToolsTests
 
         Assert.That(Describe(), Is.EquivalentTo(before));
         Assert.That(await File.ReadAllBytesAsync($"{Backup}.2"), Is.EqualTo(await File.ReadAllBytesAsync(Backup)));
+        Assert.That(
+            new FileInfo($"{Backup}.2").UnixFileMode, Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
     }
 
     [TestCase("serving revision 3", "store", "snapshot", "restore")]

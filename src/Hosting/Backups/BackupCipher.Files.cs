@@ -6,7 +6,7 @@ namespace Keelson.Hosting.Backups;
 /// <summary>Files of backups that may be encrypted. With a cipher, no plain byte of them reaches the disk.</summary>
 internal sealed partial class BackupCipher
 {
-    /// <summary>The plain content, which can be read at any position. A file that is not encrypted is its own.</summary>
+    /// <summary>The plain content of a file, encrypted or not. It can be read at any position.</summary>
     /// <param name="cipher">Null to get any file as it is.</param>
     /// <exception cref="IOException">The key is wrong, or the file is damaged.</exception>
     public static Stream OpenFile(string path, BackupCipher? cipher)

@@ -1,7 +1,6 @@
 using Keelson.Etcd.Client;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Backups;
 

@@ -1,4 +1,3 @@
-using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
@@ -39,6 +38,7 @@ internal sealed class ManifestFolder(string? folder, string directory, ApiClient
     {
         // The master's start does not wait for this.
         await Task.Yield();
+        // They are usually known at once. After a timeout, a later check takes them up, or their failure.
         await OtherFiles.WaitAsync(CheckPeriod, stop).IgnoreFailure();
         for (; ; _check++)
         {

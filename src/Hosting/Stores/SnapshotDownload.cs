@@ -4,7 +4,6 @@ using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
-using Keelson.Store.Host.Snapshots;
 using Keelson.Store.SnapshotFiles;
 
 namespace Keelson.Hosting.Stores;

@@ -33,9 +33,13 @@ internal static class BackupView
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, folder, stop);
         // With CAs of its own, the view and the real cluster accept none of each other's credentials.
         OwnFiles.Delete(Path.Combine(folder, "pki"), CertificateFiles.SharedFiles);
-        // The backup's own key may be all that its Secrets need, also on a machine that lacks the cluster's file.
         string? keys = FlagSet.Parse(manifest.Flags).Find(FlagNames.EncryptionFile);
-        keys = File.Exists(keys) || !File.Exists(SecretsKeyFile.PathIn(folder)) ? keys : null;
+        if (!File.Exists(keys) && File.Exists(SecretsKeyFile.PathIn(folder)))
+        {
+            // This machine lacks the cluster's configuration, and the backup's own key may be all that is needed.
+            keys = null;
+        }
+
         var options = new ControlPlaneOptions
         {
             DataDirectory = folder,
