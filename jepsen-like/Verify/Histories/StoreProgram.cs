@@ -43,7 +43,7 @@ internal sealed partial class StoreProgram(ServerKind kind)
         try
         {
             string line = await view.WaitForLineAsync("etcdctl --endpoints");
-            using MemberCalls calls = Connect(folder, LoopbackUrl().Match(line).Value);
+            using MemberCalls calls = Connect(folder, Endpoint().Match(line).Groups[1].Value);
             return await ReadKeysAsync(calls);
         }
         finally
@@ -54,8 +54,8 @@ internal sealed partial class StoreProgram(ServerKind kind)
         }
     }
 
-    [GeneratedRegex(@"http://127\.0\.0\.1:\d+")]
-    private static partial Regex LoopbackUrl();
+    [GeneratedRegex("--endpoints '?([^ ']+)")]
+    private static partial Regex Endpoint();
 
     private ProcessStartInfo Command(params string[] words) =>
         new(kind.Program, [.. kind.Arguments.TakeWhile(static word => word is not ['-', ..]), .. words]);
