@@ -1,15 +1,12 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
-using Keelson.Base.Codec;
 using Keelson.Base.Seams;
 using Keelson.Store;
 using Keelson.Store.Host;
 using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Engine;
-using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
-using Keelson.Store.Mvcc;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Certificates;
 using Keelson.StoreServer.Discovery;
