@@ -63,8 +63,8 @@ internal sealed record MemberReport
     public IReadOnlyList<ulong> Lineage { get; init; } = [];
 
     /// <summary>
-    /// Whether a person has forced this member at its present address, or has restored it there while no cluster that
-    /// expects a member at that address was working. A member that has joined is no successor.
+    /// Whether a person has forced or restored this member at its present address, and it has not started beside a
+    /// working cluster that expects a member there. A member that has joined is no successor.
     /// </summary>
     public bool IsSuccessor { get; init; }
 

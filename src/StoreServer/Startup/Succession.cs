@@ -3,8 +3,8 @@ using Keelson.StoreServer.Membership;
 namespace Keelson.StoreServer.Startup;
 
 /// <summary>
-/// The file "succession": whether a restored or forced member replaces its former cluster, or is a copy beside it. The
-/// first start decides that once, so a later outage of the former cluster does not turn a copy into its successor.
+/// The file "succession": whether a restored or forced member replaces its former cluster, or is a copy beside it. It
+/// is recorded, so that a later outage of the former cluster does not turn a copy into its successor.
 /// </summary>
 /// <param name="Urls">The peer URLs at which the member replaces its former cluster; none for a copy.</param>
 internal sealed record Succession(IReadOnlyList<string> Urls)
@@ -26,15 +26,24 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
     };
 
     /// <summary>
-    /// Completes the decision of a restored member's first start. The member listens for a while, because the members
-    /// of a working cluster call all their addresses. It is a copy if such a cluster expects a member at its own.
+    /// Completes the decision of a start that would claim the place of a former cluster. The member listens for a
+    /// while, because the members of a working cluster call all their addresses. It is a copy if such a cluster expects
+    /// a member at its own.
     /// </summary>
     public static StartDecision Decide(StartDecision decision, MemberFacts facts, Survey survey)
     {
-        bool isFirstStart =
-            facts is { IsRunning: false, Succession: null, Content: { HasEntries: false, Backup: not 0 } };
-        bool begins = decision.Step == StartStep.Resume || decision.Case is StartCase.Founder or StartCase.Cofounder;
-        if (!isFirstStart || !begins || facts.Options is not { ExpectsMembers: true, IsInMemory: false })
+        if (facts is not { IsRunning: false, Options: { ExpectsMembers: true, IsInMemory: false } }
+            || !WouldClaim(decision, facts))
+        {
+            return decision;
+        }
+
+        ILookup<bool, MemberReport> heard = survey.Replies.Select(static reply => reply.Report)
+            .DistinctBy(static each => (each.Cluster, each.Self))
+            .Where(static each => each.HasEntries)
+            .ToLookup(each => IsFellow(each, facts));
+        bool isInUse = facts.Succession is not null && heard[true].Any(static fellow => fellow.HasLeader);
+        if (isInUse)
         {
             return decision;
         }
@@ -44,17 +53,33 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
             return new StartDecision(StartCase.Listening);
         }
 
-        MemberReport[] others =
-        [
-            .. survey.Replies.Select(static reply => reply.Report).DistinctBy(static each => (each.Cluster, each.Self))
-                .Where(each => each.HasEntries && each.Generation.Backup != facts.Content.Backup),
-        ];
         // A majority without a leader is only in the middle of an election.
-        bool isCopy = Array.Exists(others, other => facts.FindPlace(other, survey) is not null
-            && (other.HasLeader || 2 * others.Count(other.SharesGeneration) > other.Voters.Count()));
+        bool isCopy = heard[false].Any(other => facts.FindPlace(other, survey) is not null
+            && (other.HasLeader || 2 * heard[false].Count(other.SharesGeneration) > other.Voters.Count()));
         return decision with { Succession = isCopy ? Copy : At(facts) };
     }
 
     public void Write(IMemberNotes notes) =>
         notes.Write(FileName, Urls.Count == 0 ? [CopyWord] : [SuccessorWord, .. Urls]);
+
+    /// <summary>
+    /// A successor asks again at each start, because people give restores up and go back to the former cluster. To
+    /// force a member that has served is a command, but a copy is also forced only to look at its data.
+    /// </summary>
+    private static bool WouldClaim(StartDecision decision, MemberFacts facts)
+    {
+        bool isForced = decision.Case == StartCase.Forced;
+        bool begins = decision.Step == StartStep.Resume || decision.Case is StartCase.Founder or StartCase.Cofounder;
+        return facts.Succession is { } noted
+            ? isForced ? noted.Urls.Count == 0 : begins && noted.Urls.Count > 0
+            : (isForced || begins) && facts.Content is { HasEntries: false, Backup: not 0 };
+    }
+
+    /// <summary>
+    /// A cluster that has run at this address before its first start is no part of this restore, even if it began
+    /// with the same data.
+    /// </summary>
+    private static bool IsFellow(MemberReport other, MemberFacts facts) => facts.Succession is not null
+        ? other.SharesGeneration(facts.Own)
+        : other.Generation.Backup == facts.Content.Backup && !other.HasRunAt(facts.AdvertisedUrls);
 }

@@ -250,7 +250,35 @@ internal sealed class StartRulesTests
         Assert.That(IsCopy(Without), Is.False, "a cluster that does not expect it");
         Assert.That(IsCopy(Leader), Is.True);
         Assert.That(IsCopy(electing), Is.True);
+        Assert.That(IsCopy(Leader with { Generation = Restore with { Id = 19 } }), Is.True, "with the same data");
         Assert.That(StartRules.Decide(alone with { Succession = Succession.Copy }, Hears()).Succession, Is.Null);
+    }
+
+    [Test]
+    public void LaterStart_OfASuccessor_MakesACopyIfItsFormerClusterWorksAgain()
+    {
+        MemberReport own = Of(1) with { Generation = Restore, HasLeader = false };
+        MemberFacts successor = FactsOf(own) with { Succession = Succession.At(Used) };
+        Survey fellow = Hears(Leader with { Generation = Restore }) with { Waited = TimeSpan.Zero };
+
+        Assert.That(StartRules.Decide(successor, Survey.None).Case, Is.EqualTo(StartCase.Listening));
+        Assert.That(StartRules.Decide(successor, Hears()).Succession!.Urls, Is.Not.Empty);
+        Assert.That(StartRules.Decide(successor, Hears(Leader)).Succession!.Urls, Is.Empty);
+        Assert.That(StartRules.Decide(successor, fellow), Is.EqualTo(new StartDecision(StartCase.Intact)));
+    }
+
+    [Test]
+    public void ForcedStart_OfACopy_StaysACopyWhileItsClusterWorks([Values] bool hasStarted)
+    {
+        MemberFacts copy = Restored with
+        {
+            Options = Flags with { ForceNewCluster = true },
+            Succession = hasStarted ? Succession.Copy : null,
+        };
+        StartDecision beside = StartRules.Decide(copy, Hears(Leader));
+
+        Assert.That((beside.Case, beside.Succession), Is.EqualTo((StartCase.Forced, Succession.Copy)));
+        Assert.That(StartRules.Decide(copy, Hears()).Succession!.Urls, Is.Not.Empty);
     }
 
     [Test]
