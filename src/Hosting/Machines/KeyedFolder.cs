@@ -1,3 +1,5 @@
+using Keelson.NodeAgent.Files;
+
 namespace Keelson.Hosting.Machines;
 
 /// <summary>A master's folder of backups, and the key that covers all of them. Both are absolute paths.</summary>
@@ -19,6 +21,16 @@ internal sealed record KeyedFolder(string Folder, string KeyFile)
         }
     }
 
-    /// <param name="path">An absolute path.</param>
-    public bool Contains(string path) => path.StartsWith($"{Folder.TrimEnd('/')}/", StringComparison.Ordinal);
+    /// <summary>Also true if a link or a second mount leads into the folder.</summary>
+    /// <param name="path">The absolute path of a file, whose folder exists.</param>
+    public bool Contains(string path)
+    {
+        string? parent = NativeFiles.Resolve(Path.GetDirectoryName(path)!);
+        while (parent is not null && !NativeFiles.AreSame(parent, Folder))
+        {
+            parent = Path.GetDirectoryName(parent);
+        }
+
+        return parent is not null;
+    }
 }

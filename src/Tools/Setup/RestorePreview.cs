@@ -99,7 +99,7 @@ internal sealed record RestorePreview(
         {
             return Present?.SecretsKey is null
                 ? "no key of the masters encrypts them"
-                : "they are no longer encrypted: `keelson rotate secrets-key` turns that on again";
+                : "the backup has them in plain text; by default, the masters encrypt them with a new key";
         }
 
         if (Present is null)

@@ -50,8 +50,9 @@ internal sealed class KeyedBackupsTests : HostFixture
         (string inside, string outside) = ($"{Keyed.Folder}/own.tar", $"{Keyed.Folder}.tar");
         var watched =
             new ClusterBackup(new HostContext(Clock), new Watcher(() => Assert.That(ListRevealing(), Is.Empty)));
+        Directory.CreateSymbolicLink($"{Root}/link", Keyed.Folder);
 
-        foreach (string file in (string[])[inside, inside, outside])
+        foreach (string file in (string[])[inside, inside, $"{Root}/link/linked.tar", outside])
         {
             await watched.RunAsync(Root, file, default);
         }
