@@ -10,10 +10,10 @@ internal static class PodNetworkChoice
 {
     private const string WireGuard = "wireguard";
 
-    /// <summary>The flag to add for a first master whose cluster begins, or began, that way.</summary>
+    /// <summary>The flag to add for a first master whose cluster begins that way, or has WireGuard.</summary>
     public static FlagSet FindDefault(string directory, FlagSet given)
     {
-        if (!given.Has(FlagNames.PublicAddress) || given.Has(FlagNames.PodNetwork))
+        if (given.Has(FlagNames.PodNetwork))
         {
             return [];
         }
@@ -22,7 +22,8 @@ internal static class PodNetworkChoice
         bool usesWireGuard = HintFile.Flags.IsIn(directory)
             ? IsChosenBy(FlagSet.Parse(HintFile.Flags.Read(directory)))
             : HintFile.BeginsEncrypted.IsIn(directory)
-                || !(OwnFiles.HasStore(directory) || given.Has(FlagNames.StoreUrls));
+                || (given.Has(FlagNames.PublicAddress)
+                    && !(OwnFiles.HasStore(directory) || given.Has(FlagNames.StoreUrls)));
         return usesWireGuard ? [new(FlagNames.PodNetwork, WireGuard)] : [];
     }
 

@@ -15,6 +15,7 @@ internal sealed class PodNetworkChoiceTests : HostFixture
     [TestCase($"{Public} --store-endpoints=https://store", null, null)]
     [TestCase(Public, "--api-port=1", null)]
     [TestCase(Public, WireGuard, "wireguard")]
+    [TestCase("--api-port=1", WireGuard, "wireguard")]
     [TestCase($"{Public} --pod-network=auto", WireGuard, null)]
     public void Default_DependsOnHowTheClusterBegan(string given, string? earlier, string? added)
     {
