@@ -37,6 +37,11 @@ internal static class TunnelGuard
                 {ip} saddr @{Nodes} {ip} daddr != @{ServiceChains.NodePods} return
                 udp dport {vxlan.Port} drop
                 """) { Hook = "type filter hook input priority -10" },
+            // The machine's own NAT rules could give a datagram an address that the other nodes do not accept.
+            new Chain("vxlan-output", $"""
+                {skipOthers}
+                {ip} daddr @{Nodes} notrack
+                """) { Hook = "type filter hook output priority -300" },
             // These datagrams would be masqueraded, and so arrive in this node's name.
             new Chain("vxlan-forward", $"""
                 {skipOthers}

@@ -70,7 +70,14 @@ internal sealed class ServicePacketTests
         Send(FirstPod, _nodes[0].Addresses[0], 'o');
         Send(_pods[1].Network, _nodes[0].Addresses[0], 'm');
         Send(_pods[1].Network, "10.244.1.0", 'r');
+        // A node's own datagrams pass, even if its machine would give them another source.
+        _nodes[2].Machine.Execute("nft", ["--file", "-"], """
+            add table ip gateway
+            add chain ip gateway out { type nat hook postrouting priority 100; }
+            add rule ip gateway out udp dport 8472 snat to 192.168.77.99
+            """);
         Send(_nodes[2].Machine, _nodes[0].Addresses[0], 'n');
+        _nodes[2].Machine.Execute("nft", ["delete table ip gateway"]);
 
         byte[] first = new byte[1];
         server.ReceiveTimeout = (int)Calls.AnswerTimeout.TotalMilliseconds;
