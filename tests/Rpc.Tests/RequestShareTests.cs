@@ -25,6 +25,13 @@ public sealed class RequestShareTests
     }
 
     [Test]
+    public void SmallRequests_AlsoUseTheRoomOfLargeOnes()
+    {
+        int admitted = Enumerable.Range(0, 100).Count(_ => NewShare().TryReserve(RequestMemory.SmallBytesMax));
+        Assert.That(admitted * RequestMemory.SmallBytesMax, Is.EqualTo(8 * Large));
+    }
+
+    [Test]
     public void Request_ThatIsLargerThanThePool_IsAdmittedAlone()
     {
         RequestShare other = NewShare();

@@ -37,7 +37,9 @@ internal sealed class RequestMemory(long capacity, TimeProvider time)
 
     public long UsedBytes => _small.UsedBytes + _large.UsedBytes;
 
-    public RequestPool PoolOf(long bytes) => bytes <= SmallBytesMax ? _small : _large;
+    /// <summary>Small requests also use the room that large ones leave free.</summary>
+    public RequestPool PoolOf(long bytes) =>
+        bytes <= SmallBytesMax && (_small.Fits(bytes, held: 0) || !_large.Fits(bytes, held: 0)) ? _small : _large;
 
     /// <summary>Whether a connection may keep a large buffer, which only saves system calls.</summary>
     public bool TryTakeReadBuffer(int bytes)
