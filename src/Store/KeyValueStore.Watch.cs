@@ -3,6 +3,7 @@ using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
+using Keelson.Store.Requests;
 using Keelson.Store.Watch;
 
 namespace Keelson.Store;
@@ -26,7 +27,7 @@ public sealed partial class KeyValueStore
     /// <exception cref="StoreException">
     /// Compacted: <paramref name="from"/>, or the next revision of a slow consumer, is older than the compact revision;
     /// or the changes of one revision take more than 2 GiB, or than <see cref="StoreOptions.Within"/> allows.
-    /// Stopped: the store was closed or has failed. EmptyKey.
+    /// Stopped: the store was closed or has failed. TooManyRequests: watches take a quarter of the memory. EmptyKey.
     /// </exception>
     public async IAsyncEnumerable<WatchBatch> WatchAsync(
         KeyRange keys,
@@ -71,6 +72,9 @@ public sealed partial class KeyValueStore
                             throw StoreException.Because(StoreError.Compacted, tooLarge.Reason);
                         case WatchItem.Compacted:
                             throw new StoreException(StoreError.Compacted);
+                        // An empty range is refused too, but has no changes to miss.
+                        case WatchItem.Refused refused when !new KeyInterval(keys.Start.Span, keys.End.Span).IsEmpty:
+                            throw StoreException.Because(StoreError.TooManyRequests, refused.Reason);
                         case WatchItem.Progress when item.HeaderRevision >= next:
                             next = item.HeaderRevision.Next();
                             if (options?.Progress is not null)

@@ -52,7 +52,9 @@ public sealed record RestoreOptions
     /// <summary>Makes the changes that came after the backup.</summary>
     internal Action<IRestoredState>? Replay { get; init; }
 
-    /// <summary>A revision bump postpones the jump to the first lock.</summary>
+    /// <summary>
+    /// A revision bump does not replace the jump, because an earlier restore may have jumped further.
+    /// </summary>
     internal JumpTime Jump { get; init; } = JumpTime.FirstWrite;
 
     /// <summary>False for a store that begins no generation, and would take its ancestors' marks for its own.</summary>

@@ -139,6 +139,9 @@ public sealed record StoreOptions
     /// <inheritdoc cref="Watch.WatchOptions.RevisionBytesMax"/>
     internal long WatchRevisionBytesMax { get; init; } = Watch.WatchOptions.RevisionBytesDefault;
 
+    /// <inheritdoc cref="Watch.WatchOptions.WatchersBytesMax"/>
+    internal long WatchersBytesMax { get; init; } = long.MaxValue;
+
     internal EngineTuning Tuning { get; init; } = EngineTuning.Default;
 
     /// <summary>Receives durations and counts. If it is null, no clock is read for them.</summary>
@@ -187,6 +190,7 @@ public sealed record StoreOptions
         WaitingBytesMax = Math.Min(WaitingBytesMax, Math.Max(RequestBytesMax, memoryBytes / 32)),
         WatchBacklogBytesMax = Math.Min(WatchBacklogBytesMax, Math.Max(1, memoryBytes / 16)),
         WatchRevisionBytesMax = Math.Min(WatchRevisionBytesMax, Math.Max(4L * RequestBytesMax, memoryBytes / 16)),
+        WatchersBytesMax = Math.Min(WatchersBytesMax, Math.Max(4L * RequestBytesMax, memoryBytes / 4)),
         Tuning = Tuning with
         {
             CheckpointBytes = Math.Min(Tuning.CheckpointBytes, Math.Max(1 << 20, memoryBytes / 32)),

@@ -72,7 +72,10 @@ public sealed class FencingTests : IDisposable
             await store.PutAsync("key", "new");
             await live.MoveNextAsync();
             Assert.That($"{live.Current.Changes[0].Previous!.Value}", Is.EqualTo("old"));
-            Assert.That(store.Range(new RangeQuery { Keys = KeyRange.All, Revision = 50 }).Count, Is.EqualTo(1));
+            Assert.That(store.Range(new RangeQuery { Keys = KeyRange.All, Revision = 2 }).Count, Is.EqualTo(1));
+            Assert.That(
+                () => store.Range(new RangeQuery { Keys = KeyRange.All, Revision = 3 }),
+                Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted), "a lost write had that one");
             hash = await store.HashAsync();
         }
 
@@ -125,6 +128,42 @@ public sealed class FencingTests : IDisposable
         Assert.That(written.Value, Is.GreaterThan(lost));
         Assert.That((await intact).Changes[0].KeyValue.ModRevision, Is.EqualTo(written));
         await Assert.ThatAsync(() => resumed, Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted));
+    }
+
+    [Test]
+    public async Task FirstWrite_AfterARestoreWithABump_IsAheadOfAnEarlierRestore()
+    {
+        await BackUpAsync();
+        List<Revision> written = [];
+        foreach (long bump in (long[])[0, 1_000_000_000])
+        {
+            await KeyValueStore.RestoreAsync(In("backup"), In($"{bump}"), new() { RevisionBump = bump });
+            await using var store = KeyValueStore.Open(In($"{bump}"));
+            written.Add((await store.PutAsync("key", "new")).Revision);
+        }
+
+        Assert.That(written, Is.Ordered.And.Unique);
+    }
+
+    [Test]
+    [Category("Long")]
+    public async Task Lease_ThatExpiresBeforeTheFirstWrite_RepeatsNoRevision()
+    {
+        long lost;
+        await using (var source = KeyValueStore.OpenInMemory())
+        {
+            LeaseGrant lease = await source.GrantLeaseAsync(TimeSpan.FromSeconds(3));
+            await source.PutAsync("key", "old", new PutOptions { Lease = lease.Id });
+            await using FileStream backup = File.Create(In("backup"));
+            await source.SnapshotAsync(backup);
+            lost = (await source.PutAsync("key", "lost")).Revision.Value;
+        }
+
+        RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), In("store"));
+        await using var store = KeyValueStore.Open(In("store"));
+        WatchBatch expired = await store.WatchAsync("key", restored.Revision.Value + 1).FirstAsync();
+
+        Assert.That(expired.Changes[0].KeyValue.ModRevision.Value, Is.GreaterThan(lost));
     }
 
     [Test]

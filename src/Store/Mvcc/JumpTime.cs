@@ -6,7 +6,7 @@ internal enum JumpTime
     /// <summary>No revision can repeat.</summary>
     Never = 0,
 
-    /// <summary>A bump protects watches already, or the clients of a migration expect the next revision.</summary>
+    /// <summary>The clients of a migration have lost no writes, and expect the next revision.</summary>
     FirstLock = 1,
 
     /// <summary>Until then, the store has the revision and the hash of its backup.</summary>

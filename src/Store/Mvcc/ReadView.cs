@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store.Tree;
+using Keelson.Store.Watch;
 
 namespace Keelson.Store.Mvcc;
 
@@ -12,8 +13,11 @@ namespace Keelson.Store.Mvcc;
 internal readonly record struct ReadView(
     TreeRoot Keys, Revision Current, long CompactRevision, StoreState? Before, EndedLeases? Ended)
 {
+    /// <summary>Null while a batch is applied, whose outcome must be the same as in earlier releases.</summary>
+    private RevisionGap? Skipped { get; init; }
+
     public static ReadView Of(StoreState state) =>
-        new(state.Keys, state.Revision, state.CompactRevision, state.Before, state.Ended);
+        new(state.Keys, state.Revision, state.CompactRevision, state.Before, state.Ended) { Skipped = state.Skipped };
 
     /// <summary>The view whose tree has all versions of a revision.</summary>
     public ReadView At(Revision revision) =>
@@ -35,6 +39,7 @@ internal readonly record struct ReadView(
             return StoreError.FutureRevision;
         }
 
-        return revision.Value < CompactRevision ? StoreError.Compacted : StoreError.None;
+        bool isGone = revision.Value < CompactRevision || Skipped?.Contains(requested) == true;
+        return isGone ? StoreError.Compacted : StoreError.None;
     }
 }

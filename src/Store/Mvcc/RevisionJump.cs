@@ -111,8 +111,9 @@ internal static class RevisionJump
 
         // A restore to a revision that was skipped ends there.
         long from = state.Revision.Value;
-        state.Skipped = new RevisionGap(from, Math.Max(from, Math.Min(revision, state.LastRevision)));
-        state.MoveTo(new Revision(state.Skipped.To));
+        long to = Math.Max(from, Math.Min(revision, state.LastRevision));
+        state.Skipped = new RevisionGap(from, to, state.Skipped?.After(state.CompactRevision));
+        state.MoveTo(new Revision(to));
         var changes = new ProtoBuffer();
         SettingsApplier.Write(changes, Mark, value: null);
         SettingsApplier.Write(changes, RevisionGap.Name, state.Skipped.Encode());

@@ -43,6 +43,7 @@ internal sealed partial class WatchHub
     private Revision _acknowledged;
     private long _next;
     private long _compactRevision;
+    private long _watchersBytes;
     private int _live;
     private int _canceledFuture;
 
@@ -132,6 +133,7 @@ internal sealed partial class WatchHub
 
         WatchGroup group = _index.GetOrAdd(range);
         group.Watchers++;
+        _watchersBytes += range.WatcherBytes;
         var watcher = new Watcher(stream, group, request)
         {
             Id = IdFor(stream, request),
@@ -255,12 +257,18 @@ internal sealed partial class WatchHub
         return stream.NextWatchId++;
     }
 
-    /// <summary>The same texts as in etcd (server/storage/mvcc/watcher.go of 3.6), which clients know.</summary>
-    private static string? Refusal(WatchStream stream, WatchRequest request, WatchRange range)
+    /// <summary>Clients know etcd's texts (3.6, server/storage/mvcc/watcher.go), which has no limit.</summary>
+    private string? Refusal(WatchStream stream, WatchRequest request, WatchRange range)
     {
         if (range.IsEmpty)
         {
             return "mvcc: watcher range is empty";
+        }
+
+        if (_watchersBytes + range.WatcherBytes > _options.WatchersBytesMax)
+        {
+            return $"too many watches: they may take {_options.WatchersBytesMax} bytes with their keys, and take "
+                + $"{_watchersBytes}. Cancel some, or give the store more memory";
         }
 
         return request.WatchId != 0 && stream.Watchers.ContainsKey(request.WatchId)
@@ -349,6 +357,7 @@ internal sealed partial class WatchHub
 
     private void ReleaseGroup(Watcher watcher)
     {
+        _watchersBytes -= watcher.Group.Range.WatcherBytes;
         if (--watcher.Group.Watchers == 0)
         {
             _index.Remove(watcher.Group);

@@ -23,6 +23,9 @@ internal sealed record WatchOptions
     /// <summary>Replaces <see cref="StreamBytesMax"/> and <see cref="ItemBytesMax"/> in that case.</summary>
     public int CrowdedBytesMax { get; init; } = 64 << 10;
 
+    /// <summary>The most that all watches themselves take, by <see cref="WatchRange.WatcherBytes"/>.</summary>
+    public long WatchersBytesMax { get; init; } = long.MaxValue;
+
     /// <summary>Bytes of history that lagging watches read in one turn.</summary>
     public long TurnBytesMax { get; init; } = 4 << 20;
 

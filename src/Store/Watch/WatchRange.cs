@@ -9,6 +9,11 @@ namespace Keelson.Store.Watch;
 /// </summary>
 internal readonly record struct WatchRange(Bytes Key, Bytes End, WatchFilters Filters, bool PreviousKeyValue)
 {
+    private const int WatcherOverheadBytes = 200;
+
+    /// <summary>About the memory of one watch. A server keeps its keys twice, to authorize it again.</summary>
+    public long WatcherBytes => WatcherOverheadBytes + (2L * (Key.Length + End.Length));
+
     public bool IsSingleKey => End.IsEmpty;
 
     public bool ToEnd => End.Length == 1 && End.Span[0] == 0;

@@ -40,9 +40,9 @@ internal sealed class MemberPublisher(
         MemberRecord.WriteVersion(request, identity.Member, EtcdVersion.Server);
         MemberRecord.WriteFlags(request, identity.Member, NodeIdentity.Of(options).Cluster);
         Lineage.Write(request, Marks);
-        if (IsForced && options.ForcedRevisionBump == 0)
+        if (IsForced && options.ForcedRevision == 0)
         {
-            // Like a restore, a forced start gives up writes.
+            // Like a restore, a forced start gives up writes. Masters raise the revision by the clock themselves.
             RevisionJump.Announce(request, JumpTime.FirstWrite);
         }
 

@@ -75,10 +75,11 @@ public sealed class BackupStreamTests
         foreach (EtcdApiProcess server in new EtcdApiProcess[] { theirs, ours })
         {
             using JsonDocument response = JsonDocument.Parse(
-                server.Etcdctl("put", "a", "3", "-w", "json").RequireSuccess());
+                server.Etcdctl("get", "a", "-w", "json").RequireSuccess());
             Assert.That(
                 response.RootElement.GetProperty("header").GetProperty("revision").GetInt64(),
-                Is.EqualTo(1004), server.GetType().Name);
+                Is.EqualTo(1003), server.GetType().Name);
+            server.Etcdctl("put", "a", "3").RequireSuccess();
             Assert.That(
                 server.Etcdctl("get", "a", "--rev", "3").Errors,
                 Does.Contain("mvcc: required revision has been compacted"), server.GetType().Name);

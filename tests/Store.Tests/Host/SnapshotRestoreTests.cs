@@ -279,7 +279,7 @@ public sealed class SnapshotRestoreTests : IDisposable
         Assert.That(
             () => All(target, new Revision(3)),
             Throws.TypeOf<StoreException>().With.Property("Error").EqualTo(StoreError.Compacted));
-        Assert.That((await target.PutAsync("a", "3")).Revision, Is.EqualTo(new Revision(1_000_004)));
+        Assert.That((await target.PutAsync("a", "3")).Revision, Is.GreaterThan(result.Revision));
     }
 
     // Goal: a file with any wrong bit is refused with a message, and nothing is left behind.

@@ -14,6 +14,16 @@ public sealed class RevisionGapTests
         Assert.That(RevisionGap.Decode(gap.Encode()), Is.EqualTo(gap));
     }
 
+    [Test]
+    public void SecondGap_KeepsTheFirst_UntilACompactionPassesIt()
+    {
+        RevisionGap both = RevisionGap.Decode(new RevisionGap(8, 11, new RevisionGap(2, 6)).Encode());
+        Assert.That(Enumerable.Range(0, 13).Where(each => both.Contains(each)), Is.EqualTo([3, 4, 5, 9, 10]));
+        Assert.That(Enumerable.Range(0, 13).Where(each => both.IsAfterLostWrite(each)), Is.EqualTo([4, 5, 10]));
+        Assert.That(both.After(compacted: 5), Is.EqualTo(both));
+        Assert.That(both.After(compacted: 6), Is.EqualTo(new RevisionGap(8, 11)));
+    }
+
     /// <summary>The store jumps from revision 5 to 10. A client that resumes at 6 has seen only what it has.</summary>
     [TestCase(5, -1, ExpectedResult = null)]
     [TestCase(6, -1, ExpectedResult = null)]

@@ -26,6 +26,22 @@ public sealed class WatchHubTests
     }
 
     [Test]
+    public void Create_BeyondTheMemoryOfAllWatches_IsRefusedUntilOneEnds()
+    {
+        using var world = new WatchWorld(1, WatchWorld.Tiny with { WatchersBytesMax = 3000 });
+        WatchClient client = world.Open(1);
+        var large = new WatchRequest { Key = new string('k', 1000) };
+        client.Create(large with { WatchId = 7 });
+
+        Assert.That(client.Create(large), Is.Null);
+        Assert.That(client.Create(new WatchRequest { Key = "small" }), Is.Not.Null);
+        client.Cancel(7);
+        Assert.That(client.Create(large), Is.Not.Null);
+        world.Drain();
+        Assert.That(client.Refusals, Has.One.Items.And.All.StartWith("too many watches"));
+    }
+
+    [Test]
     public void Create_NoId_GetsFreeIdsFromZero()
     {
         using var world = new WatchWorld(1);

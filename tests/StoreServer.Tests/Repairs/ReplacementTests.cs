@@ -148,7 +148,7 @@ internal sealed class ReplacementTests
         cluster[0].Options = cluster[0].Options with { Introducers = survivor.Options.InitialAdvertisePeerUrls };
         await cluster[0].StartAsync();
         await cluster[0].ExpectAsync(Key, Value);
-        Assert.That(cluster[0].Node.Engine.State.Revision.Value, Is.EqualTo(1006));
+        Assert.That(cluster[0].Node.Engine.State.Revision.Value, Is.GreaterThan(1006), "the put has jumped");
     }
 
     /// <summary>They cannot tell this from a first start, and found a cluster with the same IDs.</summary>

@@ -105,6 +105,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         {
             Throttle = Throttle,
             Expiry = sweep,
+            RequestJump = () => _ = JumpAsync(timeout: null).AsTask(),
             FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, _reserve.IsUsedUp),
             IdleSleep = options.Tuning.SleepsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
         };
@@ -243,9 +244,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         ContinuesOn continuesOn,
         ProposalTimeout? timeout)
     {
-        ProtoBuffer jump = RevisionJump.Encode(State, _wallClock.Now);
-        RequestOutcome outcome =
-            await Enqueue(RequestKind.Jump, jump.WrittenMemory, null, ContinuesOn.OwnThread, timeout);
+        RequestOutcome outcome = await JumpAsync(timeout);
         if (outcome.Error != StoreError.None)
         {
             return outcome;
@@ -254,6 +253,12 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         // This is no longer the thread that waits.
         ContinuesOn later = continuesOn == ContinuesOn.WaitingThread ? ContinuesOn.OwnThread : continuesOn;
         return await Enqueue(kind, request, response, later, timeout);
+    }
+
+    private ValueTask<RequestOutcome> JumpAsync(ProposalTimeout? timeout)
+    {
+        ProtoBuffer jump = RevisionJump.Encode(State, _wallClock.Now);
+        return Enqueue(RequestKind.Jump, jump.WrittenMemory, null, ContinuesOn.OwnThread, timeout);
     }
 
     private ValueTask<RequestOutcome> Enqueue(
@@ -476,6 +481,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
             FragmentBytesMax = _options.RequestBytesMax + FragmentSlackBytes,
             BacklogBytesMax = _options.WatchBacklogBytesMax,
             RevisionBytesMax = _options.WatchRevisionBytesMax,
+            WatchersBytesMax = _options.WatchersBytesMax,
         },
         state.Revision,
         new Revision(state.CompactRevision));

@@ -1,4 +1,5 @@
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Mvcc;
 
 namespace Keelson.Store.Host.Order;
 
@@ -35,7 +36,11 @@ internal sealed class CommitLoop(
     /// </summary>
     private const int TimeLagDivisor = 16;
 
+    /// <summary>This is more than one sleep, because a follower's batch can also make a lease expire.</summary>
+    private const long JumpLeadMilliseconds = 2000;
+
     private Batch? _gathering;
+    private long _nextJumpLocalMilliseconds = long.MinValue;
     private long _lastProposedMilliseconds;
     private long _lastProposedLocalMilliseconds;
     private long _rounds;
@@ -49,6 +54,9 @@ internal sealed class CommitLoop(
 
     /// <summary>Decides when a full disk fails the waiting requests, even those without a timeout.</summary>
     public required FullDiskMonitor FullDisk { get; init; }
+
+    /// <summary>Adds a request for the <see cref="RevisionJump"/> to the queue.</summary>
+    public required Action RequestJump { get; init; }
 
     /// <summary>How long to sleep when nothing is due.</summary>
     public TimeSpan IdleSleep { get; init; } = SleepMax;
@@ -79,6 +87,7 @@ internal sealed class CommitLoop(
     private TimeSpan Round()
     {
         DispatchCommitted();
+        JumpBeforeExpiry();
         if (queue.WaitingBytes >= BatchBytesMin(Throttle.Wait(clock)) && TryGather())
         {
             Propose();
@@ -95,6 +104,18 @@ internal sealed class CommitLoop(
         RefuseWhenFull();
         long delay = Throttle.Wait(clock);
         return queue.WakeFrom(BatchBytesMin(delay)) ? SleepTime(delay) : TimeSpan.Zero;
+    }
+
+    /// <summary>A lease that expires deletes keys without a request, and must not repeat revisions either.</summary>
+    private void JumpBeforeExpiry()
+    {
+        if (apply.State.Jump == JumpTime.FirstWrite && order.KeepsTime
+            && apply.NextLeaseDeadline <= clock.Now + JumpLeadMilliseconds
+            && clock.LocalMilliseconds >= _nextJumpLocalMilliseconds)
+        {
+            _nextJumpLocalMilliseconds = clock.LocalMilliseconds + SettleMilliseconds;
+            RequestJump();
+        }
     }
 
     /// <summary>Refuses waiting requests when the disk stays full. None is in the log, so none takes effect.</summary>

@@ -89,8 +89,7 @@ internal sealed class SnapshotBuild : IDisposable
         Lineage.Write(settings, lineage);
         if (_options.Jump != JumpTime.Never)
         {
-            bool isBumped = _options.RevisionBump > 0 || _import.EndsWithBump;
-            RevisionJump.Announce(settings, isBumped ? JumpTime.FirstLock : _options.Jump);
+            RevisionJump.Announce(settings, _options.Jump);
             // Without a recorded jump, the revision before the bump is a lower bound for the clock at the last one.
             RevisionJump.WriteClock(settings, _snapshot.ReadJumpClock() ?? _state.Revision.Value);
         }

@@ -17,9 +17,6 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
     /// <summary>The versions restored so far.</summary>
     public long Versions { get; private set; }
 
-    /// <summary>Whether etcdutl has raised the revision, and nothing was written since.</summary>
-    public bool EndsWithBump { get; private set; }
-
     /// <summary>Restores one version, which must be later than all versions before it.</summary>
     public void Restore(SnapshotVersions version)
     {
@@ -30,8 +27,7 @@ internal sealed class SnapshotImport(WorkingState state, SnapshotReader snapshot
         }
 
         // etcdutl's --bump-revision leaves an empty value under the raised revision: no change, only a revision.
-        EndsWithBump = version.KeyValue.IsEmpty;
-        if (!EndsWithBump)
+        if (!version.KeyValue.IsEmpty)
         {
             if (!KeyValueView.TryRead(version.KeyValue, out KeyValueView keyValue) || keyValue.Key.IsEmpty)
             {
