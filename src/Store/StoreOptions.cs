@@ -140,7 +140,7 @@ public sealed record StoreOptions
     internal long WatchRevisionBytesMax { get; init; } = Watch.WatchOptions.RevisionBytesDefault;
 
     /// <inheritdoc cref="Watch.WatchOptions.WatchersBytesMax"/>
-    internal long WatchersBytesMax { get; init; } = long.MaxValue;
+    internal long WatchersBytesMax { get; init; } = 64L << 30;
 
     internal EngineTuning Tuning { get; init; } = EngineTuning.Default;
 
