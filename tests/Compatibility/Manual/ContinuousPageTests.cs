@@ -104,6 +104,7 @@ internal sealed class ContinuousPageTests : PageFixture
 
         machine.Run(commands[3]);
         machine.Start("keelson store --data-dir restored", Serving);
-        Assert.That(machine.Run("etcdctl get k -w fields"), Does.Match("\"Revision\" : 1000000003(?s:.*)late"));
+        Assert.That(machine.Run("etcdctl get k -w fields"), Does.Match("\"Revision\" : 3\n(?s:.*)late"));
+        Assert.That(machine.Run("etcdctl put k new -w fields"), Does.Match("\"Revision\" : \\d{15}"));
     }
 }

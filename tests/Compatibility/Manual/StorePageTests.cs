@@ -21,7 +21,8 @@ internal sealed class StorePageTests : PageFixture
         machine.Interrupt(store);
 
         machine.Start("keelson store --data-dir restored", Ready);
-        Assert.That(machine.Run("etcdctl get kept -w fields"), Does.Match("\"Revision\" : 100000000\\d(?s:.*)kept"));
+        Assert.That(machine.Run("etcdctl get kept -w fields"), Does.Match("\"Revision\" : 2\n(?s:.*)kept"));
+        Assert.That(machine.Run("etcdctl put kept 2 -w fields"), Does.Match("\"Revision\" : \\d{15}"));
     }
 
     [Test]
