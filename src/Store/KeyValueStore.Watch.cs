@@ -27,7 +27,8 @@ public sealed partial class KeyValueStore
     /// <exception cref="StoreException">
     /// Compacted: <paramref name="from"/>, or the next revision of a slow consumer, is older than the compact revision;
     /// or the changes of one revision take more than 2 GiB, or than <see cref="StoreOptions.Within"/> allows.
-    /// Stopped: the store was closed or has failed. TooManyRequests: watches take a quarter of the memory. EmptyKey.
+    /// Stopped: the store was closed or has failed. EmptyKey.
+    /// TooManyRequests: the store's watches already take all the memory that they may use.
     /// </exception>
     public async IAsyncEnumerable<WatchBatch> WatchAsync(
         KeyRange keys,

@@ -10,7 +10,7 @@ internal static class PodNetworkChoice
 {
     private const string WireGuard = "wireguard";
 
-    /// <summary>The flag to add for a first master whose cluster begins that way, or has WireGuard.</summary>
+    /// <summary>The flag to add for a first master whose cluster gets WireGuard, or has it already.</summary>
     public static FlagSet FindDefault(string directory, FlagSet given)
     {
         if (given.Has(FlagNames.PodNetwork))

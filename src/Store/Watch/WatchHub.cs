@@ -257,7 +257,9 @@ internal sealed partial class WatchHub
         return stream.NextWatchId++;
     }
 
-    /// <summary>Clients know etcd's texts (3.6, server/storage/mvcc/watcher.go), which has no limit.</summary>
+    /// <summary>
+    /// Uses etcd's texts (3.6, server/storage/mvcc/watcher.go), which clients know. etcd has none for too many watches.
+    /// </summary>
     private string? Refusal(WatchStream stream, WatchRequest request, WatchRange range)
     {
         if (range.IsEmpty)
