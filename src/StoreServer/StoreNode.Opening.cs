@@ -90,7 +90,7 @@ public sealed partial class StoreNode
 
         if (_cluster!.Replication.ForcesNewCluster && _options.ForcedRevisionBump > 0)
         {
-            long ahead = _options.ForcedRevision - Engine.State.Revision.Value;
+            long ahead = (_options.ForcedRevision ?? 0) - Engine.State.Revision.Value;
             await _member!.BumpRevisionAsync(ahead > 0 ? ahead : _options.ForcedRevisionBump);
             _logger.BumpedRevision(Engine.State.Revision.Value);
         }

@@ -12,6 +12,8 @@ internal sealed partial class Machine(string name, string address, string folder
     public const int ClientPort = 12_479;
     public const string DefaultToken = "etcd-cluster";
 
+    private const string PeerFlag = " --peer-url ";
+
     private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
@@ -99,10 +101,16 @@ internal sealed partial class Machine(string name, string address, string folder
 
     /// <summary>
     /// The words after <c>keelson store</c> of the command that it has printed since it is on. An alarm's command is
-    /// only for a member whose generation the operator has given up.
+    /// only for a member whose generation the operator has given up, and nobody runs a command that names a machine of
+    /// another cluster.
     /// </summary>
-    public string? FindAdvice(string? wantedGeneration) =>
-        _advice ?? (_generation is { } own && own != wantedGeneration ? _lastResort : null);
+    public string? FindAdvice(Site site)
+    {
+        string? advice = _advice ?? (_generation is { } own && own != site.Generation ? _lastResort : null);
+        return advice?.Split(PeerFlag) is [_, var peer] && !site.Members.Exists(member => member.PeerUrl == peer)
+            ? null
+            : advice;
+    }
 
     public void ForgetAdvice() => (_advice, _lastResort) = (null, null);
 

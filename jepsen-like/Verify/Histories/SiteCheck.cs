@@ -35,7 +35,7 @@ internal sealed class SiteCheck(Site site)
             await site.UntilAsync(Verdict.NotBack, async () =>
             {
                 asking = site.Members.Find(machine =>
-                    followsAdvice && machine.FindAdvice(site.Generation) is not null && advised.Add(machine));
+                    followsAdvice && machine.FindAdvice(site) is not null && advised.Add(machine));
                 return asking is null ? await FindAbsenceAsync(keys) : null;
             });
             if (asking is not null)
@@ -87,7 +87,7 @@ internal sealed class SiteCheck(Site site)
 
     private async Task FollowAdviceAsync(Machine machine)
     {
-        if (machine.FindAdvice(site.Generation) is not { } advice)
+        if (machine.FindAdvice(site) is not { } advice)
         {
             // It has found its cluster meanwhile.
             return;
@@ -95,7 +95,7 @@ internal sealed class SiteCheck(Site site)
 
         site.Clock.Log($"running what {machine.Name} has printed: {advice}");
         machine.Kill();
-        await site.Program.RunAsync([.. advice.Split(' ', 2).Select(static word => word.Trim('\''))]);
+        await site.Program.RunAsync([.. advice.Split(' ')]);
         machine.IsRemoved = false;
         machine.Start();
     }

@@ -70,9 +70,12 @@ internal static class StoreCommand
             new("acknowledge-loss", "End the alert about lost writes, and keep their folder"),
             static (directory, _) => MemberNotes.AcknowledgeLossAsync(directory),
             "Data directory of the member, which may be running.");
+        Option<string> peer = Define.Flag<string>(
+                "--peer-url", "Peer URL of a member of the cluster to join, if that is not this member's own cluster.")
+            .Accepting(static url => EndpointUrl.Parse(url, out _) is not null, "a URL such as http://10.0.0.1:2380");
         Command rejoin = OnDirectory(
-            new("rejoin", "Have a stopped member keep its data aside and join anew"),
-            static (directory, _) => MemberNotes.RejoinAsync(directory));
+            new("rejoin", "Have a stopped member keep its data aside and join anew") { peer },
+            (directory, flags) => MemberNotes.RejoinAsync(directory, flags.GetValue(peer)));
         var snapshot = new Command("snapshot", "Manage snapshots in etcd's format")
         {
             SnapshotSaveCommand.Create(), SnapshotStatusCommand.Create(), SnapshotRestoreCommand.Create(),

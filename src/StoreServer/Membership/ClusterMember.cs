@@ -26,6 +26,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     private readonly PeerNetwork _network;
     private readonly MemberPlatform _platform;
     private readonly CommitTracker _committed;
+    private readonly FoundableNote _foundable;
     private readonly ILogger _logger;
     private readonly AuthEnabledMark _users;
     private Task _reconciling = Task.CompletedTask;
@@ -43,6 +44,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         _logger = platform.Logger;
         _users = new AuthEnabledMark(start.Origin);
         _committed = new CommitTracker(start, platform);
+        _foundable = new FoundableNote(platform);
         _network = new PeerNetwork(options, start, platform, meter, _committed)
         {
             Appends = options.HasKeysV2 ? new AppendStatistics(platform.Time) : null,
@@ -210,7 +212,7 @@ internal sealed class ClusterMember : IAsyncDisposable
             HasLeader = !_network.IsIsolated && _member?.Running is { Status.Leader.Value: not 0 },
             IsYoung = age < MemberReport.Youth.TotalMilliseconds,
             Lineage = [.. roster.Lineage.Select(static mark => mark.Id)],
-            Foundable = roster.Foundable,
+            Foundable = [.. roster.Foundable.Union(_foundable.Clusters)],
             IsSuccessor = _start.IsSuccessor,
         };
     }
@@ -367,6 +369,13 @@ internal sealed class ClusterMember : IAsyncDisposable
         MemberRoster roster = Roster = MemberRoster.Read(engine);
         IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
         _network.Follow(roster);
+        // A state from before the last committed entry is older than the note.
+        if (roster.Seen >= _committed.Last.Index)
+        {
+            // Every report has the cluster's own ID, so most clusters need no note.
+            _foundable.Keep([.. roster.Foundable.Except([Identity.Cluster])]);
+        }
+
         _reconciler?.Wake();
         if (roster.IsGone(Identity.Member))
         {

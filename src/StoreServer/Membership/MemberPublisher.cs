@@ -40,9 +40,9 @@ internal sealed class MemberPublisher(
         MemberRecord.WriteVersion(request, identity.Member, EtcdVersion.Server);
         MemberRecord.WriteFlags(request, identity.Member, NodeIdentity.Of(options).Cluster);
         Lineage.Write(request, Marks);
-        if (IsForced && options.ForcedRevision == 0)
+        if (IsForced && options.ForcedRevision is null)
         {
-            // Like a restore, a forced start gives up writes. Masters raise the revision by the clock themselves.
+            // Like a restore, a forced start gives up writes, so the revision jumps unless the host has chosen one.
             RevisionJump.Announce(request, JumpTime.FirstWrite);
         }
 

@@ -88,7 +88,7 @@ public sealed record StoreServerOptions
     public long ForcedRevisionBump { get; init; }
 
     /// <summary>Where <see cref="ForcedRevisionBump"/> leads instead, unless the store is there already.</summary>
-    internal long ForcedRevision { get; init; }
+    internal long? ForcedRevision { get; init; }
 
     /// <summary>Whether a member that has lost its log is replaced by a new one without an operator.</summary>
     public bool ReplacesMembers { get; init; } = true;

@@ -10,8 +10,9 @@ internal static class RejoinRequest
 {
     public const string FileName = "rejoin";
 
+    /// <param name="peerUrl">Where a member of the cluster to join is; null for the member's own cluster.</param>
     /// <exception cref="Base.Seams.DiskException">InUse: a member runs in the directory.</exception>
-    public static void Write(string directory)
+    public static void Write(string directory, string? peerUrl)
     {
         // This creates no lock file. One of root's would keep out a member that runs as another user.
         using IOwnedDisk held = OverlayDisk.Open(directory);
@@ -27,7 +28,8 @@ internal static class RejoinRequest
                     UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
             }
 
-            file.Write(Encoding.UTF8.GetBytes($"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n"));
+            string text = $"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n{peerUrl}";
+            file.Write(Encoding.UTF8.GetBytes($"{text.TrimEnd()}\n"));
             file.FlushDurably();
         }
 

@@ -28,6 +28,7 @@ internal static class DirectoryFacts
             noted = null;
         }
 
+        string[]? rejoin = notes.Read(RejoinRequest.FileName);
         StoreContent content = directory.ReadContent();
         var facts = new MemberFacts(options)
         {
@@ -46,7 +47,8 @@ internal static class DirectoryFacts
             HasDamage = hasDamage,
             Verdict = StartVerdict.Read(notes, origin),
             Succession = Succession.Read(notes),
-            WantsRejoin = notes.Read(RejoinRequest.FileName) is not null,
+            WantsRejoin = rejoin is not null,
+            RejoinsAt = rejoin is [_, var url, ..] ? PeerUrls.Parse([url])?[0] : null,
         };
         return facts with { Loss = LostLog.Read(notes) ?? FindLoss(facts) ?? directory.FindLostHalf() };
     }

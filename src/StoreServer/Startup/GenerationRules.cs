@@ -37,7 +37,7 @@ internal static class GenerationRules
             return new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, real)) { Witness = real };
         }
 
-        // The members of a false start learn of it only while this one responds.
+        // The members of a false start learn of it only while this one responds, from the state of its open store.
         PeerReply[] rivals =
         [
             .. from other in strangers
@@ -46,7 +46,8 @@ internal static class GenerationRules
                orderby other.Report.HasLeader descending
                select other,
         ];
-        if (rivals.Length == 0 || survey.Waited < StartRules.ListeningTime)
+        if (rivals.Length == 0 || survey.Waited < StartRules.ListeningTime
+            || facts is { IsRunning: false, Own.HasEntries: true })
         {
             return null;
         }

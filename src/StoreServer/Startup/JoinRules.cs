@@ -70,8 +70,10 @@ internal static class JoinRules
             let hasLeader = replies.Any(static reply => reply.Report.HasLeader)
             let isNamed = replies.Any(static reply => reply.IsNamed)
             where isNamed || IsCalledHome(facts, newest.Report, place)
+            where !facts.WantsRejoin || replies.Any(reply => MayRejoin(facts, reply))
             where hasLeader || !survey.Replies.Any(other => HasTakenOver(other, newest.Report))
-            orderby hasLeader && (place is not null || facts.WantsRejoin) descending,
+            orderby facts.WantsRejoin && newest.Report.SharesGeneration(facts.Own) descending,
+                hasLeader && (place is not null || facts.WantsRejoin) descending,
                 place is not null descending,
                 hasLeader descending,
                 // Of two clusters that expect it, the one to which a person has added it last has not seen it run.
@@ -92,6 +94,11 @@ internal static class JoinRules
 
     public static bool IsNewMachine(MemberFacts facts) =>
         facts is { Options.Introducers.Count: > 0, Origin: null, Loss: null };
+
+    /// <summary>A member adds itself only to its own cluster, or to one that a person has named.</summary>
+    private static bool MayRejoin(MemberFacts facts, PeerReply reply) => facts.RejoinsAt is { } named
+        ? reply.Url == named
+        : facts.BelongsTo(reply.Report) || facts.Options.Replicas is not null;
 
     /// <summary>
     /// Whether a cluster that only calls is this process's own. It may mean another machine, which had the address
@@ -130,7 +137,7 @@ internal static class JoinRules
 
         return survey.Waited < StartRules.ListeningTime
             ? new StartDecision(StartCase.Listening)
-            : new StartDecision(StartCase.NotAdded, StartAdvice.NotAdded(facts, home.Report));
+            : new StartDecision(StartCase.NotAdded, StartAdvice.NotAdded(facts, home));
     }
 
     private static StartDecision DecideReplacement(MemberFacts facts, Member place)

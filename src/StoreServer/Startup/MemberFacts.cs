@@ -41,6 +41,9 @@ internal sealed record MemberFacts(StoreServerOptions Options)
     /// <summary>Whether a person wants the member to join anew.</summary>
     public bool WantsRejoin { get; init; }
 
+    /// <summary>Where that person has said that the cluster is; null if the member has to recognize its own.</summary>
+    public EndpointUrl? RejoinsAt { get; init; }
+
     /// <summary>Whether the member's engine is open.</summary>
     public bool IsRunning { get; init; }
 
@@ -59,8 +62,17 @@ internal sealed record MemberFacts(StoreServerOptions Options)
             .Union(InitialMembers.Of(Options).SelectMany(static member => member.ToPeer().Urls))
             .Union(Options.Introducers)
             .Union(Verdict?.Witness is { } witness ? [witness] : [])
+            .Union(RejoinsAt is null ? [] : [RejoinsAt])
             .Except(Options.InitialAdvertisePeerUrls),
     ];
+
+    /// <summary>
+    /// Whether a cluster has recorded that this process belongs to it. An address in common shows nothing, because
+    /// machines move between clusters.
+    /// </summary>
+    public bool BelongsTo(MemberReport cluster) => (Origin is not null && cluster.Cluster == Own.Cluster)
+        || cluster.HasFlagsOf(NodeIdentity.Of(Options).Cluster)
+        || (cluster.FindAt(AdvertisedUrls) is { } added && !cluster.HasRun(added.ID));
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>
     public Member? FindPlace(MemberReport report, Survey survey)

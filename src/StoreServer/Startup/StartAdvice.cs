@@ -58,7 +58,7 @@ internal static class StartAdvice
             + $"{other.Report.Generation} at {other.Url}";
         return facts.Content.Backup != 0
             ? $"{found}: this member was restored while its cluster runs. Stop all members, and restore each. To "
-                + $"drop the backup and join the others instead, {Rejoin(facts)}"
+                + $"drop the backup and join the others instead, {Rejoin(facts, other)}"
             : $"{found}. If this member's is stale, stop it, then {Rejoin(facts, other)}. If this member has the data "
                 + $"that you want, stop the other cluster's members, and {facts.Options.Names.Rescue}";
     }
@@ -76,9 +76,9 @@ internal static class StartAdvice
             + Rejoin(facts, other);
     }
 
-    public static string NotAdded(MemberFacts facts, MemberReport cluster)
+    public static string NotAdded(MemberFacts facts, PeerReply home)
     {
-        StoreServerOptions options = facts.Options;
+        (StoreServerOptions options, MemberReport cluster) = (facts.Options, home.Report);
         string found = $"the cluster {cluster.Cluster} at "
             + $"{string.Join(", ", cluster.Members.SelectMany(static member => member.PeerURLs))} has no member at "
             + string.Join(", ", facts.AdvertisedUrls);
@@ -93,9 +93,16 @@ internal static class StartAdvice
                 + $"begin, found that {found}";
         }
 
-        return options.IsUnattended
-            ? $"{found}: {JoinAnew(facts)}"
-            : $"{found}. To add this member to it, {options.Names.Addition} comes first. Or {Rejoin(facts)}";
+        if (options.IsUnattended)
+        {
+            return $"{found}: {JoinAnew(facts)}";
+        }
+
+        string doubt = facts.BelongsTo(cluster)
+            ? ""
+            : $" If {home.Url} has only moved to another cluster, start the members of this member's own cluster.";
+        return $"{found}.{doubt} To add this member to the cluster that was found, {options.Names.Addition} comes "
+            + $"first. Or {Rejoin(facts, home)}";
     }
 
     public static string ReplacementOff(MemberFacts facts, string cause) =>
@@ -113,11 +120,14 @@ internal static class StartAdvice
     public static string NoLeader(MemberFacts facts) =>
         $"the others have no leader. If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
 
-    /// <summary>For a member that waits for a cluster without a leader; empty unless another cluster works.</summary>
+    /// <summary>For a member whose cluster is silent or has no leader; empty unless another cluster works.</summary>
     public static string OtherCluster(MemberFacts facts, Survey survey, PeerReply? home)
     {
         PeerReply[] working = [.. survey.Replies.Where(static reply => reply.Report.HasLeader)];
-        return home is null || working.Length == 0 || working.Any(reply => reply.Report.SharesGeneration(home.Report))
+        bool isHome = home is null
+            ? !facts.WantsRejoin
+            : working.Any(reply => reply.Report.SharesGeneration(home.Report));
+        return working.Length == 0 || isHome
             ? ""
             : $". Another cluster works at {working[0].Url}. To join that one, stop this member, then "
                 + Rejoin(facts, working[0]);
@@ -206,12 +216,12 @@ internal static class StartAdvice
     private static string Rejoin(MemberFacts facts, PeerReply other) =>
         facts.Options.IsUnattended && other.Report.Cluster != facts.Own.Cluster
             ? $"run {TokenCommand(facts)} on a master of that one, and its line here with --rejoin"
-            : Rejoin(facts);
+            : Rejoin(facts, $" --peer-url {other.Url}");
 
-    private static string Rejoin(MemberFacts facts)
+    private static string Rejoin(MemberFacts facts, string flags = "")
     {
         bool isPlain = facts.Path.All(static each => char.IsLetterOrDigit(each) || "/\\:._-".Contains(each));
-        return $"run `keelson store rejoin {(isPlain ? facts.Path : $"\"{facts.Path}\"")}`, and start it again";
+        return $"run `keelson store rejoin {(isPlain ? facts.Path : $"\"{facts.Path}\"")}{flags}`, and start it again";
     }
 
     private static string Undo(MemberFacts facts)

@@ -16,6 +16,8 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
 
     public static Succession Copy { get; } = new([]);
 
+    public bool IsCopy => Urls.Count == 0;
+
     public static Succession At(MemberFacts facts) => new([.. facts.AdvertisedUrls]);
 
     public static Succession? Read(IMemberNotes notes) => notes.Read(FileName) switch
@@ -60,7 +62,7 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
     }
 
     public void Write(IMemberNotes notes) =>
-        notes.Write(FileName, Urls.Count == 0 ? [CopyWord] : [SuccessorWord, .. Urls]);
+        notes.Write(FileName, IsCopy ? [CopyWord] : [SuccessorWord, .. Urls]);
 
     /// <summary>
     /// A successor asks again at each start, because people give restores up and go back to the former cluster. To
@@ -68,11 +70,14 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
     /// </summary>
     private static bool WouldClaim(StartDecision decision, MemberFacts facts)
     {
-        bool isForced = decision.Case == StartCase.Forced;
+        bool isUnusedRestore = facts is { Succession: null, Content: { HasEntries: false, Backup: not 0 } };
+        if (decision.Case == StartCase.Forced)
+        {
+            return isUnusedRestore || facts.Succession is { IsCopy: true };
+        }
+
         bool begins = decision.Step == StartStep.Resume || decision.Case is StartCase.Founder or StartCase.Cofounder;
-        return facts.Succession is { } noted
-            ? isForced ? noted.Urls.Count == 0 : begins && noted.Urls.Count > 0
-            : (isForced || begins) && facts.Content is { HasEntries: false, Backup: not 0 };
+        return begins && (isUnusedRestore || facts.Succession is { IsCopy: false });
     }
 
     /// <summary>

@@ -29,7 +29,7 @@ internal static class MemberNotes
         return ExitCode.Success;
     }
 
-    public static async Task<int> RejoinAsync(string directory)
+    public static async Task<int> RejoinAsync(string directory, string? peerUrl)
     {
         string store = Locate(directory);
         if (IsKeptFolder(store))
@@ -39,7 +39,7 @@ internal static class MemberNotes
 
         try
         {
-            RejoinRequest.Write(store);
+            RejoinRequest.Write(store, peerUrl);
         }
         catch (DiskException exception) when (exception.Error == DiskError.InUse)
         {
@@ -47,8 +47,9 @@ internal static class MemberNotes
         }
 
         await Console.Out.WriteLineAsync(
-            "At its next start, the member sets its data aside and joins anew. Writes that the cluster may lack are "
-            + $"kept in {Path.Combine(store, LostWrites.NoteName)}-*.\n"
+            "At its next start, the member sets its data aside and joins "
+            + (peerUrl is null ? "its cluster anew" : $"the cluster at {peerUrl}")
+            + $". Writes that the cluster may lack are kept in {Path.Combine(store, LostWrites.NoteName)}-*.\n"
             + $"To take that back before then, delete {Path.Combine(store, RejoinRequest.FileName)}");
         return ExitCode.Success;
     }

@@ -17,6 +17,7 @@ public sealed class HistoryTests
     [TestCase(3, new[] { HistoryStep.Exchange, HistoryStep.Drill, HistoryStep.Refound })]
     [TestCase(1, new[] { HistoryStep.Grow, HistoryStep.Grow, HistoryStep.Drill, HistoryStep.RestoreFounder })]
     [TestCase(3, new[] { HistoryStep.Grow, HistoryStep.Restore, HistoryStep.EmptyMostDisks })]
+    [TestCase(3, new[] { HistoryStep.Exchange, HistoryStep.Exchange })]
     [Category("Simulation")]
     public void Run_StepsThatOnceFailed_KeepsAllPromises(int founders, HistoryStep[] steps)
     {

@@ -30,6 +30,11 @@ internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster
         List<OperatedCluster> both = stage.Shuffle([cluster, neighbour]);
         bool hasMoved = Move(both[0], both[1]);
         hasMoved |= Move(both[1], both[0]);
+        if (hasMoved && stage.OneIn(2))
+        {
+            ComeBackFirst(both[0], both[1]);
+        }
+
         neighbour.Stop(neighbour.Running);
         return hasMoved;
     }
@@ -135,6 +140,31 @@ internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster
             ? $"{alarmed} still raises its alarm"
             : null);
         return true;
+    }
+
+    /// <summary>
+    /// A member needs a new place while its own cluster is down. Its flags may name a machine that has moved, so the
+    /// other cluster is then the only one that responds.
+    /// </summary>
+    private void ComeBackFirst(OperatedCluster own, OperatedCluster other)
+    {
+        if (own.PickDispensable() is not { } machine)
+        {
+            return;
+        }
+
+        List<HistoryMachine> fellows = own.Running.FindAll(each => each != machine);
+        own.Stop(own.Running);
+        if (stage.OneIn(2))
+        {
+            machine.Volume = machine.CreateVolume();
+        }
+
+        own.Rejoin(machine);
+        stage.Wait(stage.Random.Below(15 * Second));
+        own.Start(fellows);
+        own.Settle();
+        other.Settle();
     }
 
     private static void Withdraw(HistoryMachine machine, OperatedCluster from)

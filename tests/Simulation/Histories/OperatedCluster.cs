@@ -15,8 +15,7 @@ namespace Keelson.Simulation.Histories;
 /// </summary>
 internal sealed class OperatedCluster(HistoryStage stage)
 {
-    public const string RejoinCommand = $"`keelson store rejoin {SimulatedDirectory.FullPath}`";
-
+    private const string RejoinCommand = $"`keelson store rejoin {SimulatedDirectory.FullPath}";
     private const int Second = HistoryStage.Second;
 
     /// <summary>The machines that belong to the cluster, including those that are down.</summary>
@@ -150,12 +149,17 @@ internal sealed class OperatedCluster(HistoryStage stage)
         Former.Add(machine);
     }
 
-    /// <summary>Does what <see cref="RejoinCommand"/> does.</summary>
+    /// <summary>Whether a machine has printed a command that leads into this cluster, and not into another.</summary>
+    public bool OffersRejoin(HistoryMachine machine) =>
+        machine.Log.Says($"{RejoinCommand}`") || FindOfferedPeer(machine) is not null;
+
+    /// <summary>Runs the command that the machine has printed, or else the one without a peer.</summary>
     public void Rejoin(HistoryMachine machine)
     {
-        stage.Tell($"rejoin {machine}");
+        HistoryMachine? peer = FindOfferedPeer(machine);
+        stage.Tell($"rejoin {machine} {peer}");
         Stop(machine);
-        NoteFile.Write(machine.Volume.Disk, RejoinRequest.FileName, "");
+        NoteFile.Write(machine.Volume.Disk, RejoinRequest.FileName, "told", $"{peer?.Url}");
         Stale.Remove(machine);
         Start(machine);
     }
@@ -187,11 +191,14 @@ internal sealed class OperatedCluster(HistoryStage stage)
 
         stage.Wait(0);
 
-        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine) && machine.Log.Says(RejoinCommand);
+        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine) && OffersRejoin(machine);
 
         string? FindFault(HistoryMachine machine) =>
             stage.Writes.HasWorkedSince(machine, since) ? FindWrongPlace(machine) : $"{machine} takes no writes";
     }
+
+    private HistoryMachine? FindOfferedPeer(HistoryMachine machine) =>
+        Running.Except(Stale).FirstOrDefault(peer => machine.Log.Says($"{RejoinCommand} --peer-url {peer.Url}`"));
 
     private string? FindWrongPlace(HistoryMachine machine)
     {

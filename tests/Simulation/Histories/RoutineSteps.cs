@@ -184,7 +184,7 @@ internal sealed class RoutineSteps(HistoryStage stage, OperatedCluster cluster)
     {
         List<HistoryMachine> former = cluster.Former.FindAll(static machine => machine.IsEnabled);
         List<HistoryMachine> informed = former.FindAll(KnowsAMember);
-        stage.Await(() => informed.Find(static each => !each.Log.Says(OperatedCluster.RejoinCommand)) is { } silent
+        stage.Await(() => informed.Find(each => !cluster.OffersRejoin(each)) is { } silent
             ? $"the former member {silent} prints no command"
             : null);
         stage.Wait(former.Count * stage.Random.Below(5 * Second));

@@ -110,8 +110,8 @@ internal sealed class StartRulesTests
         yield return Case(
             "set back to when alone", StartCase.Diverged, FactsOf(Of(1) with { Members = [Started(1)] }), Hears(other));
         yield return Case("a follower differs", StartCase.Intact, Used, Hears(other with { Leads = false }));
-        yield return Case(
-            "forced", StartCase.Forced, Used with { Options = Flags with { ForceNewCluster = true } }, Hears());
+        MemberFacts forced = Used with { IsRunning = false, Options = Flags with { ForceNewCluster = true } };
+        yield return Case("forced", StartCase.Forced, forced, Hears());
     }
 
     private static IEnumerable<TestCaseData> BesideARestore()
@@ -201,12 +201,33 @@ internal sealed class StartRulesTests
             "by all", StartCase.Rivalled, FactsOf(mistaken with { Members = Leader.Members }), Hears(survivor));
         MemberReport theirs = mistaken with { Members = [Listed(1), Started(2), Started(3)] };
         yield return Case("the others' false start", StartCase.Intact, Used, Hears(theirs, theirs));
+        MemberReport sharing = theirs with { Cluster = new ClusterId(5) };
+        yield return Case(
+            "its store is not open yet", StartCase.Intact, Used with { IsRunning = false }, Hears(sharing, sharing));
         MemberFacts added = FactsOf(Unused(1, Refounded) with { Founders = [], Cluster = new ClusterId(5) });
         yield return Case(
             "just added, called by its former cluster", StartCase.Rivalled, added,
             Hears() with { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)] });
     }
 
+    private static IEnumerable<TestCaseData> ToldToRejoin()
+    {
+        MemberFacts told = Used with { WantsRejoin = true, IsRunning = false };
+        MemberFacts emptied = Empty with { WantsRejoin = true };
+        MemberReport stranger = Without with { Cluster = new ClusterId(5), Generation = Refounded };
+        yield return Case("a neighbour", StartCase.NoMajority, told, Hears(stranger));
+        yield return Case("emptied, a neighbour", StartCase.NoMajority, emptied, Hears(stranger));
+        yield return Case(
+            "the cluster that it has left", StartCase.NoMajority, told,
+            Hears(stranger with { Members = Leader.Members }));
+        yield return Case("a named neighbour", StartCase.Applicant, told with { RejoinsAt = Url(2) }, Hears(stranger));
+        yield return Case("not the named one", StartCase.NoMajority, told with { RejoinsAt = Url(3) }, Hears(Without));
+        yield return Case(
+            "restored with a token", StartCase.Applicant, told, Hears(stranger with { Foundable = [Leader.Cluster] }));
+        yield return Case("added by hand", StartCase.Added, told, Hears(stranger with { Members = Expecting.Members }));
+    }
+
+    [TestCaseSource(nameof(ToldToRejoin))]
     [TestCaseSource(nameof(WithoutIdentity))]
     [TestCaseSource(nameof(InItsGeneration))]
     [TestCaseSource(nameof(BesideARestore))]
@@ -223,6 +244,19 @@ internal sealed class StartRulesTests
         StartDecision decision = StartRules.Decide(Used with { Verdict = new(verdict, "", null) }, Hears(cluster));
         Assert.That(decision.Case, Is.EqualTo(StartCase.Added));
         return decision.KeepsWrites;
+    }
+
+    [Test]
+    public void Rejoin_WhileOnlyACopyHasALeader_WaitsForItsOwnGeneration_AndSaysHowToJoinTheCopy()
+    {
+        MemberFacts told = Used with { WantsRejoin = true, IsRunning = false, Path = "/data" };
+        Survey survey = Hears(Without with { Generation = Restore }, Without with { HasLeader = false, Leads = false });
+        StartDecision decision = StartRules.Decide(told, survey);
+
+        Assert.That(decision.Witness!.Report.Generation, Is.EqualTo(First));
+        Assert.That(
+            StartAdvice.OtherCluster(told, survey, decision.Witness),
+            Does.Contain($"`keelson store rejoin /data --peer-url {Url(2)}`"));
     }
 
     [Test]
@@ -258,7 +292,7 @@ internal sealed class StartRulesTests
     public void LaterStart_OfASuccessor_MakesACopyIfItsFormerClusterWorksAgain()
     {
         MemberReport own = Of(1) with { Generation = Restore, HasLeader = false };
-        MemberFacts successor = FactsOf(own) with { Succession = Succession.At(Used) };
+        MemberFacts successor = FactsOf(own) with { IsRunning = false, Succession = Succession.At(Used) };
         Survey fellow = Hears(Leader with { Generation = Restore }) with { Waited = TimeSpan.Zero };
 
         Assert.That(StartRules.Decide(successor, Survey.None).Case, Is.EqualTo(StartCase.Listening));
@@ -315,6 +349,7 @@ internal sealed class StartRulesTests
     {
         Origin = MemberOrigin.Of(Flags) with { Generation = own.Generation },
         Own = own,
+        IsRunning = own.HasEntries,
         Content = new StoreContent(HasFiles: true, own.HasEntries, Backup: 0),
     };
 
