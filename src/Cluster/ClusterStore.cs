@@ -103,7 +103,7 @@ public sealed class ClusterStore : IAsyncDisposable
         StoreServerOptions member = MemberOptions.Of(options);
         try
         {
-            StoreNode node = await StoreNode.OpenAsync(member, LoggerOf(options), cancellationToken);
+            StoreNode node = await StoreNode.OpenAsync(member, LoggerOf(options), extend: null, cancellationToken);
             if (node.Removed.IsCompleted)
             {
                 await node.DisposeAsync();

@@ -76,8 +76,8 @@ internal sealed class ArbiterHost : IAsyncDisposable
         };
         member = MasterStore.WithPeers(
             MasterStore.OnSocket(member, directory), directory, options.Listen, options.Address);
-        StoreNode? store =
-            _resources.Push(await StoreNode.StartAsync(member, context.LoggerOf("StoreServer"), cancellation));
+        StoreNode? store = _resources.Push(
+            await EtcdInterfaces.StartNodeAsync(member, context.LoggerOf("StoreServer"), cancellation));
         cancellation.ThrowIfCancellationRequested();
         Store = store ?? throw new StoreStartException("the store's log above has the reason");
         if (store.KeyValues is { } values)

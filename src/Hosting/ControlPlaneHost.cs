@@ -6,13 +6,10 @@ using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Etcd;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Keys;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
@@ -35,7 +32,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private readonly MachineFile? _machine;
     private readonly RuntimeCheck? _runtime;
     private readonly MasterMetrics? _metrics;
-    private readonly MachineService? _service;
+    private readonly IMasterAdministration? _administration;
 
     // Both end in the reverse order of their start: the services before the store, the resources after it.
     private readonly DisposalStack _services = new();
@@ -43,7 +40,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private StoreNode? _store;
     private Task _starting = Task.CompletedTask;
 
-    private ControlPlaneHost(ControlPlaneOptions options, HostContext context)
+    private ControlPlaneHost(
+        ControlPlaneOptions options, HostContext context, Func<HostContext, IMasterAdministration>? administer)
     {
         _options = options;
         var troubles = new Troubles(Directory, context.Warnings.WriteLine);
@@ -52,13 +50,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _machine = MachineFile.Find(Directory);
         _runtime = options.Node is null ? null : new RuntimeCheck(options.Node, context.Time);
         _metrics = _resources.Push(options.ComponentPorts is { } ports ? new MasterMetrics(ports) : null);
-        _service = options.Store.IsInMemory || options.IsReadOnly
-            ? null
-            : new(Directory, options.Name, MachineRole.Master, options.Upgrades, _context)
-            {
-                HasMember = options.ExternalStore is null,
-                WantsEncryption = options.EncryptsSecrets || options.EncryptsSecretsByDefault,
-            };
+        _administration = administer?.Invoke(_context);
     }
 
     public ApiServerNode Server { get; private set; } = null!;
@@ -84,11 +76,15 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private string Directory => _options.DataDirectory;
 
     /// <summary>Returns when the API is served. A component that has to wait starts in the background.</summary>
+    /// <param name="administer">Null for a control plane that nobody administers.</param>
     /// <exception cref="StoreStartException">The store member did not start.</exception>
     public static async Task<ControlPlaneHost> StartAsync(
-        ControlPlaneOptions options, HostContext context, CancellationToken cancellation = default)
+        ControlPlaneOptions options,
+        HostContext context,
+        Func<HostContext, IMasterAdministration>? administer,
+        CancellationToken cancellation)
     {
-        var host = new ControlPlaneHost(options, context);
+        var host = new ControlPlaneHost(options, context, administer);
         try
         {
             await host.StartInOrderAsync(cancellation);
@@ -99,6 +95,13 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             await host.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Makes the running master use the keys that are in its files now.</summary>
+    public async Task ReloadKeysAsync()
+    {
+        await Server.ReloadKeysAsync();
+        await Components.FollowKeysAsync();
     }
 
     /// <summary>Stops gracefully: a store member that leads hands that over first.</summary>
@@ -166,18 +169,14 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
         // The store's own lock is enough for a single machine.
         _resources.Push(_options.HoldsElections ? MachineDirectory.Hold(Directory) : null);
-        MasterKeys.PrepareNewCluster(_options);
+        _administration?.Prepare();
         CertificateFiles certificates =
             _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
         PodNetworkChoice.RecordFirstStart(Directory, _options.Cluster.Flags);
         if (_options.ExternalStore is { } external)
         {
             // That store has its own quota.
-            ApiServerOptions api = ApiOptionsOf(certificates) with
-            {
-                HistoryBytesMax = 0,
-                DescribeStore = StoreReporting.Of(external, _context.Time),
-            };
+            ApiServerOptions api = ApiOptionsOf(certificates) with { HistoryBytesMax = 0 };
             ExternalStore connection = _resources.Push(new ExternalStore(external, _context));
             _starting = StartServicesAsync(api, await connection.ConnectAsync(cancellation));
             await _starting.WaitAsync(cancellation);
@@ -190,13 +189,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             {
                 UnsentAnswers = store.UnsentAnswers,
                 StoreSpace = store.Space,
-                DescribeStore = _options.Store.IsInMemory
-                    ? null
-                    : StoreReporting.OfMaster(Directory, _options.Cluster, _context.Time),
                 HistoryBytesMax = MasterStore.HistoryBytesMax(_options.Store),
-                ListMasters = async () =>
-                    _options.Address is null ? [] : await MasterNames.ListAsync(
-                        Directory, store.KeyValues!, _context.Time),
             },
             store.KeyValues!);
         await AwaitServicesAsync(cancellation);
@@ -226,13 +219,10 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
         await using ITimer hint =
             _context.Time.CreateTimer(_ => ExplainWait(), null, SlowStartDelay, Timeout.InfiniteTimeSpan);
-        StoreServerOptions member = WithBump(MasterStore.Configure(_options, certificates));
-        if (_service is not null && _options.Address is not null)
-        {
-            member = member with { RespondAsMachine = _service.RespondToMemberAsync };
-        }
-
-        _store = _resources.Push(await StoreNode.StartAsync(member, _context.LoggerOf("StoreServer"), cancellation));
+        StoreServerOptions member = MasterStore.Configure(_options, certificates);
+        ILogger logger = _context.LoggerOf("StoreServer");
+        _store = _resources.Push(await (_administration?.StartMemberAsync(member, logger, cancellation)
+            ?? StoreNode.StartAsync(member, logger, cancellation)));
         if (_store is null)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -245,26 +235,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             throw new StoreStartException(StoreNode.RemovedReason) { HasLeftCluster = true };
         }
 
-        _service?.Store = _store;
         return _store;
-    }
-
-    /// <summary>A forced cluster skips the revisions of lost writes, as a restored one does.</summary>
-    private StoreServerOptions WithBump(StoreServerOptions store)
-    {
-        if (!store.ForceNewCluster)
-        {
-            return store;
-        }
-
-        // The lost masters may have gone on without this one at any time since it became a member.
-        DateTimeOffset since = File.GetLastWriteTimeUtc(Path.Combine(store.DataDirectory, "identity"));
-        DateTimeOffset now = _context.Time.GetUtcNow();
-        return store with
-        {
-            ForcedRevision = RestorePlan.RevisionAt(now),
-            ForcedRevisionBump = RestorePlan.BumpAfter(now - since),
-        };
     }
 
     private ApiServerOptions ApiOptionsOf(CertificateFiles certificates)
@@ -320,8 +291,6 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         DataDirectory = Directory,
         Time = _context.Time.Steady(),
         IsReadOnly = _options.IsReadOnly,
-        RespondAsMachine = _service is null ? null : _service.RespondToClientAsync,
-        AreWritesPaused = _service is null ? null : _service.AreWritesPaused,
         GenerationBegan = _store is null ? null : MachineDirectory.FindClusterBegan(Directory),
         ChecksPolicyTypes = _options.HasControllers,
         // Our scheduler without our controllers would wait forever for somebody to lift the taint.
@@ -333,6 +302,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         new Troubles(Directory, _context.Warnings.WriteLine).ClearAll();
         bool hasRunBefore = File.Exists(HintFile.Flags.PathIn(Directory));
         ILogger logger = _context.LoggerOf("ApiServer");
+        api = _administration?.Complete(api) ?? api;
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
         var url = new Uri(Server.Address);
         SaveMachineFile(url);
@@ -344,28 +314,17 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
             ? _services.Push(new RuleComparison(_options.SharedFlags, Directory, _options.Cluster.Flags, _context.Time))
             : null;
         (Admin, Components, KeyValues) = (components.Admin, components, store);
-        _service?.Admin = Admin;
-        _service?.ListTunnels = Server.Tunnels.ListNodes;
+        _administration?.Attach(this);
         await components.StartAsync(_options, _runtime, hasRunBefore);
         rules?.Start(store, $"{_options.Name}@{url.Host}:{url.Port}", logger);
-        _services.Push(new ControlPlaneTasks(_options, components, store, _store?.Backup, _context));
-        if (_options.RotatesKeys)
+        _services.Push(new ControlPlaneTasks(_options, components, SettleAsync, _context));
+        if (_administration is not null)
         {
-            var keys = new MasterKeys(_options, store, _context) { Member = _store };
-            _services.Push(new BackgroundWork(stop => keys.RunAsync(Admin, ReloadKeysAsync, stop)));
-            await keys.WaitForFirstEncryptionAsync();
+            await _administration.StartAsync(this, _services);
         }
 
-        if (_service is not null && _options.RotatesKeys)
-        {
-            _services.Push(new BackgroundWork(stop => _service.RunAsync(store, stop)));
-        }
-    }
-
-    private async Task ReloadKeysAsync()
-    {
-        await Server.ReloadKeysAsync();
-        await Components.FollowKeysAsync();
+        Task SettleAsync(CancellationToken stop) =>
+            _administration?.WaitUntilSettledAsync(store, stop) ?? Task.CompletedTask;
     }
 
     private void ExplainWait()

@@ -1,26 +1,22 @@
 using Keelson.Client;
-using Keelson.Etcd;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
-using Keelson.Hosting.Upgrades;
 using Keelson.Rpc.Server;
-using Keelson.Store.Host.Backups;
 
 namespace Keelson.Hosting;
 
-/// <summary>What each master does whether it leads or not: manifests, backups and so on.</summary>
+/// <summary>What each master does whether it leads or not: manifests, the API's address and so on.</summary>
 internal sealed class ControlPlaneTasks : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
 
+    /// <param name="settle">Returns once no upgrade may go back.</param>
     public ControlPlaneTasks(
         ControlPlaneOptions options,
         ControlPlaneComponents components,
-        IKeyValueStore store,
-        ContinuousBackup? backup,
+        Func<CancellationToken, Task> settle,
         HostContext context)
     {
         string directory = options.DataDirectory;
@@ -31,8 +27,7 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
             troubles.Report($"setting-{index}", setting);
         }
 
-        Task SettleAsync(CancellationToken stop) => new UpgradeStore(store).WaitUntilSettledAsync(context.Time, stop);
-        StartManifests(options, components, SettleAsync, loops, context);
+        StartManifests(options, components, settle, loops, context);
         if (options.VirtualAddress is { } address)
         {
             var api = new ApiAddress(address, components.Admin, context);
@@ -44,37 +39,9 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
             _running.Add(loops.RunAsync(new ComponentServices(ports, components.Admin, context).RunAsync));
         }
 
-        if (options is { CloudConfig: { } cloud, HasControllers: true })
+        if (options is { Cloud: { } cloud, HasControllers: true })
         {
             _running.Add(loops.RunAsync(new CloudFileCheck(cloud, context.Time, context.LoggerOf("Master")).RunAsync));
-        }
-
-        KeyedFolder.Record(options.KeyedBackups, directory, context.Warnings.WriteLine);
-        if (options.KeyedBackups is { } keyed)
-        {
-            _running.Add(loops.RunAsync(async stop =>
-            {
-                await SettleAsync(stop);
-                await new PlainBackups(keyed, directory, options.Name, context).RunAsync(stop);
-            }));
-        }
-
-        if (options.Backups is { } schedule)
-        {
-            _running.Add(loops.RunAsync(new ScheduledBackups(schedule, directory, options.Name, context).RunAsync));
-        }
-        else
-        {
-            File.Delete(HintFile.Backups.PathIn(directory));
-        }
-
-        if (backup is not null)
-        {
-            _running.Add(loops.RunAsync(new MasterBackup(backup, directory, options.SimulatedNodes, context).RunAsync));
-        }
-        else
-        {
-            File.Delete(HintFile.ContinuousBackup.PathIn(directory));
         }
     }
 
@@ -85,7 +52,6 @@ internal sealed class ControlPlaneTasks : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <param name="settle">Returns once no upgrade may go back.</param>
     private void StartManifests(
         ControlPlaneOptions options,
         ControlPlaneComponents components,

@@ -19,7 +19,7 @@ namespace Keelson.Hosting;
 /// Responds to what other machines ask of this one (docs/formats/machine-requests.md). Each way in has a method of its
 /// own, because each has other callers. All return null for an unknown path.
 /// </summary>
-internal sealed class MachineService
+internal sealed class MachineService : INodeAdministration
 {
     /// <summary>A restore waits five seconds for a node, which asks its masters meanwhile.</summary>
     private static readonly TimeSpan MasterTimeout = TimeSpan.FromSeconds(2);
@@ -78,6 +78,17 @@ internal sealed class MachineService
 
     public bool AreWritesPaused() =>
         Volatile.Read(ref _pausedAt) is not 0 and var since && _context.Time.GetElapsedTime(since) < PauseMax;
+
+    /// <summary>Runs a node that people administer. Returns when the node has left.</summary>
+    public static Task RunNodeAsync(NodeHostOptions options, HostContext context, CancellationToken stop)
+    {
+        return new NodeHost(options, context, Administer).RunAsync(stop);
+
+        MachineService Administer(HostContext own) =>
+            new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, options.Upgrades, own);
+    }
+
+    Task INodeAdministration.RunAsync(CancellationToken stop) => RunAsync(store: null, stop);
 
     /// <summary>Takes part in upgrades, until it is cancelled.</summary>
     /// <param name="store">Null on a node.</param>

@@ -16,11 +16,11 @@ using Keelson.StoreServer.Logging;
 namespace Keelson.Hosting;
 
 /// <summary>Runs this machine as a node of a cluster whose control plane is elsewhere.</summary>
-internal sealed class NodeHost(NodeHostOptions options, HostContext context)
+internal sealed class NodeHost(
+    NodeHostOptions options, HostContext context, Func<HostContext, INodeAdministration> administer)
 {
     private readonly MachineNodeOptions _node = options.Node;
-    private readonly MachineService _service =
-        new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, options.Upgrades, context);
+    private readonly INodeAdministration _administration = administer(context);
 
     private readonly ClientOptions _access = options.Access with
     {
@@ -35,7 +35,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         var troubles = new Troubles(_node.DataDirectory, context.Warnings.WriteLine);
         troubles.ClearAll();
         using var failures = new LastingFailures(NodeTroubles.OfHost, troubles, context.Time);
-        await new NodeHost(options, TroubleLog.AddTo(context, failures)).ServeAsync(stop);
+        await new NodeHost(options, TroubleLog.AddTo(context, failures), administer).ServeAsync(stop);
     }
 
     private async Task ServeAsync(CancellationToken stop)
@@ -91,7 +91,7 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
         session.Informers.Start();
         network.Start();
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");
-        await using var upgrades = new BackgroundWork(end => _service.RunAsync(store: null, end));
+        await using var administering = new BackgroundWork(_administration.RunAsync);
         await using var tunnels =
             new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);
 
@@ -122,8 +122,8 @@ internal sealed class NodeHost(NodeHostOptions options, HostContext context)
 
     private NodeServerOptions ServerAt(IPAddress own) => _node.Server!(own) with
     {
-        RespondAsMachine = _service.RespondToAnyAsync,
-        ObeyMaster = _service.ObeyMasterAsync,
+        RespondAsMachine = _administration.RespondToAnyAsync,
+        ObeyMaster = _administration.ObeyMasterAsync,
     };
 
     /// <summary>Follows the masters and renews the certificate, until it is cancelled.</summary>

@@ -9,7 +9,6 @@ using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Certificates;
-using Keelson.StoreServer.Discovery;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Metrics;
@@ -19,7 +18,6 @@ using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 using Keelson.StoreServer.Startup;
-using Keelson.StoreServer.Takeover;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer;
@@ -33,7 +31,7 @@ public sealed partial class StoreNode
     /// <summary>The same for a program that shows the reason itself.</summary>
     /// <exception cref="OperationCanceledException">The cluster had no majority yet.</exception>
     internal static async Task<StoreNode> OpenAsync(
-        StoreServerOptions options, ILogger logger, CancellationToken stopping)
+        StoreServerOptions options, ILogger logger, Func<INodeExtension>? extend, CancellationToken stopping)
     {
         logger.Starting(ServedVersion.Server, ServedVersion.Program, options.Name, options.EffectiveDataDirectory);
         try
@@ -42,7 +40,7 @@ public sealed partial class StoreNode
         }
         catch (VerdictException end) when (end.Decision.IsRemoval)
         {
-            var removed = new StoreNode(options, logger);
+            var removed = new StoreNode(options, logger, extension: null);
             removed.End(end);
             return removed;
         }
@@ -54,7 +52,7 @@ public sealed partial class StoreNode
 
         async Task<StoreNode> TryOpenAsync(LostLogException? loss)
         {
-            var node = new StoreNode(options, logger);
+            var node = new StoreNode(options, logger, extend?.Invoke());
             try
             {
                 await node.OpenAndServeAsync(loss, stopping);
@@ -161,7 +159,7 @@ public sealed partial class StoreNode
                 Published = state =>
                 {
                     replication.Published(state);
-                    _keys?.Follow(state);
+                    _extension?.Follow(state);
                 },
             },
             Open = () => new EngineDependencies(openDisk(), new SystemClock(), new SystemRandom())
@@ -254,7 +252,6 @@ public sealed partial class StoreNode
         _disk.NoteScrub(time);
     }
 
-    /// <summary>Takes over etcd's files, and discovers the members, where that applies.</summary>
     private async Task PrepareAsync(string directory)
     {
         using IOwnedDisk disk = OpenDisk(directory);
@@ -263,7 +260,9 @@ public sealed partial class StoreNode
             _logger.SlowFileSystem(directory, missing);
         }
 
-        await new EtcdTakeover(disk, directory, _options, _logger).RunAsync(PeerSecurity, _stopping.Token);
-        _options = await ClusterDiscovery.CompleteAsync(disk, _options, _logger, _stopping.Token);
+        if (_extension is not null)
+        {
+            _options = await _extension.PrepareAsync(disk, directory, _options, PeerSecurity, _stopping.Token);
+        }
     }
 }

@@ -17,9 +17,7 @@ using Keelson.Store.Requests;
 using Keelson.StoreServer.Access;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Certificates;
-using Keelson.StoreServer.Gateway;
 using Keelson.StoreServer.Http;
-using Keelson.StoreServer.KeysV2;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Metrics;
@@ -27,7 +25,6 @@ using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Serving;
 using Keelson.StoreServer.Startup;
-using Keelson.StoreServer.Takeover;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer;
@@ -49,6 +46,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     private readonly PrometheusExporter _exporter;
     private StoreServerOptions _options;
     private readonly ILogger _logger;
+    private readonly INodeExtension? _extension;
     private Task _background = Task.CompletedTask;
     private ClusterMember? _cluster;
     private MemberRun? _run;
@@ -56,15 +54,15 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     private DiskHealth _disk;
     private ReadErrors? _errors;
     private Exception? _failure;
-    private V2Service? _keys;
     private NodeServers? _servers;
     private NodeTls? _tls;
     private CallTracer? _tracer;
 
-    private StoreNode(StoreServerOptions options, ILogger logger)
+    private StoreNode(StoreServerOptions options, ILogger logger, INodeExtension? extension)
     {
         _options = options;
         _logger = logger;
+        _extension = extension;
         _disk = new DiskHealth(directory: null, logger);
         _exporter = new PrometheusExporter(_meter);
         ProcessMetrics.AddTo(_meter);
@@ -143,12 +141,17 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     /// Null when the node could not start: the log says why. Also null when <paramref name="stopping"/> came first: a
     /// member waits for a majority of its cluster before it serves, and that may never come.
     /// </summary>
-    public static async Task<StoreNode?> StartAsync(
-        StoreServerOptions options, ILogger logger, CancellationToken stopping = default)
+    public static Task<StoreNode?> StartAsync(
+        StoreServerOptions options, ILogger logger, CancellationToken stopping = default) =>
+        StartAsync(options, logger, extend: null, stopping);
+
+    /// <summary>The same with an extension. A start may need several attempts, and each gets a new one.</summary>
+    internal static async Task<StoreNode?> StartAsync(
+        StoreServerOptions options, ILogger logger, Func<INodeExtension>? extend, CancellationToken stopping)
     {
         try
         {
-            return await OpenAsync(options, logger, stopping);
+            return await OpenAsync(options, logger, extend, stopping);
         }
         catch (Exception exception) when (IsExpected(exception) && !stopping.IsCancellationRequested)
         {
@@ -199,7 +202,11 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
             await _servers.StopAsync();
         }
 
-        await Task.Run(HandBack);
+        if (_extension is not null && !Removed.IsCompleted)
+        {
+            await Task.Run(_extension.Finish);
+        }
+
         await CloseStoreAsync();
         _logger.Closed(_options.Name, _options.EffectiveDataDirectory);
     }
@@ -214,7 +221,7 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         await CloseStoreAsync();
         _stopping.Dispose();
         _disk.Dispose();
-        _keys?.Dispose();
+        _extension?.Dispose();
         _tracer?.Dispose();
         _exporter.Dispose();
         _meter.Dispose();
@@ -274,21 +281,15 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         var gate = new ClientGate(
             store, new ClientVersionMetrics(_meter), TimeSpan.FromMilliseconds(_options.ElectionMilliseconds),
             TimeProvider.System);
-        JsonGateway? gateway = _options.HasJsonGateway
-            ? new JsonGateway(router, gate, observer, NodeServers.MessageBytesMax(_options))
-            : null;
-        _keys = _options.HasKeysV2 ? new V2Service(store, Gates, TimeProvider.System, _logger) : null;
-        var http = new HttpSurface(_exporter, new HealthChecks(store, _meter, _logger), store, gateway, _logger)
-        {
-            Keys = _keys,
-        };
         var calls = new ClientCalls(router, observer, gate, UnsentAnswers);
+        _extension?.Serve(store, calls, Gates);
+        var http = new HttpSurface(_exporter, new HealthChecks(store, _meter, _logger), store, _extension);
         _servers = await NodeServers.StartAsync(_options, _tls?.Clients, calls, http, _logger);
         var loops = new ServerLoops(TimeProvider.System, _logger, _stopping.Token);
         _background = Task.WhenAll(
             StartCompacting(store, loops), loops.RunAsync(gate.RunAsync), history.RunAsync(loops),
             loops.RunAsync(new DiskMonitor(store, gate, TimeProvider.System, _logger).RunAsync),
-            _keys?.RunAsync(loops) ?? Task.CompletedTask,
+            _extension?.RunAsync(loops) ?? Task.CompletedTask,
             _tracer is null ? Task.CompletedTask : loops.RunAsync(_tracer.RunAsync));
         await WatchSpaceAsync(store, loops);
         if (_options.IsUnattended)
@@ -347,24 +348,6 @@ public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
         {
             bool moved = await replica.TransferLeadershipAsync(default, TimeProvider.System);
             _logger.HandedOver(_cluster!.Identity.Member.ToString(), replica.Status.Leader.ToString(), moved);
-        }
-    }
-
-    private void HandBack()
-    {
-        if (_cluster?.DowngradeTarget is null || Removed.IsCompleted)
-        {
-            return;
-        }
-
-        try
-        {
-            new EtcdHandback(Path.GetFullPath(_options.EffectiveDataDirectory), _options.LogDirectory)
-                .Write(Engine, _cluster.Identity, _logger);
-        }
-        catch (Exception exception) when (IsExpected(exception) || exception is StoreException)
-        {
-            _logger.CannotHandBack(exception.Message);
         }
     }
 

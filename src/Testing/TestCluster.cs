@@ -127,8 +127,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         {
             ClusterFolder folder = started.Push(new ClusterFolder());
             folder.WriteCredentials();
-            ControlPlaneHost host =
-                started.Push(await ControlPlaneHost.StartAsync(Configure(options, folder), context, cancellation));
+            ControlPlaneHost host = started.Push(
+                await ControlPlaneHost.StartAsync(Configure(options, folder), context, administer: null, cancellation));
             folder.WriteKubeconfig(host.Server);
             var cluster = new TestCluster(host, folder, clock, options.WaitTimeout);
             await cluster._ownPoller.WaitForObjectAsync<ServiceAccount>(

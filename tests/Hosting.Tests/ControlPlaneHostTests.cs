@@ -67,7 +67,7 @@ internal sealed class ControlPlaneHostTests : HostFixture
     public async Task Start_CancelledWithoutItsExternalStore_ReleasesTheDirectory()
     {
         using var stop = new CancellationTokenSource();
-        Task start = ControlPlaneHost.StartAsync(
+        Task start = MasterAdministration.StartMasterAsync(
             Options with { ExternalStore = new($"unix://{Root}/none.sock") }, new HostContext(Clock), stop.Token);
         await stop.CancelAsync();
         await Assert.ThatAsync(() => start, Throws.InstanceOf<OperationCanceledException>());

@@ -20,7 +20,7 @@ internal abstract class HostFixture : IDisposable
     protected static PodSpec WebPod() => new() { Containers = [new() { Name = "web", Image = "nginx" }] };
 
     protected Task<ControlPlaneHost> StartAsync(ControlPlaneOptions options) =>
-        ControlPlaneHost.StartAsync(options, new HostContext(Clock));
+        MasterAdministration.StartMasterAsync(options, new HostContext(Clock));
 
     protected Task AdvanceUntilAsync(TimeSpan step, Func<bool> isDone) =>
         AdvanceUntilAsync(step, () => Task.FromResult(isDone()));

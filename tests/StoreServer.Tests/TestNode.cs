@@ -61,7 +61,7 @@ internal sealed class TestNode : IAsyncDisposable
             static _ => "");
         Assert.That(reading, Is.InstanceOf<OptionsReading.Serve>());
         StoreServerOptions options = ((OptionsReading.Serve)reading).Options;
-        StoreNode? node = await StoreNode.StartAsync(options with { Engine = engine ?? options.Engine }, log);
+        StoreNode? node = await EtcdInterfaces.StartNodeAsync(options with { Engine = engine ?? options.Engine }, log);
         Assert.That(node, Is.Not.Null);
         return new TestNode(directory, node!);
     }

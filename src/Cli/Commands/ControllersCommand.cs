@@ -54,7 +54,7 @@ internal static class ControllersCommand
                 HasProvisioner = !flags.GetValue(withoutProvisioner),
                 Logger = session.Logger,
             };
-            string? cloud = flags.GetValue(CloudFlags.Config);
+            var cloud = CloudFlags.ReadSource(flags);
             Task LeadAsync(CancellationToken end) => session.LeadAsync(
                 Elections.ControllersLease,
                 leader => term => ControllerTerm.RunAsync(controllers with { ClientOf = _ => leader }, cloud, term),

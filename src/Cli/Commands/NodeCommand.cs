@@ -56,7 +56,8 @@ internal static class NodeCommand
                 Upgrades = UpgradeFlag.Read(flags, node.DataDirectory, node.EndsPods),
                 AddressTracking = joined ?? AddressTracking.Of(node.DataDirectory, hasDefaultAddress: ip is null),
             };
-            return new NodeHost(Access.Read(flags, host), context).RunAsync;
+            host = Access.Read(flags, host);
+            return stop => MachineService.RunNodeAsync(host, context, stop);
         });
 
     public static Option<string> RuntimeEndpoint(string initial) => Define.Text(

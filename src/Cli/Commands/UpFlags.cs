@@ -141,7 +141,7 @@ internal static class UpFlags
             Node = flags.GetRequiredValue(Runtime) is { Length: > 0 } runtime ? ReadNode(flags, runtime) : null,
             PodRanges = flags.GetValue(Pods) ?? [ControlPlaneOptions.DefaultPodRange],
             BalancerPool = flags.GetValue(Balancers) ?? DefaultPool(flags.GetRequiredValue(Runtime)),
-            CloudConfig = flags.GetValue(CloudFlags.Config),
+            Cloud = CloudFlags.ReadSource(flags),
             Autoscalers = AutoscalerFlags.Read(flags),
             SharedFlags = FlagTraits.SharedOf(flags.CommandResult.Command),
             Cluster = new ClusterSettings(flags.ReadShared()),

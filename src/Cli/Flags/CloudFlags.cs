@@ -1,3 +1,4 @@
+using Keelson.Hosting.Cloud;
 using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Flags;
@@ -16,6 +17,9 @@ internal static class CloudFlags
 
     public static Option<string> ProviderId { get; } =
         Define.Text("--provider-id", "", "ID of this machine at its cloud provider.");
+
+    public static LocalCloudSource? ReadSource(ParseResult flags) =>
+        flags.GetValue(Config) is { } path ? new(path) : null;
 
     /// <param name="address">The value of <c>--node-ip</c>.</param>
     public static CloudMembership? ReadMembership(ParseResult flags, string? address) =>

@@ -1,5 +1,4 @@
 using Keelson.Base;
-using Keelson.Hosting.Cloud;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
@@ -9,7 +8,7 @@ namespace Keelson.Hosting.ControlPlane;
 /// Reports a <c>--cloud-config</c> that has become unusable. The cloud provider reads it only on the leading master,
 /// and only when it needs a machine.
 /// </summary>
-internal sealed class CloudFileCheck(string path, TimeProvider time, ILogger logger)
+internal sealed class CloudFileCheck(ICloudSource cloud, TimeProvider time, ILogger logger)
 {
     public async Task RunAsync(CancellationToken stop)
     {
@@ -18,7 +17,7 @@ internal sealed class CloudFileCheck(string path, TimeProvider time, ILogger log
         {
             try
             {
-                _ = CloudFile.Read(path);
+                cloud.Check();
                 logged = null;
                 logger.Recovered(nameof(MasterLogMessages.CloudConfigUnusable));
             }

@@ -171,7 +171,7 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             Time = Time,
             Logger = _controllersLogger,
         };
-        await ControllerTerm.RunAsync(controllers, options.CloudConfig, term);
+        await ControllerTerm.RunAsync(controllers, options.Cloud, term);
     }
 
     private void StartScheduler(ControlPlaneOptions options)

@@ -76,8 +76,8 @@ internal sealed record ControlPlaneOptions
 
     public EvictionLimits Evictions { get; init; } = new();
 
-    /// <summary>The file of the local cloud; null for none.</summary>
-    public string? CloudConfig { get; init; }
+    /// <summary>Null without a cloud provider.</summary>
+    public ICloudSource? Cloud { get; init; }
 
     public int SimulatedNodes { get; init; }
 

@@ -1,52 +1,24 @@
 using System.Text;
 using Keelson.Rpc.Metrics;
 using Keelson.Rpc.Server;
-using Keelson.StoreServer.Gateway;
-using Keelson.StoreServer.KeysV2;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Serving;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Http;
 
 /// <summary>
-/// What is served beside gRPC: /version, /metrics, the health checks (etcd 3.5, etcdhttp) and the JSON gateway.
+/// What is served beside gRPC: /version, /metrics, the health checks (etcd 3.5, etcdhttp), and an extension's paths.
 /// </summary>
-internal sealed class HttpSurface : IHttpFallback
+internal sealed class HttpSurface(
+    PrometheusExporter metrics, HealthChecks health, ServedStore store, INodeExtension? extension) : IHttpFallback
 {
-    private readonly PrometheusExporter _metrics;
-    private readonly HealthChecks _health;
-    private readonly CorsPolicy _browsers;
-    private readonly JsonGateway? _gateway;
-    private readonly LocalSettings _settings;
-    private readonly DebugPages _debug;
-    private readonly ClusterMember _cluster;
-
-    /// <param name="metrics">Serves /metrics.</param>
-    /// <param name="health">Serves the health checks.</param>
-    /// <param name="store">What is served, and which browsers may call.</param>
-    /// <param name="gateway">Null if it is switched off.</param>
-    /// <param name="logger">Its level can be changed.</param>
-    public HttpSurface(
-        PrometheusExporter metrics, HealthChecks health, ServedStore store, JsonGateway? gateway, ILogger logger)
-    {
-        _settings = new LocalSettings(store, logger);
-        _debug = new DebugPages(store);
-        _cluster = store.Cluster;
-        _gateway = gateway;
-        _metrics = metrics;
-        _health = health;
-        _browsers = new CorsPolicy(store.Options);
-    }
-
-    /// <summary>etcd's v2 API; null if it is switched off.</summary>
-    public V2Service? Keys { get; init; }
+    private readonly CorsPolicy _browsers = new(store.Options);
+    private readonly ClusterMember _cluster = store.Cluster;
 
     public Task HandleAsync(HttpContext context) =>
-        Refuse(context) ?? RespondToBrowser(context) ?? _gateway?.TryHandle(context) ?? Keys?.TryHandle(context)
-        ?? _settings.TryHandle(context) ?? _debug.TryHandle(context) ?? WritePageAsync(context);
+        Refuse(context) ?? RespondToBrowser(context) ?? extension?.TryHandle(context) ?? WritePageAsync(context);
 
     /// <summary>Serves only the informational pages, which never read or change data.</summary>
     public Task HandlePageAsync(HttpContext context) =>
@@ -79,12 +51,12 @@ internal sealed class HttpSurface : IHttpFallback
         if (path == "/metrics")
         {
             return HttpResponseWriter.WriteAsync(
-                context, PrometheusExporter.ContentType, Encoding.UTF8.GetBytes(_metrics.Render()));
+                context, PrometheusExporter.ContentType, Encoding.UTF8.GetBytes(metrics.Render()));
         }
 
         Func<Task>? page = path == "/version"
             ? () => HttpResponseWriter.WriteAsync(context, "application/json", Encoding.UTF8.GetBytes(Versions()))
-            : _health.Find(context);
+            : health.Find(context);
         return page is null
             ? HttpResponseWriter.WriteTextAsync(context, StatusCodes.Status404NotFound, "404 page not found\n")
             : HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method) ? page()

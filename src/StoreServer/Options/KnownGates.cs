@@ -1,3 +1,5 @@
+using Keelson.Base.Codec;
+
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
@@ -68,5 +70,5 @@ internal static class KnownGates
     }
 
     private static bool? ReadBoolean(string? text) =>
-        text is null ? null : FlagValue.Parse(FlagKind.Boolean, text, out _)?.Boolean;
+        text is null ? null : GoBoolean.Parse(text);
 }

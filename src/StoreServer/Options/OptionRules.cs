@@ -14,13 +14,10 @@ internal static class OptionRules
             .Concat(Times(options))
             .Concat(Limits(options))
             .Concat(Words(options))
-            .Concat(V2Deprecation(options))
             .Concat(Listening("listen-client-urls", options.ListenClientUrls))
             .Concat(Listening("listen-client-http-urls", options.ListenClientHttpUrls))
             .Concat(Listening("listen-metrics-urls", options.ListenMetricsUrls))
             .Concat(KnownGates.Check(options))
-            .Concat(DiscoveryFlags.Check(options))
-            .Concat(BackupFlags.Check(options.Backup))
             .Concat(TlsRules.Check(options));
 
     private static IEnumerable<string> Membership(StoreServerOptions options)
@@ -116,12 +113,6 @@ internal static class OptionRules
 
     private static IEnumerable<string> Words(StoreServerOptions options)
     {
-        if (!Logging.LogLevels.TryParse(options.LogLevel, out _))
-        {
-            yield return $"unrecognized level: \"{options.LogLevel}\": expected debug, info, warn, error, panic "
-                + "or fatal";
-        }
-
         if (CompactionPolicy.Parse(options.AutoCompactionMode, options.AutoCompactionRetention, out _) is { } error)
         {
             yield return error;
@@ -147,51 +138,6 @@ internal static class OptionRules
         {
             yield return "distributed tracing sampling rate must be positive and less than "
                 + $"{StoreServerOptions.TracingRateMax}";
-        }
-
-        foreach (string wrong in LogOutputs(options))
-        {
-            yield return wrong;
-        }
-    }
-
-    /// <summary>etcd 3.6 has dropped not-yet with the v2 API; where that is served, it is 3.5's default.</summary>
-    private static IEnumerable<string> V2Deprecation(StoreServerOptions options)
-    {
-        string phase = options.V2Deprecation;
-        if (phase is not ("write-only" or "write-only-skip-check" or "write-only-drop-data" or "gone")
-            && !(phase == "not-yet" && options.HasKeysV2))
-        {
-            yield return $"invalid value \"{phase}\" for flag -v2-deprecation: invalid value \"{phase}\": expected "
-                + "write-only, write-only-skip-check, write-only-drop-data or gone, or with --enable-v2 not-yet";
-        }
-    }
-
-    /// <summary>etcd 3.5, embed/config_logging.go: setupLogging, setupLogRotation.</summary>
-    private static IEnumerable<string> LogOutputs(StoreServerOptions options)
-    {
-        if (options.LogOutputs.Count == 0 || options.LogOutputs.Contains(""))
-        {
-            yield return "--log-outputs must be default, stderr, stdout or the path of a file";
-        }
-        else if (options.LogOutputs.Count > 1 && options.LogOutputs.Contains("default"))
-        {
-            yield return "multi logoutput for \"default\" is not supported yet";
-        }
-
-        if (options.LogFormat is not ("json" or "console"))
-        {
-            yield return $"unknown log format: {options.LogFormat}, supported values json, console";
-        }
-
-        if (options.HasLogRotation && options.LogOutputs.Count(Logging.LogTargets.IsFile) != 1)
-        {
-            yield return "--log-outputs requires a single file path when --log-rotate-config-json is defined";
-        }
-
-        if (options.HasLogRotation && Logging.LogRotation.Parse(options.LogRotationJson, out string error) is null)
-        {
-            yield return error;
         }
     }
 

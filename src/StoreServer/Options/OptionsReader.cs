@@ -158,7 +158,7 @@ public static class OptionsReader
                     .Select(static pair => $"--{pair.Key.Name}={pair.Value.Text}"),
             ],
         };
-        errors.AddRange(options.Validate());
+        errors.AddRange([.. options.Validate(), .. FlagRules.Check(options)]);
         return errors.Count > 0
             ? new OptionsReading.Refuse(errors, false)
             : new OptionsReading.Serve(options, [.. warnings, .. TlsRules.Warn(options), .. WarnOfQuota(options)]);

@@ -49,7 +49,8 @@ internal static class BackupView
             IsReadOnly = true,
             ConfigureApiServer = api => api with { Encryption = keys is null ? null : new EncryptionOptions(keys) },
         };
-        await using ControlPlaneHost host = await ControlPlaneHost.StartAsync(options, ProcessHost.Console, stop);
+        await using ControlPlaneHost host =
+            await MasterAdministration.StartMasterAsync(options, ProcessHost.Console, stop);
         await WaitAsync(
             $"the cluster as of {manifest.Created:u}",
             ShellLine.Of("kubectl", "--kubeconfig", host.Server.KubeconfigPath, "get", "namespaces"), host.Ended, stop);
@@ -69,7 +70,7 @@ internal static class BackupView
                 ListenPeerUrls = [EndpointUrl.Unix(Path.Combine(folder, "peers.sock"))],
                 IsReadOnly = true,
             };
-            await using StoreNode node = await StoreNode.OpenAsync(server, NullLogger.Instance, stop);
+            await using StoreNode node = await EtcdInterfaces.OpenNodeAsync(server, NullLogger.Instance, stop);
             await WaitAsync(
                 $"revision {restored.Revision}",
                 $"{ShellLine.Of("etcdctl", "--endpoints", node.Addresses[0])} get --prefix ''",

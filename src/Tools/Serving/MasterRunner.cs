@@ -48,7 +48,8 @@ internal static class MasterRunner
 
     private static async Task<int> ServeAsync(ControlPlaneOptions options, ProcessHost process)
     {
-        await using var host = await ControlPlaneHost.StartAsync(options, process.Context, process.Signals.Token);
+        await using var host =
+            await MasterAdministration.StartMasterAsync(options, process.Context, process.Signals.Token);
         await Console.Out.WriteLineAsync(ReadyMessage.Of(host.Server, options, host.StoreAddresses));
         process.NotifyReady();
         Task<string> signal = process.Signals.Received;

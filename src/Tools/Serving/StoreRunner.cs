@@ -39,7 +39,7 @@ internal static class StoreRunner
     /// <summary>Null if the member has to start again, under another identity.</summary>
     private static async Task<int?> ServeAsync(StoreServerOptions options, JsonLineLogger logger, StopSignals signals)
     {
-        StoreNode? node = await StoreNode.StartAsync(options, logger, signals.Token);
+        StoreNode? node = await EtcdInterfaces.StartNodeAsync(options, logger, signals.Token);
         if (node is null)
         {
             return signals.Received.IsCompleted ? ExitCode.Success : ExitCode.Failure;

@@ -28,7 +28,7 @@ internal sealed class MasterTroubleTests : HostFixture
         await File.WriteAllTextAsync(cloud, Cloud);
         await using ControlPlaneHost host = await StartAsync(Options with
         {
-            CloudConfig = cloud,
+            Cloud = new Hosting.Cloud.LocalCloudSource(cloud),
             ConfigureApiServer = api => api with { Access = new() { AuthenticationFile = access } },
         });
         Assert.That(Topics, Is.Empty);

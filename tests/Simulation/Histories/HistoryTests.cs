@@ -36,11 +36,13 @@ public sealed class HistoryTests
 
     /// <summary>
     /// A machine that changes clusters while the new one has no name; a replaced member that starts from a state with
-    /// its predecessor; false starts after a restore with a new token, and after a move.
+    /// its predecessor; false starts after a restore with a new token, and after a move; survivors of a false
+    /// start that listen before they open their store.
     /// </summary>
     [Test]
     public void Run_SeedsThatOnceFailed_KeepAllPromises(
-        [Values(954311125UL, 954311246UL, 954311260UL, 954311281UL)] ulong seed) => RequireKept(new HistoryRun(seed));
+        [Values(954311125UL, 954311246UL, 954311260UL, 954311281UL, 954312250UL, 954312257UL)] ulong seed) =>
+        RequireKept(new HistoryRun(seed));
 
     [Test]
     public void Run_TheSameSeedTwice_DoesTheSame()

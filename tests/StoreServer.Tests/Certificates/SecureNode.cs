@@ -67,6 +67,6 @@ internal sealed class SecureNode : IAsyncDisposable
             new Dictionary<string, string>(),
             static _ => "");
         Assert.That(reading, Is.InstanceOf<OptionsReading.Serve>(), () => $"{reading}");
-        return StoreNode.StartAsync(((OptionsReading.Serve)reading).Options, Log);
+        return EtcdInterfaces.StartNodeAsync(((OptionsReading.Serve)reading).Options, Log);
     }
 }

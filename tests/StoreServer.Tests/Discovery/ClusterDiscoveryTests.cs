@@ -67,7 +67,7 @@ public sealed class ClusterDiscoveryTests
         try
         {
             Assert.That(await ListAsync(nodes[0]), Does.Contain("a=http").And.Contain("b=http"));
-            StoreNode? late = await StoreNode.StartAsync(
+            StoreNode? late = await EtcdInterfaces.StartNodeAsync(
                 OptionsOf("c", 1) with { Discovery = discovery }, NullLogger.Instance);
             Assert.That(late, Is.Null, "the cluster is full");
         }
@@ -91,7 +91,7 @@ public sealed class ClusterDiscoveryTests
     private static async Task<StoreNode> StartAsync(StoreServerOptions options)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        StoreNode? node = await StoreNode.StartAsync(options, NullLogger.Instance, late.Token);
+        StoreNode? node = await EtcdInterfaces.StartNodeAsync(options, NullLogger.Instance, late.Token);
         Assert.That(node, Is.Not.Null);
         return node!;
     }

@@ -115,7 +115,7 @@ internal sealed class LogDirectoryTests
             LogDirectory = wal is null ? "" : PathOf(wal),
             ListenClientUrls = [EndpointUrl.Unix(PathOf("socket"))],
         };
-        await using StoreNode node = await StoreNode.OpenAsync(options, NullLogger.Instance, default);
+        await using StoreNode node = await EtcdInterfaces.OpenNodeAsync(options, NullLogger.Instance, default);
         var put = new Etcd.PutCommand("key"u8.ToArray(), default);
         return (await node.KeyValues!.PutAsync(put, default)).Value!.Header.Revision.Value;
     }

@@ -40,7 +40,8 @@ internal sealed class DiskMember(StoreServerOptions options)
     {
         CancellationToken token = (_starting = new CancellationTokenSource(TestWait.Limit)).Token;
         return _started = Task.Run(
-            async () => _node = await StoreNode.OpenAsync(Options with { OpenDisk = Disk.Open }, Log, token), token);
+            async () => _node = await EtcdInterfaces.OpenNodeAsync(Options with { OpenDisk = Disk.Open }, Log, token),
+            token);
     }
 
     public async Task StopAsync()

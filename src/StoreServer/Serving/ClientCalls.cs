@@ -1,6 +1,6 @@
 using Keelson.Rpc.Server;
 
-namespace Keelson.StoreServer;
+namespace Keelson.StoreServer.Serving;
 
 /// <summary>The parts that handle client calls.</summary>
 /// <param name="Router">Finds the handler of a call.</param>
