@@ -64,7 +64,7 @@ public sealed record RestoreOptions
     internal IReadOnlyList<LineageMark> Replaced { get; init; } = [];
 
     /// <summary>
-    /// Adds further files to the directory before it gets its name. It is given the backup's lineage.
+    /// Adds further files to the directory before it gets its name. It is given the backup and its lineage.
     /// </summary>
-    internal Action<IDisk, IReadOnlyList<LineageMark>> Finish { get; init; } = static (_, _) => { };
+    internal Action<IDisk, SnapshotFiles.SnapshotReader, IReadOnlyList<LineageMark>>? Finish { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store.SnapshotFiles;
@@ -7,6 +8,10 @@ namespace Keelson.Store.SnapshotFiles;
 internal sealed record BackupMember(
     MemberId Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls)
 {
+    /// <param name="json">What <see cref="ToJson"/> or etcd has written.</param>
+    public static IEnumerable<string> ReadPeerUrls(string json) =>
+        JsonNode.Parse(json)?["peerURLs"]?.AsArray().Select(static url => (string)url!) ?? [];
+
     /// <summary>The member in the JSON format of etcd (etcd 3.5, membership.Member).</summary>
     public byte[] ToJson()
     {

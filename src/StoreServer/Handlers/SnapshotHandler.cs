@@ -46,7 +46,8 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         {
             string version = store.Cluster.StorageVersion;
             using BackupStream snapshot = await Task.Run(() => store.Engine.Snapshots.Begin(
-                [Self()], state => state with { HasStorageVersion = version == EtcdVersion.Storage }));
+                store.Cluster.Roster.ToBackupMembers(),
+                state => state with { HasStorageVersion = version == EtcdVersion.Storage }));
             RpcStatus status = await SendAsync(snapshot, Encoding.ASCII.GetBytes(version), call, responses);
             store.Metrics.SnapshotSeconds.Record(Stopwatch.GetElapsedTime(started).TotalSeconds);
             return status;
@@ -105,10 +106,4 @@ internal sealed class SnapshotHandler(ServedStore store, ReadGates gates) : IStr
         writer.Bytes(VersionField, version);
         response.Advance(writer.Position);
     }
-
-    private BackupMember Self() => new(
-        store.Identity.Member,
-        store.Options.Name,
-        [.. store.Options.InitialAdvertisePeerUrls.Select(url => url.ToString())],
-        [.. store.Options.AdvertiseClientUrls.Select(url => url.ToString())]);
 }

@@ -7,6 +7,7 @@ using Keelson.Store.Host;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 using Keelson.StoreServer.Replication;
@@ -55,7 +56,7 @@ public static class MemberRestore
         Lineage.Write(settings, options.Replaced);
         return options with { Settings = settings.WrittenMemory, Random = random, Finish = WriteFiles };
 
-        void WriteFiles(IDisk disk, IReadOnlyList<LineageMark> lineage)
+        void WriteFiles(IDisk disk, SnapshotReader backup, IReadOnlyList<LineageMark> lineage)
         {
             MemberId self = origin.Identity.Member;
             Generation generation = Generation
@@ -69,6 +70,7 @@ public static class MemberRestore
                 NoteFile.Write(disk, PeersFile.FileName, PeersFile.LinesOf(others));
             }
 
+            FormerPeers.Write(disk, backup, member.InitialAdvertisePeerUrls);
             IdentityFile.Write(disk, origin with { Generation = generation });
         }
     }

@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
+using Keelson.Store.SnapshotFiles;
 using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
@@ -72,6 +73,13 @@ internal sealed record MemberRoster(
     /// </summary>
     /// <param name="fits">Whether the request fits that member's disk beside the reserve.</param>
     public bool AdmitsGrowth(MemberId member, bool fits) => fits ? HasMajorityRoom : HasMajorityRoomWithout(member);
+
+    /// <summary>The members as a backup lists them.</summary>
+    public BackupMember[] ToBackupMembers() =>
+    [
+        .. from each in Members
+           select new BackupMember(new MemberId(each.ID), each.Name, each.PeerURLs, each.ClientURLs),
+    ];
 
     public Member? Find(MemberId id) => Members.FirstOrDefault(member => member.ID == id.Value);
 

@@ -23,6 +23,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
             _ => Join(decision),
         };
         decision.Succession?.Write(Notes);
+        Notes.Delete(FormerPeers.FileName);
         return start with
         {
             IsSuccessor = Succession.Read(Notes) is { } noted && PeerUrls.Overlap(noted.Urls, facts.AdvertisedUrls),

@@ -81,10 +81,11 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         var surveyor = new Surveyor(platform, report => report.Self == self.Id);
         // While a cluster of replicas shrinks, only those beyond the count may have its data.
         IReadOnlyList<EndpointUrl> surplus = options.Replicas?[0] == options.Name ? options.SurplusUrls : [];
+        EndpointUrl[] unnamed = [.. surplus, .. FormerPeers.Read(platform.Notes)];
         while (true)
         {
             Survey survey =
-                await surveyor.RunAsync(_facts.Contacts, [.. self.Callers.Urls, .. surplus], IsEnough, stopping);
+                await surveyor.RunAsync(_facts.Contacts, [.. self.Callers.Urls, .. unnamed], IsEnough, stopping);
             StartDecision decision = StartRules.Decide(_facts, survey);
             Remember(decision);
             if (IsFinal(decision))

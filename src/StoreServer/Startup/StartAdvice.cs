@@ -46,10 +46,13 @@ internal static class StartAdvice
             + TokenCommand(facts)
         : $"{RemovedReason}: add it again, and start it with an empty directory. Or {Rejoin(facts)}";
 
+    /// <summary>The text stays in the verdict, so its command names no machine that may have left by then.</summary>
     public static string Superseded(MemberFacts facts, PeerReply later, StartCase end) =>
         (end == StartCase.LeftOut ? $"{RemovedReason}: " : "")
         + $"this member's generation {facts.Own.Generation} is stale, because {later.Url} runs the generation "
-        + $"{later.Report.Generation}. To join that one, {Rejoin(facts, later)}. To go on with this one instead, "
+        + $"{later.Report.Generation}. To join that one, "
+        + (later.Report.Cluster == facts.Own.Cluster ? Rejoin(facts) : Rejoin(facts, later))
+        + ". To go on with this one instead, "
         + $"stop the other's members for good, and delete {Path.Combine(facts.Path, StartVerdict.FileName)}";
 
     public static string Outnumbered(MemberFacts facts, PeerReply other)

@@ -37,12 +37,13 @@ public sealed class HistoryTests
     /// <summary>
     /// A machine that changes clusters while the new one has no name; a replaced member that starts from a state with
     /// its predecessor; false starts after a restore with a new token, and after a move; survivors of a false
-    /// start that listen before they open their store.
+    /// start that listen before they open their store; a rejoin whose flags name only a machine that has moved; a drill
+    /// on a machine that was just switched off.
     /// </summary>
     [Test]
     public void Run_SeedsThatOnceFailed_KeepAllPromises(
-        [Values(954311125UL, 954311246UL, 954311260UL, 954311281UL, 954312250UL, 954312257UL)] ulong seed) =>
-        RequireKept(new HistoryRun(seed));
+        [Values(954311125, 954311246, 954311260, 954311281, 954312250, 954312257, 954312720, 954312811)]
+        int seed) => RequireKept(new HistoryRun((ulong)seed));
 
     [Test]
     public void Run_TheSameSeedTwice_DoesTheSame()

@@ -18,6 +18,9 @@ internal sealed class OperatedCluster(HistoryStage stage)
     private const string RejoinCommand = $"`keelson store rejoin {SimulatedDirectory.FullPath}";
     private const int Second = HistoryStage.Second;
 
+    /// <summary>Told to rejoin without a peer. If the cluster is no longer theirs, they may ask for one.</summary>
+    private readonly HashSet<HistoryMachine> _unguided = [];
+
     /// <summary>The machines that belong to the cluster, including those that are down.</summary>
     public List<HistoryMachine> Members { get; } = [];
 
@@ -161,6 +164,12 @@ internal sealed class OperatedCluster(HistoryStage stage)
         Stop(machine);
         NoteFile.Write(machine.Volume.Disk, RejoinRequest.FileName, "told", $"{peer?.Url}");
         Stale.Remove(machine);
+        _unguided.Remove(machine);
+        if (peer is null)
+        {
+            _unguided.Add(machine);
+        }
+
         Start(machine);
     }
 
@@ -179,19 +188,26 @@ internal sealed class OperatedCluster(HistoryStage stage)
     {
         Action<HistoryMachine> check = stage.Writes.PrepareCheck(Generation);
         long since = stage.World.Now;
-        stage.Await(() => Running.Where(machine => !AsksForRejoin(machine)).Select(FindFault).Max());
-        Running.FindAll(machine => FindFault(machine) is not null).ForEach(Rejoin);
+        for (int round = 0; round < 2; round++)
+        {
+            stage.Await(() => Running.Where(machine => !AsksForRejoin(machine)).Select(FindFault).Max());
+            Running.FindAll(machine => FindFault(machine) is not null).ForEach(Rejoin);
+        }
+
         stage.Await(() => Running.Select(FindFault).Max());
         foreach (HistoryMachine machine in Running)
         {
             check(machine);
             Stale.Remove(machine);
+            _unguided.Remove(machine);
             machine.Volume.Disk.Faults = null;
         }
 
         stage.Wait(0);
 
-        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine) && OffersRejoin(machine);
+        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine)
+            ? OffersRejoin(machine)
+            : _unguided.Contains(machine) && FindOfferedPeer(machine) is not null;
 
         string? FindFault(HistoryMachine machine) =>
             stage.Writes.HasWorkedSince(machine, since) ? FindWrongPlace(machine) : $"{machine} takes no writes";

@@ -28,7 +28,7 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
             return;
         }
 
-        using BackupStream backup = member.Engine.Engine.Snapshots.Begin([]);
+        using BackupStream backup = member.Engine.Engine.Snapshots.Begin(member.Cluster.Roster.ToBackupMembers());
         var disk = new SimulatedDisk(stage.Random);
         using IDiskFile file = disk.Open(BackupName, DiskOpenMode.New);
         var piece = new byte[64 << 10];
@@ -105,6 +105,9 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
         Restore(founder, _backup!.Value.Disk, list, founder.Flags.InitialClusterToken);
         cluster.Start(founder);
         cluster.AwaitGeneration(_backup.Value.Keys);
+        // A successor that restarts beside the old majority cannot be told from a restore that was given up.
+        stage.Wait(HistoryRun.CrashMicrosecondsMax);
+        cluster.Settle();
         cluster.Start(others);
         stage.Await(() => others.Find(static each => each.Serving is not null || !each.Log.Says("is stale"))
             is { } old ? $"{old} does not stop for the restored cluster" : null);

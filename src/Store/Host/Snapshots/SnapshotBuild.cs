@@ -66,7 +66,7 @@ internal sealed class SnapshotBuild : IDisposable
         StateInstallation.BeginLog(
             _parts.Disk, state, new HardStateRecord(state.AppliedTerm, default), new StoreOptions().LogSegmentBytes,
             (_options.Random ?? new SystemRandom()).Next());
-        _options.Finish(_parts.Disk, lineage);
+        _options.Finish?.Invoke(_parts.Disk, _snapshot, lineage);
         return new RestoreResult(
             state.Revision,
             new Revision(state.CompactRevision),
