@@ -188,13 +188,9 @@ internal sealed class OperatedCluster(HistoryStage stage)
     {
         Action<HistoryMachine> check = stage.Writes.PrepareCheck(Generation);
         long since = stage.World.Now;
-        for (int round = 0; round < 2; round++)
-        {
-            stage.Await(() => Running.Where(machine => !AsksForRejoin(machine)).Select(FindFault).Max());
-            Running.FindAll(machine => FindFault(machine) is not null).ForEach(Rejoin);
-        }
-
-        stage.Await(() => Running.Select(FindFault).Max());
+        AwaitGuiding(() => Running.Where(machine => !AsksForRejoin(machine)).Select(FindFault).Max());
+        Running.FindAll(machine => FindFault(machine) is not null).ForEach(Rejoin);
+        AwaitGuiding(() => Running.Select(FindFault).Max());
         foreach (HistoryMachine machine in Running)
         {
             check(machine);
@@ -205,12 +201,27 @@ internal sealed class OperatedCluster(HistoryStage stage)
 
         stage.Wait(0);
 
-        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine)
-            ? OffersRejoin(machine)
-            : _unguided.Contains(machine) && FindOfferedPeer(machine) is not null;
+        bool AsksForRejoin(HistoryMachine machine) => Stale.Contains(machine) && OffersRejoin(machine);
 
         string? FindFault(HistoryMachine machine) =>
             stage.Writes.HasWorkedSince(machine, since) ? FindWrongPlace(machine) : $"{machine} takes no writes";
+    }
+
+    /// <summary>Waits until there is no objection, and meanwhile names a peer to those that ask for one.</summary>
+    private void AwaitGuiding(Func<string?> findObjection)
+    {
+        while (true)
+        {
+            stage.Await(() => Running.Exists(AsksForPeer) ? null : findObjection());
+            if (Running.Find(AsksForPeer) is not { } asking)
+            {
+                return;
+            }
+
+            Rejoin(asking);
+        }
+
+        bool AsksForPeer(HistoryMachine machine) => _unguided.Contains(machine) && FindOfferedPeer(machine) is not null;
     }
 
     private HistoryMachine? FindOfferedPeer(HistoryMachine machine) =>
