@@ -39,8 +39,8 @@ public sealed record StoreOptions
     public int TransactionOperationsMax { get; init; } = 128;
 
     /// <summary>
-    /// The maximum number of bytes in requests that wait for the log. A server refuses further ones; the calls of a
-    /// program wait until there is capacity.
+    /// The maximum number of bytes in requests that wait for the log. Further calls of a program wait until there is
+    /// capacity. A server also takes the requests for which it has reserved memory, and refuses further ones.
     /// </summary>
     public long WaitingBytesMax { get; init; } = 64L << 20;
 
@@ -130,6 +130,12 @@ public sealed record StoreOptions
 
     /// <summary>The maximum size of a request from a program with an embedded store.</summary>
     internal long OwnRequestBytesMax => _requestBytesMax ?? WaitingBytesMax;
+
+    /// <summary>
+    /// How much a server's clients may wait with, in addition to <see cref="WaitingBytesMax"/>. The server has reserved
+    /// memory for their requests, and a request needs no further memory while it waits for the log.
+    /// </summary>
+    internal long ReservedRequestBytesMax { get; init; }
 
     /// <summary>
     /// The number of event bytes queued for all watch streams above which each stream has a lower limit.

@@ -186,6 +186,7 @@ public sealed partial class StoreNode
     private Store.StoreOptions EngineOptions() => ((_options.Engine ?? new Store.StoreOptions()) with
     {
         RequestBytesMax = (int)_options.RequestBytesMax,
+        ReservedRequestBytesMax = Rpc.Reservations.RequestMemory.OfThisProcess.Capacity,
         TransactionOperationsMax = (int)_options.TxnOperationsMax,
         HistoryFilesMax = Math.Min(
             DescriptorBudget.OfThisProcess().HistoryFilesMax, _options.Engine?.HistoryFilesMax ?? int.MaxValue),

@@ -35,6 +35,8 @@ internal sealed class RequestMemory(long capacity, TimeProvider time)
     /// <summary>Guards the pools and their shares. No other lock is taken while it is held.</summary>
     public Lock Lock { get; } = new();
 
+    public long Capacity => capacity;
+
     public long UsedBytes => _small.UsedBytes + _large.UsedBytes;
 
     /// <summary>Small requests also use the room that large ones leave free.</summary>

@@ -63,7 +63,8 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         _random = dependencies.Random;
         _threads = dependencies.Threads;
         _clock = new ClusterClock(clock, parts.State.ClusterTimeMilliseconds, options.Tuning.LeaseStallMilliseconds);
-        _queue = new ProposalQueue(options.WaitingBytesMax);
+        _queue = new ProposalQueue(
+            Math.Min(options.WaitingBytesMax, long.MaxValue / 2) + options.ReservedRequestBytesMax);
         var batches = new BatchPool(options.Observer, options.Tuning.BatchBytesMax);
         var revisionPins = new RevisionPins(clock);
         _reserve = new DiskReserve(parts);
