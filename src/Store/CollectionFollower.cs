@@ -63,6 +63,7 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
     private static async ValueTask<bool> TryMoveAsync(
         IAsyncEnumerator<WatchBatch> batches, CancellationToken cancellation)
     {
+        TimeSpan delay = RetryDelays.UntilReady;
         try
         {
             if (await batches.MoveNextAsync())
@@ -73,9 +74,10 @@ internal sealed class CollectionFollower<T>(IKeelsonStore store, StoreCollection
         catch (StoreException exception) when (NeedsNewList(exception))
         {
             // The next list has the result of the changes that were missed.
+            delay = exception.RetryDelay;
         }
 
-        await Task.Delay(RetryDelays.UntilReady, cancellation);
+        await Task.Delay(delay, cancellation);
         return false;
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
-using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Store.Indexes;
@@ -92,7 +91,7 @@ internal sealed class IndexFollower<T>(DeclaredIndex<T> index, QueryRange range)
             {
                 // The next list has the result of the changes that were missed. The first fails like any read.
                 await EndWatchAsync();
-                await Task.Delay(RetryDelays.UntilReady, stop);
+                await Task.Delay(exception.RetryDelay, stop);
             }
         }
     }

@@ -54,8 +54,7 @@ internal sealed class IndexKeeper(IndexMonitor monitor)
         {
             while (true)
             {
-                await FollowAsync(stop);
-                await Task.Delay(RetryDelays.UntilReady, stop);
+                await Task.Delay(await FollowAsync(stop), stop);
             }
         }
         catch (Exception exception)
@@ -65,7 +64,8 @@ internal sealed class IndexKeeper(IndexMonitor monitor)
         }
     }
 
-    private async Task FollowAsync(CancellationToken stop)
+    /// <returns>How long to wait before the next attempt.</returns>
+    private async Task<TimeSpan> FollowAsync(CancellationToken stop)
     {
         try
         {
@@ -86,7 +86,10 @@ internal sealed class IndexKeeper(IndexMonitor monitor)
             when (exception.IsTransient || exception.IsOfLostRevision || exception.Error == StoreError.NoSpace)
         {
             // The next check covers the changes that were missed.
+            return exception.RetryDelay;
         }
+
+        return RetryDelays.UntilReady;
     }
 
     /// <summary>The time from a first view to the end of the last.</summary>

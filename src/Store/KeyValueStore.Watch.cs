@@ -3,7 +3,6 @@ using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Host.Threads;
-using Keelson.Store.Requests;
 using Keelson.Store.Watch;
 
 namespace Keelson.Store;
@@ -73,9 +72,9 @@ public sealed partial class KeyValueStore
                             throw StoreException.Because(StoreError.Compacted, tooLarge.Reason);
                         case WatchItem.Compacted:
                             throw new StoreException(StoreError.Compacted);
-                        // An empty range is refused too, but has no changes to miss.
-                        case WatchItem.Refused refused when !new KeyInterval(keys.Start.Span, keys.End.Span).IsEmpty:
-                            throw StoreException.Because(StoreError.TooManyRequests, refused.Reason);
+                        // An empty range is refused as malformed, but has no changes to miss.
+                        case WatchItem.Refused { Error: not StoreError.Malformed } refused:
+                            throw StoreException.Because(refused.Error, refused.Reason);
                         case WatchItem.Progress when item.HeaderRevision >= next:
                             next = item.HeaderRevision.Next();
                             if (options?.Progress is not null)

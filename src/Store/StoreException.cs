@@ -1,3 +1,5 @@
+using Keelson.Base;
+
 namespace Keelson.Store;
 
 /// <summary>A request was refused. The store continues, unless <see cref="Error"/> is Stopped.</summary>
@@ -34,6 +36,10 @@ public sealed class StoreException : Exception
 
     /// <summary>Whether a revision that the caller has seen is gone: compacted, or undone by a restore.</summary>
     internal bool IsOfLostRevision => Error is StoreError.Compacted or StoreError.FutureRevision;
+
+    /// <summary>How long a live view waits before it reads again. A busy store must not be asked as often.</summary>
+    internal TimeSpan RetryDelay =>
+        Error == StoreError.TooManyRequests ? RetryDelays.AfterFailure : RetryDelays.UntilReady;
 
     /// <param name="error">The reason.</param>
     /// <param name="detail">What the error's own text lacks, such as the option that sets a limit.</param>

@@ -34,7 +34,7 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
     /// <summary>The highest revision that the store is known to have had.</summary>
     private Revision _reached;
 
-    /// <exception cref="StoreException">Compacted, PermissionDenied, Stopped.</exception>
+    /// <exception cref="StoreException">Compacted, PermissionDenied, Stopped, TooManyRequests.</exception>
     public async ValueTask<WatchBatch> ReadAsync(CancellationToken cancellation)
     {
         while (true)
@@ -88,6 +88,11 @@ internal sealed class RemoteWatch(RemoteServers servers, KeyRange keys, Revision
 
     private void NoteEnd(Status status)
     {
+        if (status.Detail.StartsWith(WatchItem.Refused.TooMany, StringComparison.Ordinal))
+        {
+            throw StoreException.Because(StoreError.TooManyRequests, status.Detail);
+        }
+
         if (RemoteErrors.IsOutage(status))
         {
             servers.Leave(_server!, _server!.Describe(status));

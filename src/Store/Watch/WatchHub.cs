@@ -124,10 +124,9 @@ internal sealed partial class WatchHub
     {
         WatchStream stream = _streams[id];
         WatchRange range = WatchRange.Of(request);
-        string? refused = Refusal(stream, request, range);
-        if (refused is not null)
+        if (Refusal(stream, request, range) is { } refused)
         {
-            Queue(stream, new WatchItem.Refused(Acknowledged, refused));
+            Queue(stream, refused);
             return WatchItem.NoWatchId;
         }
 
@@ -147,9 +146,9 @@ internal sealed partial class WatchHub
         return watcher.Id;
     }
 
-    /// <summary>Queues a refusal to create a watch, for a reason that the caller found.</summary>
+    /// <summary>Queues a refusal to create a watch, for which the caller has found no permission.</summary>
     public void Refuse(WatchStreamId id, string reason) =>
-        Queue(_streams[id], new WatchItem.Refused(Acknowledged, reason));
+        Queue(_streams[id], new WatchItem.Refused(Acknowledged, StoreError.PermissionDenied, reason));
 
     /// <summary>
     /// Cancels a watch; false if there is none with this id. The cancellation is the last item of the watch.
@@ -260,21 +259,22 @@ internal sealed partial class WatchHub
     /// <summary>
     /// Uses etcd's texts (3.6, server/storage/mvcc/watcher.go), which clients know. etcd has none for too many watches.
     /// </summary>
-    private string? Refusal(WatchStream stream, WatchRequest request, WatchRange range)
+    private WatchItem.Refused? Refusal(WatchStream stream, WatchRequest request, WatchRange range)
     {
         if (range.IsEmpty)
         {
-            return "mvcc: watcher range is empty";
+            return new(Acknowledged, StoreError.Malformed, "mvcc: watcher range is empty");
         }
 
         if (_watchersBytes + range.WatcherBytes > _options.WatchersBytesMax)
         {
-            return $"too many watches: they may take {_options.WatchersBytesMax} bytes with their keys, and take "
-                + $"{_watchersBytes}. Cancel some, or give the store more memory";
+            string reason = $"{WatchItem.Refused.TooMany}: they may take {_options.WatchersBytesMax} bytes with their "
+                + $"keys, and take {_watchersBytes}. Cancel some, or give the store more memory";
+            return new(Acknowledged, StoreError.TooManyRequests, reason);
         }
 
         return request.WatchId != 0 && stream.Watchers.ContainsKey(request.WatchId)
-            ? "mvcc: duplicate watch ID provided on the WatchStream"
+            ? new(Acknowledged, StoreError.Malformed, "mvcc: duplicate watch ID provided on the WatchStream")
             : null;
     }
 

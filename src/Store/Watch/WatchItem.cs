@@ -22,7 +22,12 @@ internal abstract record WatchItem(long WatchId, Revision HeaderRevision)
     /// <summary>
     /// Sent instead of <see cref="Created"/>: the watch is created and canceled at once, with a reason.
     /// </summary>
-    internal sealed record Refused(Revision HeaderRevision, string Reason) : WatchItem(NoWatchId, HeaderRevision);
+    internal sealed record Refused(Revision HeaderRevision, StoreError Error, string Reason)
+        : WatchItem(NoWatchId, HeaderRevision)
+    {
+        /// <summary>Begins the reason of <see cref="StoreError.TooManyRequests"/>. Only the text is sent.</summary>
+        public const string TooMany = "too many watches";
+    }
 
     /// <summary>The events of whole revisions, or a fragment of one.</summary>
     /// <param name="WatchId">The watch that receives them.</param>

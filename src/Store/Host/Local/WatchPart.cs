@@ -11,14 +11,14 @@ namespace Keelson.Store.Host.Local;
 /// <param name="Covered">With this part, the watch has had every event up to this revision.</param>
 internal readonly record struct WatchPart(ReadOnlyMemory<byte> Events, Revision Covered)
 {
-    /// <exception cref="StoreException">Compacted, Stopped.</exception>
+    /// <exception cref="StoreException">Compacted, Stopped, or the error of a refusal.</exception>
     public static IEnumerable<WatchPart> Of(WatchSubscription subscription, WatchItem item) => item switch
     {
         WatchItem.Events events => [new WatchPart(events.Encoded, events.Covered)],
         WatchItem.Progress => [new WatchPart(default, item.HeaderRevision)],
         WatchItem.LargeRevision large => Read(subscription, large),
         WatchItem.Compacted => throw new StoreException(StoreError.Compacted),
-        WatchItem.Refused refused => throw StoreException.Because(StoreError.Malformed, refused.Reason),
+        WatchItem.Refused refused => throw StoreException.Because(refused.Error, refused.Reason),
         _ => [],
     };
 
