@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Net;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer.Options;
 using Microsoft.AspNetCore.Http;
@@ -13,17 +12,27 @@ namespace Keelson.StoreServer.Http;
 /// </summary>
 internal sealed class CorsPolicy
 {
+    /// <summary>
+    /// Nobody can register a name below these: localhost (RFC 6761), local (RFC 6762), internal (reserved by ICANN),
+    /// and the short form of a Kubernetes Service's name.
+    /// </summary>
+    private static readonly string[] PrivateSuffixes = [".localhost", ".local", ".internal", ".svc"];
+
     private readonly FrozenSet<string> _origins;
     private readonly FrozenSet<string> _hosts;
+    private readonly FrozenSet<string> _advertised;
 
     public CorsPolicy(StoreServerOptions options)
     {
         _origins = options.Cors.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
         _hosts = options.HostWhitelist.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+        _advertised = options.AdvertiseClientUrls.Select(static url => url.Host.TrimEnd('.'))
+            .ToFrozenSet(StringComparer.OrdinalIgnoreCase);
     }
 
-    public bool AdmitsHost(HttpContext context) =>
-        _hosts.Count == 0 || _hosts.Contains("*") || _hosts.Contains(context.Request.Host.Host) || HasTls(context);
+    public bool AdmitsHost(HttpContext context) => _hosts.Count == 0
+        ? !MayComeFromRebinding(context)
+        : _hosts.Contains("*") || _hosts.Contains(context.Request.Host.Host) || HasTls(context);
 
     /// <summary>
     /// Adds the CORS headers; false for a page of a site that is not on the list. Leaving the headers out is not
@@ -38,22 +47,35 @@ internal sealed class CorsPolicy
             return true;
         }
 
-        return origin.Length == 0 || IsOwn(origin, context);
+        // WebSocket libraries name the server itself as their origin.
+        return origin.Length == 0 || IsSameOrigin(context);
     }
 
     private static bool HasTls(HttpContext context) => context.Features.Get<ISecuredConnectionFeature>() is not null;
 
+    private static bool IsSameOrigin(HttpContext context) => context.Request.Headers.Origin.ToString()
+        .EndsWith($"://{context.Request.Host.Value}", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>
-    /// WebSocket libraries name the server itself as their origin. So does a site that has pointed its own name at
-    /// loopback (DNS rebinding), which is why a name other than localhost does not count there.
+    /// A site can point its own name at the store (DNS rebinding). The browser then takes the store for that site: it
+    /// names the host as the origin, or no origin at all in a GET. Other requests come from programs, which may use any
+    /// name. So may health checks and metrics, which show no data.
     /// </summary>
-    private static bool IsOwn(string origin, HttpContext context)
+    private bool MayComeFromRebinding(HttpContext context)
     {
-        HostString host = context.Request.Host;
-        bool mayBeRebound = context.Connection.LocalIpAddress is { } local && IPAddress.IsLoopback(local)
-            && Uri.CheckHostName(host.Host) == UriHostNameType.Dns && host.Host != "localhost" && !HasTls(context);
-        return !mayBeRebound && origin.EndsWith($"://{host.Value}", StringComparison.OrdinalIgnoreCase);
+        HttpRequest request = context.Request;
+        string origin = request.Headers.Origin.ToString();
+        bool mayBePage = origin.Length > 0
+            ? IsSameOrigin(context) && !_origins.Contains(origin)
+            : (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
+                && (request.Path.StartsWithSegments("/v2") || request.Path.StartsWithSegments("/debug"));
+        return mayBePage && !_origins.Contains("*") && !HasTls(context) && MayBeOfASite(request.Host.Host.TrimEnd('.'));
     }
+
+    private bool MayBeOfASite(string host) =>
+        host.Contains('.', StringComparison.Ordinal) && !_advertised.Contains(host)
+        && Uri.CheckHostName(host) is not (UriHostNameType.IPv4 or UriHostNameType.IPv6)
+        && !PrivateSuffixes.Any(suffix => host.EndsWith(suffix, StringComparison.OrdinalIgnoreCase));
 
     private static void AddHeaders(HttpContext context, string origin)
     {

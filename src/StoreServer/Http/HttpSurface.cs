@@ -28,7 +28,9 @@ internal sealed class HttpSurface(
     private Task? Refuse(HttpContext context) => (_browsers.AdmitOrigin(context), _browsers.AdmitsHost(context)) switch
     {
         (_, false) => HttpResponseWriter.WriteTextAsync(
-            context, StatusCodes.Status421MisdirectedRequest, "Host is not allowed\n"),
+            context,
+            StatusCodes.Status421MisdirectedRequest,
+            "Host is not allowed: use an advertised name, or name this host in the store's --host-whitelist\n"),
         (false, _) => HttpResponseWriter.WriteTextAsync(
             context, StatusCodes.Status403Forbidden, "Origin is not allowed: name it in the store's --cors\n"),
         _ => null,

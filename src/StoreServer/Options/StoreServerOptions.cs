@@ -209,7 +209,7 @@ public sealed record StoreServerOptions
 
     public IReadOnlyList<string> Cors { get; init; } = [];
 
-    public IReadOnlyList<string> HostWhitelist { get; init; } = ["*"];
+    public IReadOnlyList<string> HostWhitelist { get; init; } = [];
 
     /// <summary>The feature gates, each as <c>Name=true</c>.</summary>
     public IReadOnlyList<string> FeatureGates { get; init; } = [];

@@ -228,8 +228,32 @@ internal sealed class HttpSurfaceTests
 
         var key = new Etcd.RangeRequest { Key = Google.Protobuf.ByteString.CopyFromUtf8("k") };
         bool isWritten = (await node.CallAsync("/etcdserverpb.KV/Range", key, Etcd.RangeResponse.Parser)).Count == 1;
-        Assert.That(response.StatusCode, Is.EqualTo(isWritten ? HttpStatusCode.OK : HttpStatusCode.Forbidden));
+        HttpStatusCode refusal = host is null ? HttpStatusCode.Forbidden : HttpStatusCode.MisdirectedRequest;
+        Assert.That(response.StatusCode, Is.EqualTo(isWritten ? HttpStatusCode.OK : refusal));
         return isWritten;
+    }
+
+    /// <summary>A page's GET to its own site has no Origin, also after the site has pointed its name here.</summary>
+    [TestCase("", "/v2/keys/", "rebound.example:2379", ExpectedResult = 421)]
+    [TestCase("", "/v2/keys/", "rebound.example.", ExpectedResult = 421)]
+    [TestCase("", "/v2/keys/", "127.0.0.1.rebound.example", ExpectedResult = 421)]
+    [TestCase("", "/debug/vars", "rebound.example", ExpectedResult = 421)]
+    [TestCase("", "/version", "balancer.example", ExpectedResult = 200)]
+    [TestCase("", "/v2/keys/", "Store.example:2379", ExpectedResult = 200)]
+    [TestCase("", "/v2/keys/", "etcd:2379", ExpectedResult = 200)]
+    [TestCase("", "/v2/keys/", "etcd.default.svc.cluster.local", ExpectedResult = 200)]
+    [TestCase("", "/v2/keys/", "[::ffff:127.0.0.1]:2379", ExpectedResult = 200)]
+    [TestCase("*", "/v2/keys/", "balancer.example", ExpectedResult = 200)]
+    [TestCase("balancer.example", "/v2/keys/", "balancer.example", ExpectedResult = 200)]
+    public async Task<int> Get_WithAHostName(string whitelist, string path, string host)
+    {
+        string[] flags = whitelist.Length == 0 ? [] : ["--host-whitelist", whitelist];
+        await using TestNode node = await TestNode.StartAsync(
+            ["--enable-v2", "--advertise-client-urls", "http://store.example:2379", .. flags]);
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(node.Uri, path));
+        request.Headers.Host = host;
+        using HttpResponseMessage response = await _http.SendAsync(request);
+        return (int)response.StatusCode;
     }
 
     [Test]
