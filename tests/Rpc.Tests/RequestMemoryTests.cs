@@ -147,6 +147,11 @@ public sealed class RequestMemoryTests
 
         using var reader = new StreamReader(stalled);
         Assert.That(await reader.ReadLineAsync().WaitAsync(TestWait.Limit), Does.StartWith("HTTP/1.1 429"));
+
+        // Most clients send the whole body before they read, and would see only the reset of the connection.
+        await stalled.WriteAsync(new byte[Large - 3]);
+        await stalled.WriteAsync("GET /upload HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"u8.ToArray());
+        Assert.That(await reader.ReadToEndAsync().WaitAsync(TestWait.Limit), Does.Contain("HTTP/1.1 200"));
     }
 
     [Test]

@@ -50,17 +50,38 @@ internal readonly struct BodyReservation(HttpContext context, int copies)
     private static RequestShare? ShareOf(IFeatureCollection features) =>
         features is Http2Stream stream ? stream.Body.Share : features.Get<RequestShare>();
 
+    /// <summary>
+    /// An eviction must not cancel the read by its token. Kestrel could then not skip the rest of the body and would
+    /// reset the connection, so a client that is still sending would never see the refusal.
+    /// </summary>
     private static async ValueTask<ReadResult> ReadAsync(
         PipeReader body, RequestShare share, CancellationToken cancellation)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, share.Eviction);
+        ReadResult read;
+        await using (share.Eviction.UnsafeRegister(static body => Interrupt((PipeReader)body!), body))
+        {
+            read = await body.ReadAsync(cancellation);
+        }
+
+        if (share.IsEvicted)
+        {
+            body.AdvanceTo(read.Buffer.End);
+            throw RequestRefusal.OfRead();
+        }
+
+        return read;
+    }
+
+    private static void Interrupt(PipeReader body)
+    {
         try
         {
-            return await body.ReadAsync(either.Token);
+            body.CancelPendingRead();
         }
-        catch (OperationCanceledException) when (share.IsEvicted && !cancellation.IsCancellationRequested)
+        catch (Exception exception)
+            when (exception is IOException or InvalidOperationException or OperationCanceledException)
         {
-            throw RequestRefusal.OfRead();
+            // The request or its connection has ended meanwhile, and so has the read.
         }
     }
 }
