@@ -44,4 +44,17 @@ public abstract class RpcCall
 
     /// <summary>Ends a stream from the server's side: sets its token, and the caller is told this status.</summary>
     public abstract void Cancel(RpcStatus reason);
+
+    /// <summary>
+    /// Announces that a call with a single request may wait for other clients. Until then its request counts against
+    /// the connection's flow control window, which slows down a client that sends faster than it is served.
+    /// </summary>
+    internal virtual void BeginWaiting()
+    {
+    }
+
+    /// <summary>Gives back the memory of a unary call's request, to whose bytes nothing refers any more.</summary>
+    internal virtual void ReleaseRequest()
+    {
+    }
 }

@@ -28,6 +28,8 @@ public sealed class MessageUnaryHandler<TRequest, TResponse> : IUnaryHandler
             return RpcStatus.MalformedRequest;
         }
 
+        // The handler may release the request, whose buffer this method must not keep alive.
+        request = default;
         RpcResult<TResponse> result = await _response(call, message);
         if (result.IsOK)
         {

@@ -163,6 +163,10 @@ internal sealed class RpcExchange : RpcCall
         Cancel();
     }
 
+    internal override void BeginWaiting() => Body?.ExamineAll();
+
+    internal override void ReleaseRequest() => Input.Release();
+
     /// <summary>The final status of the call: the server's reason to end it, or that of the handler.</summary>
     public RpcStatus FinalStatus(RpcStatus response) => _reason.IsOK ? response : _reason;
 

@@ -43,6 +43,10 @@ internal sealed class AuthorizedCall(RpcCall call) : RpcCall, IPermittedCall
 
     public override void Cancel(RpcStatus reason) => call.Cancel(reason);
 
+    internal override void BeginWaiting() => call.BeginWaiting();
+
+    internal override void ReleaseRequest() => call.ReleaseRequest();
+
     /// <summary>Records that this state of the users authorized the call.</summary>
     public void Allow(AccessState state, bool isCurrent)
     {

@@ -19,6 +19,14 @@ internal sealed class ProtectedUnary(AccessGuard guard, AccessRule rule, IUnaryH
     {
         var authorized = new AuthorizedCall(call);
         RpcStatus status = await guard.AuthorizeAsync(authorized, rule, request);
-        return status.IsOK ? await handler.HandleAsync(authorized, request, response) : status;
+        if (!status.IsOK)
+        {
+            return status;
+        }
+
+        ValueTask<RpcStatus> handling = handler.HandleAsync(authorized, request, response);
+        // The handler may release the request, whose buffer this method must not keep alive.
+        request = default;
+        return await handling;
     }
 }

@@ -3,6 +3,7 @@ using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Etcd.Messages;
 using Keelson.Rpc;
+using Keelson.Rpc.Reservations;
 
 namespace Keelson.StoreServer.Handlers;
 
@@ -92,14 +93,15 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
             return entered.Status;
         }
 
+        AnswerHeader header = entry.Header;
+        // The candidate may have campaigned before, with another value.
+        bool hasValue = entry.Value.Span.SequenceEqual(request.Value.Span);
         try
         {
-            // The candidate may have campaigned before, with another value.
-            status = entry.Value.Span.SequenceEqual(request.Value.Span)
-                ? RpcStatus.OK
-                : (await ProclaimAsync(ticket, request.Value.Memory, cancellation)).Status;
+            status = hasValue ? RpcStatus.OK : (await ProclaimAsync(ticket, request.Value.Memory, cancellation)).Status;
             if (status.IsOK)
             {
+                ReleaseValue(request, waiting);
                 // etcd 3.5 elects a candidate whose lease has expired meanwhile, beside the next (etcd PR 22387).
                 (status, _) = await _queue.WaitAsync(request.Name.Memory, ticket, EtcdErrors.NotElected, cancellation);
             }
@@ -115,10 +117,23 @@ internal sealed class ElectionHandler(IKeyValueStore store, CancellationToken st
         return status.IsOK
             ? new CampaignResponse
             {
-                Header = MessageMapping.ToMessage(entry.Header),
+                Header = MessageMapping.ToMessage(header),
                 Leader = KeyOf(ticket, request.Name),
             }
             : status;
+    }
+
+    /// <summary>
+    /// The value is stored, and waiting candidates must not keep other requests from the memory. A long name is still
+    /// needed, and so keeps its reservation.
+    /// </summary>
+    private static void ReleaseValue(CampaignRequest request, WaitingCall waiting)
+    {
+        request.Value = ByteString.Empty;
+        if (request.CalculateSize() <= RequestMemory.FreeBytesMax)
+        {
+            waiting.ReleaseRequest();
+        }
     }
 
     private async ValueTask<RpcResult<TxnReply>> ProclaimAsync(

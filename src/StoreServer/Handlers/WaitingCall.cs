@@ -25,6 +25,7 @@ internal sealed class WaitingCall : IDisposable
     /// <summary>Runs the wait; a cancellation becomes its status.</summary>
     public async ValueTask<RpcStatus> RunAsync(Func<CancellationToken, ValueTask<RpcStatus>> wait)
     {
+        _call.BeginWaiting();
         try
         {
             // A wait that succeeded as its deadline passed has given its ticket up, and the client may still listen.
@@ -36,6 +37,9 @@ internal sealed class WaitingCall : IDisposable
             return _stopping.IsCancellationRequested ? EtcdErrors.ServerStopped : _call.CancellationStatus;
         }
     }
+
+    /// <inheritdoc cref="RpcCall.ReleaseRequest"/>
+    public void ReleaseRequest() => _call.ReleaseRequest();
 
     public void Dispose() => _ending.Dispose();
 }

@@ -22,6 +22,11 @@ internal sealed class ForwardedCalls(
     public async ValueTask<RpcStatus> HandleAsync(
         RpcCall call, ReadOnlyMemory<byte> request, IBufferWriter<byte> response)
     {
+        if (call.Method is "/v3lockpb.Lock/Lock" or "/v3electionpb.Election/Campaign")
+        {
+            call.BeginWaiting();
+        }
+
         using var turn = ResponseTurn.Begin(Gates);
         try
         {

@@ -39,6 +39,41 @@ internal sealed class RequestMemoryTests
     }
 
     [Test]
+    public async Task ParallelWrites_ThatHaveTheirMemory_AreNotRefusedByTheQueue()
+    {
+        await using TestNode node = await TestNode.StartAsync(new Store.StoreOptions { WaitingBytesMax = 2 << 20 });
+        RpcStatus[] statuses = await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => PutAsync(node, Value)));
+        Assert.That(statuses, Is.All.EqualTo(RpcStatus.OK));
+    }
+
+    /// <summary>Each request fits into one frame, and together they exceed the connection's window.</summary>
+    [TestCase(1, 16_000)]
+    [TestCase(16_000, 1)]
+    public async Task WaitingCandidates_DoNotStallTheirConnection_AndKeepNoValues(int nameBytes, int valueBytes)
+    {
+        const int Count = 300;
+        await using TestNode node = await TestNode.StartAsync();
+        var request = new CampaignRequest
+        {
+            Name = ByteString.CopyFromUtf8(Value[..nameBytes]),
+            Value = ByteString.CopyFromUtf8(Value[..valueBytes]),
+        };
+        Task calls = Task.WhenAll(Enumerable.Range(0, Count).Select(_ =>
+            node.SendBytesAsync("/v3electionpb.Election/Campaign", request.ToByteArray())));
+
+        await TestWait.UntilAsync(() => node.Node.Engine.State.Revision.Value > Count, "all candidates to be queued");
+        Assert.That(await PutAsync(node, Value), Is.EqualTo(RpcStatus.OK));
+        if (valueBytes > nameBytes)
+        {
+            await TestWait.UntilAsync(() => RequestMemory.OfThisProcess.UsedBytes == 0, "the values to be released");
+        }
+
+        Assert.That(calls.IsCompleted, Is.False);
+        node.Channel.Dispose();
+        await Task.WhenAny(calls);
+    }
+
+    [Test]
     public async Task V2Write_WhoseBodyCannotBeRead_IsNotAnsweredAsASuccess()
     {
         await using TestNode node = await TestNode.StartAsync("--enable-v2");

@@ -186,6 +186,22 @@ internal sealed class ReceivedBody : PipeReader, IValueTaskSource<ReadResult>
         }
     }
 
+    /// <summary>Opens the windows again for all bytes that have arrived. The reader may go on using them.</summary>
+    public void ExamineAll()
+    {
+        int count;
+        lock (_lock)
+        {
+            count = _end - _start - _examined;
+            _examined += count;
+        }
+
+        if (count > 0)
+        {
+            _stream.Connection.Read(_stream, count);
+        }
+    }
+
     public override void CancelPendingRead()
     {
         bool isDue;
