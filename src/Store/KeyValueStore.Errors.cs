@@ -23,6 +23,7 @@ public sealed partial class KeyValueStore : IStoreHealth
         Damaged = LogDamage,
         Rebuilt = damage => _logger?.Rebuilt(Location, damage.Message),
         RebuildLacksRoom = () => _logger?.RebuildLacksRoom(Location),
+        JumpFailed = error => _logger?.JumpFailed(Location, error),
     };
 
     private void LogDamage(StoreDamageException damage)

@@ -120,6 +120,9 @@ public sealed record StoreOptions
     /// <summary>Called if the index could not be rebuilt because the disk is too full.</summary>
     internal Action RebuildLacksRoom { get; init; } = static () => { };
 
+    /// <summary>Called with the cause if the revision could not jump before a lease expires.</summary>
+    internal Action<StoreError> JumpFailed { get; init; } = static _ => { };
+
     /// <summary>Called on the maintenance thread when a scrub has found everything whole.</summary>
     internal Action<DateTimeOffset> Scrubbed { get; init; } = static _ => { };
 

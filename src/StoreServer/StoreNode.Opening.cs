@@ -201,6 +201,7 @@ public sealed partial class StoreNode
         Scrubbed = EndScrub,
         Rebuilt = _disk.NoteRepair,
         RebuildLacksRoom = _disk.NoteLackOfRoom,
+        JumpFailed = _logger.JumpFailed,
         // The process around an unattended store limits its own writes.
         AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
             || (ReachedQuotaBytes is null && _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits)),

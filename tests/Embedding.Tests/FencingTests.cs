@@ -2,7 +2,9 @@ using Keelson.Base.Identity;
 using Keelson.Embedding.Tests.Cluster;
 using Keelson.Remote;
 using Keelson.Store;
+using Keelson.Support;
 using Keelson.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Embedding.Tests;
 
@@ -149,21 +151,83 @@ public sealed class FencingTests : IDisposable
     [Category("Long")]
     public async Task Lease_ThatExpiresBeforeTheFirstWrite_RepeatsNoRevision()
     {
-        long lost;
-        await using (var source = KeyValueStore.OpenInMemory())
-        {
-            LeaseGrant lease = await source.GrantLeaseAsync(TimeSpan.FromSeconds(3));
-            await source.PutAsync("key", "old", new PutOptions { Lease = lease.Id });
-            await using FileStream backup = File.Create(In("backup"));
-            await source.SnapshotAsync(backup);
-            lost = (await source.PutAsync("key", "lost")).Revision.Value;
-        }
-
+        long lost = await BackUpLeaseAsync(seconds: 3);
         RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), In("store"));
         await using var store = KeyValueStore.Open(In("store"));
         WatchBatch expired = await store.WatchAsync("key", restored.Revision.Value + 1).FirstAsync();
 
         Assert.That(expired.Changes[0].KeyValue.ModRevision.Value, Is.GreaterThan(lost));
+    }
+
+    [Test]
+    [RetryOnTakenPort]
+    [Category("Long")]
+    public async Task Lease_ThatExpiresOnReplicasBeforeTheFirstWrite_RepeatsNoRevision()
+    {
+        long lost = await BackUpLeaseAsync(seconds: 6);
+        await using var replicas = new TestReplicas();
+        RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), replicas.DirectoryOf(0));
+        await replicas.StartAsync(2);
+
+        foreach (int ordinal in (int[])[0, 1])
+        {
+            WatchBatch expired = await replicas[ordinal].Store.WatchAsync("key", restored.Revision.Value + 1)
+                .FirstAsync().AsTask().WaitAsync(Patience.Limit);
+            Assert.That(expired.Changes[0].KeyValue.ModRevision.Value, Is.GreaterThan(lost));
+        }
+    }
+
+    [Test]
+    public async Task Jump_ThatFailsBeforeALeaseExpires_IsLogged()
+    {
+        await BackUpLeaseAsync(seconds: 2);
+        await KeyValueStore.RestoreAsync(In("backup"), In("store"));
+        using var log = new RecordingLoggers();
+        using var loggers = new LoggerFactory([log]);
+        // The request for the jump does not fit into this queue.
+        await using var store = KeyValueStore.Open(
+            In("store"), new() { RequestBytesMax = 8, WaitingBytesMax = 8, LoggerFactory = loggers });
+
+        Assert.That(() => log.Lines, Has.One.Contains("could not jump").After(60_000, 20));
+    }
+
+    [Test]
+    public async Task SkippedRevisions_AreStillKnown_AfterTheNextRestore()
+    {
+        long lost = await BackUpAsync();
+        await KeyValueStore.RestoreAsync(In("backup"), In("first"));
+        await using (var first = KeyValueStore.Open(In("first")))
+        {
+            await first.PutAsync("key", "new");
+            await using FileStream backup = File.Create(In("backup"));
+            await first.SnapshotAsync(backup);
+        }
+
+        await KeyValueStore.RestoreAsync(In("backup"), In("second"));
+        await using var store = KeyValueStore.Open(In("second"));
+        await store.PutAsync("key", "newer");
+
+        await Assert.ThatAsync(
+            () => store.WatchAsync(KeyRange.All, new Revision(lost + 1)).FirstAsync().AsTask(),
+            Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted));
+    }
+
+    [Test]
+    public async Task Transaction_ThatWritesAndReadsASkippedRevision_IsRefused()
+    {
+        long lost = await BackUpAsync();
+        RestoreResult restored = await KeyValueStore.RestoreAsync(In("backup"), In("store"));
+        await using var store = KeyValueStore.Open(In("store"));
+        Task ReadAndWriteAsync(Revision at) => store.TransactAsync(new Transaction
+        {
+            Then = [Operation.Get(new RangeQuery { Keys = KeyRange.All, Revision = at }), Operation.Put("b", "")],
+        }).AsTask();
+
+        await Assert.ThatAsync(
+            () => ReadAndWriteAsync(lost), Throws.Exception.With.Property("Error").EqualTo(StoreError.Compacted));
+        Assert.That(store.Get("b"), Is.Null);
+        await ReadAndWriteAsync(restored.Revision);
+        Assert.That(store.Get("b"), Is.Not.Null);
     }
 
     [Test]
@@ -197,6 +261,17 @@ public sealed class FencingTests : IDisposable
         await store.SnapshotAsync(backup);
         await TakeTokenAsync(store);
         return await TakeTokenAsync(store);
+    }
+
+    /// <summary>Returns a revision that the backup does not know.</summary>
+    private async Task<long> BackUpLeaseAsync(int seconds)
+    {
+        await using var source = KeyValueStore.OpenInMemory();
+        LeaseGrant lease = await source.GrantLeaseAsync(TimeSpan.FromSeconds(seconds));
+        await source.PutAsync("key", "old", new PutOptions { Lease = lease.Id });
+        await using FileStream backup = File.Create(In("backup"));
+        await source.SnapshotAsync(backup);
+        return (await source.PutAsync("key", "lost")).Revision.Value;
     }
 
     private string In(string name) => Path.Combine(_root, name);

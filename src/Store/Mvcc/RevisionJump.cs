@@ -13,6 +13,11 @@ namespace Keelson.Store.Mvcc;
 /// </summary>
 internal static class RevisionJump
 {
+    /// <summary>What the log says if the jump before the expiry of a lease fails.</summary>
+    public const string FailureAdvice = "the revision could not jump after the restore, and a lease is about to "
+        + "expire. The jump is tried again. If the lease expires first, revisions repeat, and clients that watch "
+        + "must be restarted";
+
     private const int RevisionField = 1;
     private const int ClockField = 2;
 
@@ -38,6 +43,32 @@ internal static class RevisionJump
         BinaryPrimitives.WriteInt64BigEndian(value, clock);
         SettingsApplier.Write(settings, LastClock, value);
     }
+
+    /// <summary>
+    /// Adds the gaps of a backup to a request for settings. A backup ends with its last change, and a gap beyond that
+    /// is left out, because the restored store continues from there.
+    /// </summary>
+    public static void RestoreGaps(ProtoBuffer settings, ReadOnlySpan<byte> encoded, Revision restored)
+    {
+        if (RevisionGap.IsEncoded(encoded) && encoded.Length <= Tree.TreeEntry.PayloadBytesMax
+            && RevisionGap.Decode(encoded).UpTo(restored.Value) is { } gaps)
+        {
+            SettingsApplier.Write(settings, RevisionGap.Name, gaps.Encode());
+        }
+    }
+
+    /// <summary>
+    /// Whether a validated request reads at a skipped revision, in any branch. It is refused before it is proposed:
+    /// logs of earlier releases have such requests, which must be applied as they were then.
+    /// </summary>
+    public static bool ReadsSkipped(StoreState state, RequestKind kind, ReadOnlySpan<byte> request) =>
+        state.Skipped is { } gaps && gaps.To > state.CompactRevision && kind switch
+        {
+            RequestKind.Conditional => ConditionalRequest.TryParse(request, out ConditionalRequest conditional)
+                && ReadsSkipped(state, conditional.Kind, conditional.Request),
+            RequestKind.Txn => ReadsIn(gaps, new TxnRequest(request)),
+            _ => false,
+        };
 
     /// <summary>Keeps the state in step with a setting that has changed. A removed one has an empty value.</summary>
     public static void Follow(WorkingState state, ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
@@ -123,5 +154,23 @@ internal static class RevisionJump
         }
 
         return settings.Apply(changes.Written);
+    }
+
+    private static bool ReadsIn(RevisionGap gaps, TxnRequest txn) =>
+        ReadsIn(gaps, txn.Success) || ReadsIn(gaps, txn.Failure);
+
+    private static bool ReadsIn(RevisionGap gaps, RepeatedMessages branch)
+    {
+        foreach (ReadOnlySpan<byte> message in branch)
+        {
+            var operation = RequestOperation.Parse(message);
+            if ((operation.Kind == OperationKind.Range && gaps.Contains(RangeRequest.Parse(operation.Request).Revision))
+                || (operation.Kind == OperationKind.Txn && ReadsIn(gaps, new TxnRequest(operation.Request))))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -68,6 +68,11 @@ internal sealed class BackupSource : IBoltSource
             yield return (Encoding.UTF8.GetBytes(EtcdBuckets.JumpClock), BigEndian(clock));
         }
 
+        if (state.Skipped.Length > 0)
+        {
+            yield return (Encoding.UTF8.GetBytes(EtcdBuckets.Skipped), state.Skipped);
+        }
+
         if (state.CompactRevision.Value >= 0)
         {
             var revision = new byte[RevisionKey.Bytes];

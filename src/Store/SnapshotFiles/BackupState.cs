@@ -29,4 +29,7 @@ internal sealed record BackupState
 
     /// <summary>The clock's value at the latest jump of the revision; null if the store was never restored.</summary>
     public long? JumpClock { get; init; }
+
+    /// <summary>The encoded ranges of revisions that jumps have skipped, and that are not compacted.</summary>
+    public byte[] Skipped { get; init; } = [];
 }

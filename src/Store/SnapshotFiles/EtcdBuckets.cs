@@ -34,6 +34,7 @@ internal static class EtcdBuckets
     /// <summary>Keelson's own keys in <see cref="Meta"/>, which etcd ignores.</summary>
     public const string Lineage = "keelsonLineage";
     public const string JumpClock = "keelsonJumpClock";
+    public const string Skipped = "keelsonSkipped";
 
     /// <summary>All buckets in ascending order of their bytes, as every etcd creates them.</summary>
     public static readonly IReadOnlyList<string> All =

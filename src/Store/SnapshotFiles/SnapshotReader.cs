@@ -181,6 +181,9 @@ internal sealed class SnapshotReader
     /// <inheritdoc cref="BackupState.JumpClock"/>
     public long? ReadJumpClock() => ReadMetaNumber(EtcdBuckets.JumpClock) is > 0 and var clock ? clock : null;
 
+    /// <inheritdoc cref="BackupState.Skipped"/>
+    public byte[] ReadSkipped() => ReadValue(EtcdBuckets.Meta, EtcdBuckets.Skipped) ?? [];
+
     public List<(byte[] Key, byte[] Value)> ReadEntries(string bucket)
     {
         List<(byte[] Key, byte[] Value)> entries = [];

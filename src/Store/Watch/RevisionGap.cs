@@ -13,6 +13,8 @@ internal sealed record RevisionGap(long From, long To, RevisionGap? Earlier = nu
     /// <summary>The name of the setting that keeps them.</summary>
     public static ReadOnlySpan<byte> Name => "skipped"u8;
 
+    public static bool IsEncoded(ReadOnlySpan<byte> value) => !value.IsEmpty && value.Length % Bytes == 0;
+
     public static RevisionGap Decode(ReadOnlySpan<byte> value) => new(
         BinaryPrimitives.ReadInt64BigEndian(value),
         BinaryPrimitives.ReadInt64BigEndian(value[sizeof(long)..]),
@@ -29,6 +31,9 @@ internal sealed record RevisionGap(long From, long To, RevisionGap? Earlier = nu
     /// <summary>The gaps that a compaction has not passed yet.</summary>
     public RevisionGap? After(long compacted) =>
         To <= compacted ? null : this with { Earlier = Earlier?.After(compacted) };
+
+    /// <summary>The gaps that end at or before a revision.</summary>
+    public RevisionGap? UpTo(long revision) => To <= revision ? this : Earlier?.UpTo(revision);
 
     /// <summary>Whether this store never had the revision, so that only a lost write can have had it.</summary>
     public bool Contains(long revision) => revision > From ? revision < To : Earlier?.Contains(revision) == true;

@@ -22,6 +22,9 @@ internal static partial class DiskLogMessages
     [LoggerMessage(193, LogLevel.Error, Store.Host.Repair.IndexRebuild.RoomAdvice)]
     public static partial void RebuildLacksRoom(this ILogger logger);
 
+    [LoggerMessage(260, LogLevel.Warning, Store.Mvcc.RevisionJump.FailureAdvice)]
+    public static partial void JumpFailed(this ILogger logger, Store.StoreError error);
+
     [LoggerMessage(190, LogLevel.Error, "the cluster may have lost writes that this member has kept")]
     public static partial void KeepsLostWrites(this ILogger logger, string folder, string cause, string advice);
 

@@ -44,4 +44,8 @@ internal static partial class StoreLog
 
     [LoggerMessage(11, LogLevel.Error, "In the store in {Directory}, " + Repair.IndexRebuild.RoomAdvice)]
     public static partial void RebuildLacksRoom(this ILogger logger, string directory);
+
+    [LoggerMessage(
+        12, LogLevel.Warning, "In the store in {Directory}, " + Mvcc.RevisionJump.FailureAdvice + " ({Error})")]
+    public static partial void JumpFailed(this ILogger logger, string directory, StoreError error);
 }

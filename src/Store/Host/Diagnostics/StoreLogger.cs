@@ -36,6 +36,9 @@ internal sealed class StoreLogger(ILogger logger)
     public void RebuildLacksRoom(string directory) => logger.RebuildLacksRoom(directory);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
+    public void JumpFailed(string directory, StoreError error) => logger.JumpFailed(directory, error);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public void BackupWarns(string directory, string trouble) => logger.BackupWarns(directory, trouble);
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -53,6 +53,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     private readonly MaintenanceLoop _maintenance;
     private readonly DiskReserve _reserve;
     private readonly GrowthLimits _limits;
+    private StoreError _jumpError;
 
     private StoreEngine(StoreOptions options, StoreParts parts, EngineDependencies dependencies)
     {
@@ -106,7 +107,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         {
             Throttle = Throttle,
             Expiry = sweep,
-            RequestJump = () => _ = JumpAsync(timeout: null).AsTask(),
+            RequestJump = () => _ = JumpBeforeExpiryAsync(),
             FullDisk = new(options.Tuning.FullDiskWait, () => segments.IsOutOfSpace, _reserve.IsUsedUp),
             IdleSleep = options.Tuning.SleepsWhenIdle ? Timeout.InfiniteTimeSpan : CommitLoop.SleepMax,
         };
@@ -256,6 +257,17 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         return await Enqueue(kind, request, response, later, timeout);
     }
 
+    /// <summary>The commit loop repeats this ten times a second, so a cause is reported only when it changes.</summary>
+    private async Task JumpBeforeExpiryAsync()
+    {
+        StoreError error = (await JumpAsync(timeout: null)).Error;
+        if (error is not (StoreError.None or StoreError.Stopped)
+            && Interlocked.Exchange(ref _jumpError, error) != error)
+        {
+            _options.JumpFailed(error);
+        }
+    }
+
     private ValueTask<RequestOutcome> JumpAsync(ProposalTimeout? timeout)
     {
         ProtoBuffer jump = RevisionJump.Encode(State, _wallClock.Now);
@@ -281,7 +293,9 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
 
         bool wakes = false;
         bool hasSpace = HasDiskSpace(request.Length) || RequestCost.Of(kind, request.Span) == 0;
-        StoreError error = hasSpace ? _queue.TryAdd(proposal, out wakes) : StoreError.NoSpace;
+        StoreError error = !hasSpace ? StoreError.NoSpace
+            : RevisionJump.ReadsSkipped(State, kind, request.Span) ? StoreError.Compacted
+            : _queue.TryAdd(proposal, out wakes);
         if (error != StoreError.None)
         {
             proposal.Outcome = new RequestOutcome(error, State.Revision, State.AppliedTerm);

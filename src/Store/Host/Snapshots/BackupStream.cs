@@ -35,6 +35,7 @@ internal sealed class BackupStream : IDisposable
                 Users = UserTransfer.Read(snapshot),
                 Lineage = Lineage.Encode(Lineage.Find(snapshot.ReadSettings(Lineage.Prefix))),
                 JumpClock = snapshot.State.JumpClock,
+                Skipped = snapshot.State.Skipped?.After(snapshot.State.CompactRevision)?.Encode() ?? [],
             };
             state = adapt?.Invoke(state) ?? state;
             _writer = new BoltWriter(new BackupSource(state, () => SnapshotHistory.KeptByCompaction(snapshot)));

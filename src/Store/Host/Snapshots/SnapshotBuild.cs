@@ -87,6 +87,7 @@ internal sealed class SnapshotBuild : IDisposable
         UserTransfer.Write(settings, _snapshot.ReadUsers());
         settings.Write(_options.Settings.Span);
         Lineage.Write(settings, lineage);
+        RevisionJump.RestoreGaps(settings, _snapshot.ReadSkipped(), _state.Revision);
         if (_options.Jump != JumpTime.Never)
         {
             RevisionJump.Announce(settings, _options.Jump);
