@@ -79,6 +79,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             WaitForServices = options.WaitForServices,
             IsolatePod = options.IsolatePod,
             IsStranded = sandbox => options.Network?.IsStranded(sandbox) == true,
+            FindNetworkObstacle = () => options.Network?.FindObstacle(),
             FindLogins = async (image, cancellation) =>
                 [.. await logins.FindAsync(image, cancellation), .. registries.FindLogins(image)],
             RuntimeName = version.Name,
@@ -232,7 +233,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         {
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
-            FindNetworkPlugin = () => _options.Network is { } network ? network.FindPlugin() : "",
+            FindNetworkPlugins = () => _options.Network is { } network ? network.FindPlugins() : new(""),
         };
         _options.Network?.Changed += FollowNetwork;
         _agent.Pressure.Changed = _reports.Hasten;

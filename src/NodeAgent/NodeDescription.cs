@@ -1,3 +1,5 @@
+using Keelson.Network.Routes;
+
 namespace Keelson.NodeAgent;
 
 /// <summary>What a node says of itself.</summary>
@@ -31,8 +33,8 @@ public sealed record NodeDescription
     /// <summary>Where the directories of claims are. The agent sets it.</summary>
     internal string VolumeFolder { get; init; } = "";
 
-    /// <summary>The type of its CNI plugin; empty for none, and null if it is not known. The agent sets it.</summary>
-    internal string? NetworkPlugin { get; init; }
+    /// <summary>Its CNI plugins; null if they are not known. The agent sets them.</summary>
+    internal NodePlugins? NetworkPlugins { get; init; }
 
     /// <summary>Labels in addition to those that every node has.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = new Dictionary<string, string>();

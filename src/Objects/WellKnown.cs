@@ -30,6 +30,7 @@ internal static class WellKnown
     public const string WireGuardRotationAnnotation = "node.keelson/wanted-wireguard-keys";
     public const string ClusterRangesAnnotation = "node.keelson/cluster-cidrs";
     public const string NetworkPluginAnnotation = "node.keelson/network-plugin";
+    public const string UnusedNetworkPluginAnnotation = "node.keelson/unused-network-plugin";
 
     /// <summary>The type of Keelson's own CNI plugin, as <see cref="NetworkPluginAnnotation"/> has it.</summary>
     public const string OwnNetworkPlugin = "keelson";

@@ -266,6 +266,9 @@ internal sealed record NodeFacts(string Name, string Version)
     /// <summary>The type of the CNI plugin that connects its pods; empty if it has named none.</summary>
     public string NetworkPlugin { get; init; } = "";
 
+    /// <inheritdoc cref="Network.Routes.NodePlugins.Unused"/>
+    public string UnusedNetworkPlugin { get; init; } = "";
+
     /// <summary>Whether it has published keys.</summary>
     public bool HasWireGuard { get; init; }
 

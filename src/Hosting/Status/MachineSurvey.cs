@@ -9,6 +9,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
+using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects;
@@ -265,7 +266,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsCordoned = node.Spec.Unschedulable,
             IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
             HasWireGuard = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
-            NetworkPlugin = node.Metadata.Annotations?.GetValueOrDefault(WellKnown.NetworkPluginAnnotation) ?? "",
+            NetworkPlugin = NodePlugins.Of(node).Used,
+            UnusedNetworkPlugin = NodePlugins.Of(node).Unused,
             IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
             Address = node.Status.Addresses?.Find(
                 static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",

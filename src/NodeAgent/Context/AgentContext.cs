@@ -58,6 +58,9 @@ internal sealed record AgentContext
     /// <summary>Whether the sandbox with this ID is in a pod network that another one has replaced.</summary>
     public Func<string, bool> IsStranded { get; init; } = static _ => false;
 
+    /// <summary>Why a new sandbox would get the wrong pod network; null if it would not.</summary>
+    public Func<string?> FindNetworkObstacle { get; init; } = static () => null;
+
     /// <summary>The node's own logins for an image.</summary>
     public Func<string, CancellationToken, Task<IReadOnlyList<RegistryLogin>>> FindLogins { get; init; } =
         static (_, _) => Task.FromResult<IReadOnlyList<RegistryLogin>>([]);

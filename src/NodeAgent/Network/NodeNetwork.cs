@@ -83,7 +83,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 
-    /// <summary>Raised when <see cref="FindPlugin"/> or <see cref="IsStranded"/> may have other results.</summary>
+    /// <summary>Raised when <see cref="FindPlugins"/> or <see cref="IsStranded"/> may have other results.</summary>
     internal event Action? Changed;
 
     /// <summary>Where the node serves DNS; null if it does not.</summary>
@@ -118,8 +118,11 @@ public sealed class NodeNetwork : IAsyncDisposable
     public Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation) =>
         _inputs.IsolateAsync(pod, addresses, cancellation);
 
-    /// <inheritdoc cref="PodNetwork.FindPlugin"/>
-    internal string? FindPlugin() => _pods.FindPlugin();
+    /// <inheritdoc cref="PodNetwork.FindPlugins"/>
+    internal NodePlugins? FindPlugins() => _pods.FindPlugins();
+
+    /// <inheritdoc cref="PodNetwork.FindObstacle"/>
+    internal string? FindObstacle() => _pods.FindObstacle();
 
     /// <inheritdoc cref="PodNetwork.IsStranded"/>
     internal bool IsStranded(string sandboxId) => _pods.IsStranded(sandboxId);

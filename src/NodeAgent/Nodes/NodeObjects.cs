@@ -54,8 +54,12 @@ internal static class NodeObjects
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
         isChanged |= Set(annotations, NodeDirectories.LocalAnnotation, "true");
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
-        isChanged |= description.NetworkPlugin is { } plugin
-            && Set(annotations, WellKnown.NetworkPluginAnnotation, plugin, mayBeEmpty: false);
+        if (description.NetworkPlugins is { } plugins)
+        {
+            isChanged |= Set(annotations, WellKnown.NetworkPluginAnnotation, plugins.Used, mayBeEmpty: false);
+            isChanged |= Set(annotations, WellKnown.UnusedNetworkPluginAnnotation, plugins.Unused, mayBeEmpty: false);
+        }
+
         return Set(annotations, ServingFingerprint.Annotation, description.Fingerprint, mayBeEmpty: false) | isChanged;
     }
 

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Csi;
@@ -43,13 +44,13 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <summary>The fingerprint of the serving certificate, if that may be renewed.</summary>
     public Func<string>? Fingerprint { get; init; }
 
-    /// <summary>Returns <see cref="NodeDescription.NetworkPlugin"/>.</summary>
-    public Func<string?> FindNetworkPlugin { get; init; } = static () => null;
+    /// <summary>Returns <see cref="NodeDescription.NetworkPlugins"/>.</summary>
+    public Func<NodePlugins?> FindNetworkPlugins { get; init; } = static () => null;
 
     private NodeDescription Description => description with
     {
         Fingerprint = Fingerprint?.Invoke() ?? description.Fingerprint,
-        NetworkPlugin = FindNetworkPlugin(),
+        NetworkPlugins = FindNetworkPlugins(),
     };
 
     /// <summary>Returns when the API server has the node with its status.</summary>
@@ -184,10 +185,9 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         agent.Node.Latest = node;
         OnNodeRead(node);
         await _lease.RenewAsync(node, cancellation);
-        bool Differs(string annotation, string? value) =>
-            value is not null && value != (node.Metadata.Annotations?.GetValueOrDefault(annotation) ?? "");
-        if (Differs(ServingFingerprint.Annotation, Fingerprint?.Invoke())
-            || Differs(WellKnown.NetworkPluginAnnotation, FindNetworkPlugin()))
+        string published = node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation) ?? "";
+        if ((Fingerprint?.Invoke() is { } fingerprint && fingerprint != published)
+            || (FindNetworkPlugins() is { } plugins && plugins != NodePlugins.Of(node)))
         {
             node = await DescribeAsync(cancellation);
         }

@@ -49,6 +49,11 @@ internal sealed class SandboxStart(
             limits.Forget();
             await limits.FollowAsync(pod, cancellation);
             CreateFolder(pod);
+            if (!pod.Spec.HostNetwork && agent.FindNetworkObstacle() is { } obstacle)
+            {
+                throw new ConfigException(obstacle);
+            }
+
             using var late = new LateCancellation(agent.Time, cancellation);
             await agent.Runtime.RunPodSandboxAsync(config, late.Token);
             agent.Logger.Recovered(nameof(NodeLogMessages.SandboxFailed));

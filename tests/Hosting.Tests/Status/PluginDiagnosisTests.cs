@@ -14,4 +14,17 @@ internal sealed class PluginDiagnosisTests
     public string? Node_WithAnotherPlugin_IsAFault(string first, string second) => PluginDiagnosis
         .Of([new NodeFacts("n1", "") { NetworkPlugin = first }, new NodeFacts("n2", "") { NetworkPlugin = second }])
         .SingleOrDefault()?.Text;
+
+    [Test]
+    public void Plugin_ThatIsNotUsed_IsAWarning_WhichNamesTheNodesThatLackIt()
+    {
+        var plain = new NodeFacts("m1", "") { NetworkPlugin = "keelson" };
+
+        Finding finding =
+            PluginDiagnosis.Of([plain, plain with { Name = "n1", UnusedNetworkPlugin = "bridge" }]).Single();
+
+        Assert.That(finding.Severity, Is.EqualTo(FindingSeverity.Warning));
+        Assert.That(finding.Text, Does.Contain("bridge is installed on n1"));
+        Assert.That(finding.Advice, Does.Contain("m1 must get it"));
+    }
 }

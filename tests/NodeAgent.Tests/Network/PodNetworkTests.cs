@@ -312,11 +312,11 @@ public sealed class PodNetworkTests
         Start(two);
         (string from, string to) = (one.StartPod()[0], two.StartPod()[0]);
         string sandbox = "pod", other = Path.Combine(one.Folders.Configuration, "10-other.conflist");
-        Assert.That((network.FindPlugin(), network.IsStranded(sandbox)), Is.EqualTo(("keelson", false)));
+        Assert.That((network.FindPlugins()?.Used, network.IsStranded(sandbox)), Is.EqualTo(("keelson", false)));
 
         File.WriteAllText(other, OtherPlugin);
         network.Sync(Nodes);
-        Assert.That((network.FindPlugin(), network.IsStranded(sandbox)), Is.EqualTo(("bridge", true)));
+        Assert.That((network.FindPlugins()?.Used, network.IsStranded(sandbox)), Is.EqualTo(("bridge", true)));
         Assert.That(network.IsStranded("one of the other plugin"), Is.False);
         Assert.That(one.Network.Execute("ip", ["-4", "address"]), Does.Not.Contain("keel"));
 

@@ -18,6 +18,9 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>Puts our file before those of nerdctl and Podman, and still after those of the usual plugins.</summary>
     private const string EarlyPrefix = "10-";
 
+    /// <summary>Puts our file before that of a plugin which the cluster does not use, even before "00-".</summary>
+    private const string FirstPrefix = "0-";
+
     /// <summary>
     /// A script, not a link: other plugins' installers overwrite <c>loopback</c>, and through a link would overwrite
     /// our program.
@@ -29,6 +32,9 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>Whether this node has written the configuration that is there.</summary>
     public bool IsInstalled => $"{ReadOwnPart()?["dataDir"]}" == dataDirectory;
 
+    /// <summary>Whether our file has been put before another plugin's.</summary>
+    public bool IsPutFirst => Configuration == FirstPath;
+
     /// <summary>The directory of another node that still exists, if the configuration is that node's.</summary>
     public string? OtherOwner => $"{ReadOwnPart()?["dataDir"]}" is var named
         && Directory.Exists(named) && !NativeFiles.AreSame(named, dataDirectory) ? named : null;
@@ -36,7 +42,9 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
     /// <summary>Keeps the plugins that somebody has chained behind ours, while another network is in charge.</summary>
     private string SetAside => Path.Combine(dataDirectory, "chained.conflist");
 
-    private string Configuration => File.Exists(EarlyPath) ? EarlyPath : LastPath;
+    private string Configuration => Array.Find([FirstPath, EarlyPath], File.Exists) ?? LastPath;
+
+    private string FirstPath => Path.Combine(folders.Configuration, FirstPrefix + FileName);
 
     private string LastPath => Path.Combine(folders.Configuration, FileName);
 
@@ -48,6 +56,11 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 
     /// <summary>The configuration of another plugin; null if there is none.</summary>
     public CniFile? FindOther() => ReadOthers().Find(static file => file.Kind == CniFileKind.PodNetwork);
+
+    /// <summary>The file that would give new pods another network than ours; null if there is none.</summary>
+    public string? FindPreferred() =>
+        FindOther() is not null && ReadOthers() is [{ Kind: not CniFileKind.Delegating } first, ..]
+        && (!File.Exists(Configuration) || string.CompareOrdinal(first.Path, Configuration) < 0) ? first.Path : null;
 
     /// <summary>Writes only what differs. Plugins that somebody has chained behind ours stay.</summary>
     /// <returns>Whether the configuration was written.</returns>
@@ -85,15 +98,16 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             ["plugins"] = new JsonArray([wanted, .. found.Skip(1).Select(static plugin => plugin?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
-        Replace(ChoosePath(), path => File.WriteAllText(path, $"{list}\n"));
+        Replace(ChoosePath(isOurs: true), path => File.WriteAllText(path, $"{list}\n"));
         Delete(SetAside);
         return true;
     }
 
     /// <summary>The runtime uses the first file by name. Renames ours if that would be the wrong one.</summary>
-    public void KeepOrder()
+    /// <param name="isOurs">Whether our plugin is to connect the pods.</param>
+    public void KeepOrder(bool isOurs)
     {
-        if (File.Exists(Configuration) && ChoosePath() is var wanted && wanted != Configuration)
+        if (File.Exists(Configuration) && ChoosePath(isOurs) is var wanted && wanted != Configuration)
         {
             NativeFiles.Rename(Configuration, wanted);
         }
@@ -107,6 +121,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             File.Copy(Configuration, SetAside, overwrite: true);
         }
 
+        Delete(FirstPath);
         Delete(EarlyPath);
         Delete(LastPath);
     }
@@ -191,15 +206,20 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
 
     private List<CniFile> ReadOthers() => !Directory.Exists(folders.Configuration) ? [] :
     [
-        .. Directory.GetFiles(folders.Configuration).Except([EarlyPath, LastPath])
+        .. Directory.GetFiles(folders.Configuration).Except([FirstPath, EarlyPath, LastPath])
             .Where(static path => Path.GetExtension(path) is ".conf" or ".conflist" or ".json")
             .Order(StringComparer.Ordinal).Select(static path => CniFile.Read(path, FileName)),
     ];
 
     /// <summary>A name changes only if it must, because Multus may refer to it.</summary>
-    private string ChoosePath() => FindOther() is not null ? LastPath
-        : ReadOthers() is [{ Kind: CniFileKind.Unrelated }, ..] ? EarlyPath
-        : Configuration;
+    private string ChoosePath(bool isOurs) => !isOurs ? LastPath : ReadOthers() switch
+    {
+        [{ Kind: CniFileKind.Delegating }, ..] when !IsPutFirst => Configuration,
+        [{ Kind: CniFileKind.Delegating }, ..] => LastPath,
+        _ when FindOther() is not null => FirstPath,
+        [{ Kind: CniFileKind.Unrelated }, ..] => EarlyPath,
+        _ => IsPutFirst ? LastPath : Configuration,
+    };
 
     private JsonObject? ReadOwnPart() => ReadPlugins(Configuration).FirstOrDefault() as JsonObject;
 

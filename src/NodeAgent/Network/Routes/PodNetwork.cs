@@ -39,6 +39,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     private volatile bool _needsFullSync;
     private volatile bool _isOurs;
+    private volatile bool _hasOther;
     private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
     private bool _mayLackGateways = true;
@@ -46,6 +47,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     /// <summary>The node has withdrawn its routes, and another plugin is there to connect the pods.</summary>
     private volatile bool _isSucceeded;
+
+    /// <summary>Null until the node knows which plugin it uses.</summary>
+    private volatile NodePlugins? _plugins;
 
     private volatile bool _hasEnded;
     private DateTimeOffset? _otherGoneAt;
@@ -61,7 +65,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _signal = new WakeSignal(options.Time, _clock);
         try
         {
-            _isOurs = options.Mode != PodNetworkMode.None && _files.FindOther() is null;
+            _isOurs = options.Mode != PodNetworkMode.None && FindSuccessor(_files.FindOther(), []) is null;
             _vxlan = (_isOurs || options.Mode == PodNetworkMode.Vxlan) && ReadSettings([]) is { MayUseVxlan: true } used
                 ? used
                 : null;
@@ -78,19 +82,15 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     /// <summary>The settings of the VXLAN links that the node has or may get; null if it makes none.</summary>
     public RouteSettings? Vxlan => _vxlan;
 
-    /// <summary>The type of the plugin that connects new pods; empty for none, and null if that is not known.</summary>
-    public string? FindPlugin()
-    {
-        try
-        {
-            return _files.FindOther()?.Type ?? (_isOurs ? CniSettings.Type : "");
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            // The next sync reports the error.
-            return null;
-        }
-    }
+    /// <summary>The plugins that the node's annotations should name; null if that is not known.</summary>
+    public NodePlugins? FindPlugins() => _options.Mode == PodNetworkMode.None
+        ? TryRead(() => new NodePlugins(_files.FindOther()?.Type ?? ""))
+        : _plugins;
+
+    /// <summary>Why a new pod would get another network than the cluster's; null if it would not.</summary>
+    public string? FindObstacle() => _isOurs && TryRead(_files.FindPreferred) is { } path
+        ? $"the cluster uses Keelson's pod network, but the runtime would use {path}; if this lasts, remove that file"
+        : null;
 
     /// <summary>Whether a sandbox has a link of this plugin although another plugin has taken over.</summary>
     /// <exception cref="IOException">The kernel's links cannot be read.</exception>
@@ -182,11 +182,26 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
     }
 
-    void IObjectHandler<Node>.Added(Node value) => WakeIf(value, RoutedNode.Of(value) is not null);
+    void IObjectHandler<Node>.Added(Node value) => WakeIf(value, RoutedNode.Of(value) is not null, _hasOther);
 
-    void IObjectHandler<Node>.Updated(Node before, Node after) => WakeIf(after, RoutedNode.Differ(before, after));
+    void IObjectHandler<Node>.Updated(Node before, Node after) =>
+        WakeIf(after, RoutedNode.Differ(before, after), _hasOther && NodePlugins.Differ(before, after));
 
-    void IObjectHandler<Node>.Deleted(Node last) => WakeIf(last, RoutedNode.Of(last) is not null);
+    void IObjectHandler<Node>.Deleted(Node last) => WakeIf(last, RoutedNode.Of(last) is not null, _hasOther);
+
+    private static T? TryRead<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // The next sync reports the error.
+            return null;
+        }
+    }
 
     /// <summary>Waits for all nodes: a plan for only some would remove the routes to the others.</summary>
     private async Task WakeWhenSyncedAsync(CancellationToken cancellation)
@@ -206,9 +221,13 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _signal.Set();
     }
 
-    private void WakeIf(Node node, bool matters)
+    private void WakeIf(Node node, bool changesRoutes, bool mayChangePlugin)
     {
-        if (matters)
+        if (mayChangePlugin)
+        {
+            RequestFullSync();
+        }
+        else if (changesRoutes)
         {
             _changedNodes[node.Metadata.Name] = true;
             _signal.Set();
@@ -267,28 +286,28 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
-        string? other = _options.Mode == PodNetworkMode.None ? null : _files.FindOther()?.Path;
-        _isSucceeded = _hasLeft && other is not null;
-        _otherGoneAt = other is null ? _otherGoneAt ?? _clock.Now : null;
-        if (_hasLeft && !MayReturn())
+        CniFile? found = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        _hasOther = found is not null;
+        CniFile? successor = FindSuccessor(found, nodes);
+        _isSucceeded = _hasLeft && successor is not null;
+        _otherGoneAt = found is null ? _otherGoneAt ?? _clock.Now : null;
+        _hasLeft = _hasLeft && (found is null ? !MayReturn() : successor is not null);
+        SetPlugins(
+            isOurs: _options.Mode != PodNetworkMode.None && successor is null && !_hasLeft,
+            found,
+            knowsCluster: nodes.Count > 0);
+        if (_hasLeft)
         {
             return;
-        }
-
-        _hasLeft = false;
-        if (_isOurs != (_options.Mode != PodNetworkMode.None && other is null))
-        {
-            _isOurs = !_isOurs;
-            _options.Changed?.Invoke();
         }
 
         if (!_isOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
         {
-            Leave(other);
+            Leave(successor?.Path);
             return;
         }
 
-        _files.KeepOrder();
+        _files.KeepOrder(_isOurs);
         using var kernel = new KernelNetwork();
         var writer = new RouteWriter(kernel, problems) { MayAddTunnels = _options.WhenGuarded().IsCompleted };
         RouteSettings settings = ReadSettings(problems);
@@ -324,6 +343,35 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         }
 
         _encrypted.Write(plan.EncryptedRanges);
+    }
+
+    /// <summary>The other plugin's configuration, if that plugin is to connect the pods.</summary>
+    /// <param name="nodes">Empty while the cluster is not known. The node then goes on as before its start.</param>
+    private CniFile? FindSuccessor(CniFile? other, IReadOnlyList<Node> nodes)
+    {
+        if (other is null)
+        {
+            return null;
+        }
+
+        // Only in the mode Auto does a node remove its own file when it gives way.
+        bool keepsOwn = nodes.Count > 0
+            ? NodePlugins.KeepsOwn(_options.NodeName, nodes)
+            : _files.IsInstalled && (_options.Mode == PodNetworkMode.Auto || _files.IsPutFirst);
+        return keepsOwn ? null : other;
+    }
+
+    private void SetPlugins(bool isOurs, CniFile? other, bool knowsCluster)
+    {
+        // A master that named another plugin too early would change the whole cluster's.
+        NodePlugins? plugins = other is not null && !knowsCluster ? null
+            : isOurs ? new(CniSettings.Type, other?.Type ?? "")
+            : new(other?.Type ?? "");
+        if ((_isOurs, _plugins) != (isOurs, plugins))
+        {
+            (_isOurs, _plugins) = (isOurs, plugins);
+            _options.Changed?.Invoke();
+        }
     }
 
     private void SetVxlan(RouteSettings? settings)
