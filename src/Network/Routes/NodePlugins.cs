@@ -16,7 +16,7 @@ internal sealed record NodePlugins(string Used, string Unused = "")
 
     /// <summary>False for all changes that cannot affect <see cref="KeepsOwn"/>.</summary>
     public static bool Differ(Node before, Node after) =>
-        Of(before) != Of(after) || IsMaster(before) != IsMaster(after);
+        Of(before) != Of(after) || IsMaster(before) != IsMaster(after) || MayLackOther(before) != MayLackOther(after);
 
     /// <summary>Whether a node that has another plugin's configuration must go on using Keelson's plugin.</summary>
     /// <remarks>
@@ -24,7 +24,7 @@ internal sealed record NodePlugins(string Used, string Unused = "")
     /// only when every node has another plugin, so a file on a single machine changes nothing. If no master names a
     /// plugin, no API server relies on one, and all nodes decide as masters would.
     /// </remarks>
-    public static bool KeepsOwn(string nodeName, IEnumerable<Node> nodes)
+    public static bool KeepsOwn(string nodeName, IReadOnlyList<Node> nodes)
     {
         Node[] naming = [.. nodes.Where(static node => Of(node).Used.Length > 0)];
         Node[] deciding = naming.Any(IsMaster) ? Array.FindAll(naming, IsMaster) : naming;
@@ -34,8 +34,16 @@ internal sealed record NodePlugins(string Used, string Unused = "")
         }
 
         return !deciding.Any(node => node.Metadata.Name == nodeName)
-            || naming.Any(node => node.Metadata.Name != nodeName && Of(node) is { UsesOwn: true, Unused: "" });
+            || nodes.Any(node => node.Metadata.Name != nodeName && MayLackOther(node));
     }
+
+    /// <summary>A node of an earlier release names no plugin until it is upgraded. A kubelet never does.</summary>
+    private static bool MayLackOther(Node node) => Of(node) switch
+    {
+        { Used: "" } => node.Status.NodeInfo.KubeletVersion.Contains("+keelson", StringComparison.Ordinal)
+            && !RoutedNode.IsSimulated(node),
+        var plugins => plugins is { UsesOwn: true, Unused: "" },
+    };
 
     private static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true;
 }

@@ -131,7 +131,8 @@ public sealed class RedactedPodTests
     public async Task Nodes_KeepWhatTheNetworkReads()
     {
         await _server.SendAsync(HttpMethod.Post, "/api/v1/nodes", """
-            {"metadata":{"name":"mole","annotations":{"node.keelson/wireguard-keys":"public","a":"hidden"}},
+            {"metadata":{"name":"mole","annotations":{"node.keelson/wireguard-keys":"public","a":"hidden",
+            "node.keelson/network-plugin":"keelson","node.keelson/unused-network-plugin":"calico"}},
             "spec":{"podCIDR":"10.2.0.0/24","unschedulable":true,
             "taints":[{"key":"ToBeDeletedByClusterAutoscaler","effect":"NoSchedule"}]},
             "status":{"addresses":[{"type":"InternalIP","address":"192.0.2.7"}],"images":[{"names":["hidden"]}],
@@ -141,6 +142,7 @@ public sealed class RedactedPodTests
             await _network.GetStringAsync("/api/v1/nodes"),
             Does.Contain("\"podCIDRs\":[\"10.2.0.0/24\"]").And.Contain("\"unschedulable\":true")
                 .And.Contain("ToBeDeleted").And.Contain("192.0.2.7").And.Contain("\"Ready\",\"status\":\"True\"")
+                .And.Contain("/network-plugin\":\"keelson").And.Contain("unused-network-plugin\":\"calico")
                 .And.Contain("wireguard-keys\":\"public").And.Not.Contain("hidden"));
     }
 

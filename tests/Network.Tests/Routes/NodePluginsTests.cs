@@ -7,7 +7,7 @@ namespace Keelson.Network.Tests.Routes;
 /// <summary>Goal: another plugin takes over on all nodes or on none, and never before the masters allow it.</summary>
 public sealed class NodePluginsTests
 {
-    /// <param name="cluster">Each node as NAME:USED:UNUSED. The names of masters begin with m.</param>
+    /// <param name="cluster">Each node as NAME:USED:UNUSED. Masters begin with m, and kubelets with k.</param>
     /// <param name="own">The node that has found another plugin's file.</param>
     [TestCase("m1:keelson: n1:keelson:", "n1", true, Description = "a stray file on a node")]
     [TestCase("m1:keelson: n1:keelson:", "m1", true, Description = "a stray file on the only master")]
@@ -21,17 +21,20 @@ public sealed class NodePluginsTests
     [TestCase("m1:calico: n1:keelson:", "m1", false, Description = "a node joins Calico")]
     [TestCase("m1:keelson:", "m1", false, Description = "a single machine")]
     [TestCase("m1:: n1::", "m1", false, Description = "an earlier release has recorded nothing")]
+    [TestCase("m1:keelson: n1::", "m1", true, Description = "a stray file during a rolling upgrade")]
+    [TestCase("m1:keelson: k1::", "m1", false, Description = "a kubelet is not waited for")]
     [TestCase("n1:keelson: n2:keelson:", "n1", true, Description = "no master is a node")]
     [TestCase("n1:keelson: n2:keelson:calico", "n1", false, Description = "and all nodes have the plugin")]
     [TestCase("n1:calico: n2:keelson:", "n1", false, Description = "and a node joins Calico")]
     public void Node_WithAnotherPlugin_FollowsTheCluster(string cluster, string own, bool keepsOwn) =>
-        Assert.That(NodePlugins.KeepsOwn(own, cluster.Split(' ').Select(NodeOf)), Is.EqualTo(keepsOwn));
+        Assert.That(NodePlugins.KeepsOwn(own, [.. cluster.Split(' ').Select(NodeOf)]), Is.EqualTo(keepsOwn));
 
     private static Node NodeOf(string text)
     {
         string[] parts = text.Split(':');
         var node = new Node();
         node.Metadata.Name = parts[0];
+        node.Status.NodeInfo.KubeletVersion = text[0] == 'k' ? "v1.34.0" : "v1.34.0+keelson";
         node.Metadata.Labels = text[0] == 'm' ? new() { [WellKnown.MasterLabel] = "" } : null;
         node.Metadata.Annotations = new()
         {

@@ -13,7 +13,10 @@ internal static class RedactedNodes
     private const int AnnotationLengthMax = 256;
 
     private static readonly string[] Shown =
-        [WellKnown.WireGuardKeysAnnotation, WellKnown.WireGuardRotationAnnotation, WellKnown.ClusterRangesAnnotation];
+    [
+        WellKnown.WireGuardKeysAnnotation, WellKnown.WireGuardRotationAnnotation, WellKnown.ClusterRangesAnnotation,
+        WellKnown.NetworkPluginAnnotation, WellKnown.UnusedNetworkPluginAnnotation,
+    ];
 
     /// <summary>Each joining node lists all others, so there is room for those of the largest cluster.</summary>
     private static readonly RedactionCache Recent = new(10_000, static node => (Redact((Node)node), ""));
