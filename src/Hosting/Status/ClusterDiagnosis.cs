@@ -12,6 +12,18 @@ internal static class ClusterDiagnosis
     /// <summary>All masters report these alike, so this one's line is enough.</summary>
     private static readonly string[] ClusterTopics = ["keys", "upgrade"];
 
+    /// <summary>This is no warning, because it passes by itself. An obstacle that does not is a trouble.</summary>
+    public static IEnumerable<Finding> OfEncryption(MachineFacts facts)
+    {
+        if (facts.Machines.Any(static machine => machine.Report is { AwaitsEncryption: true }))
+        {
+            yield return Finding.Ok(
+                "encryption",
+                "Secrets are still stored in plain text. They are encrypted once no upgrade is under way, and every "
+                    + "token for joining a master has expired or is deleted: see `keelson token list`");
+        }
+    }
+
     /// <summary>Many machines have one problem, and then share a line.</summary>
     public static IEnumerable<Finding> OfOthers(MachineFacts facts)
     {

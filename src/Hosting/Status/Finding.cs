@@ -24,6 +24,10 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
             + (all.Length > NamedMax ? $" and {all.Length - NamedMax} more" : "");
     }
 
+    /// <summary>The same text whichever of the two comes first.</summary>
+    public static string Pair(string one, string other) =>
+        string.CompareOrdinal(one, other) < 0 ? $"{one} and {other}" : $"{other} and {one}";
+
     public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     public override string ToString()

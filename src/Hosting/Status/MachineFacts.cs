@@ -1,5 +1,6 @@
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
+using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.Objects;
 using Keelson.StoreServer.Repairs;
@@ -75,6 +76,9 @@ internal sealed record MachineFacts
 
     /// <summary>This machine's; null if it does not use WireGuard.</summary>
     public PeerReport? WireGuard { get; init; }
+
+    /// <summary>This machine's; null if it checks no VXLAN paths.</summary>
+    public VxlanReport? Vxlan { get; init; }
 
     /// <summary>The names of the cluster's PersistentVolumes; null if they were not read.</summary>
     public IReadOnlySet<string>? VolumeNames { get; init; }

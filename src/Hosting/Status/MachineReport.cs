@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Machines;
+using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Status;
@@ -47,6 +48,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
 
     /// <summary>Null if it does not use WireGuard.</summary>
     public PeerReport? WireGuard { get; init; }
+
+    /// <summary>Null if it checks no VXLAN paths.</summary>
+    public VxlanReport? Vxlan { get; init; }
 
     /// <inheritdoc cref="UpgradeTarget.Exclusion"/>
     public string? UpgradeExclusion { get; init; }

@@ -10,6 +10,7 @@ using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
 using Keelson.Network.Routes;
+using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.NodeAgent.Simulated;
 using Keelson.Objects;
@@ -68,6 +69,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Backups = ReadBackups(),
             VolumeFolder = VolumeFolder.Find(directory),
             WireGuard = PeerReport.Find(Path.Combine(directory, "node")),
+            Vxlan = VxlanReport.Find(Path.Combine(directory, "node")),
             ContinuousBackup = await BackupLag.ReadAsync(directory, timeout),
         };
     }

@@ -1,6 +1,7 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
+using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.StoreServer.Membership;
 
@@ -31,6 +32,7 @@ internal static class OwnReport
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,
             Volumes = facts.VolumeFolder,
             WireGuard = facts.WireGuard,
+            Vxlan = facts.Vxlan,
             Findings = MachineDiagnosis.OfOwn(facts),
         };
     }
@@ -49,5 +51,6 @@ internal static class OwnReport
         Troubles = Troubles.ReadAll(directory),
         VolumeFolder = VolumeFolder.Find(directory),
         WireGuard = PeerReport.Find(Path.Combine(directory, "node")),
+        Vxlan = VxlanReport.Find(Path.Combine(directory, "node")),
     };
 }

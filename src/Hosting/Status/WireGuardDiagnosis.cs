@@ -39,7 +39,7 @@ internal static class WireGuardDiagnosis
             .. (from report in reports
                 from peer in report.Peers.Silent
                 where facts.IsNode || ready.Contains(peer)
-                select PairOf(report.Name, peer)).Distinct(),
+                select Finding.Pair(report.Name, peer)).Distinct(),
         ];
         if (silent.Length > 0)
         {
@@ -55,7 +55,7 @@ internal static class WireGuardDiagnosis
         [
             .. (from report in reports
                 from way in report.Peers.Relayed
-                select (Pair: PairOf(report.Name, way.Key), Relay: way.Value))
+                select (Pair: Finding.Pair(report.Name, way.Key), Relay: way.Value))
             .DistinctBy(static each => each.Pair).Select(static each => $"{each.Pair} through {each.Relay}"),
         ];
         if (relayed.Length > 0)
@@ -86,9 +86,6 @@ internal static class WireGuardDiagnosis
             : from machine in facts.Machines
               where machine.Report?.WireGuard is not null
               select (machine.Name, machine.Report!.WireGuard!);
-
-    private static string PairOf(string one, string other) =>
-        string.CompareOrdinal(one, other) < 0 ? $"{one} and {other}" : $"{other} and {one}";
 
     private static string NamesOf(IEnumerable<NodeFacts> nodes) => Finding.List(nodes.Select(static node => node.Name));
 }

@@ -17,6 +17,9 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
     /// <summary>systemd gives each of the two programs a minute to stop.</summary>
     private static readonly TimeSpan StopsMax = TimeSpan.FromMinutes(2);
 
+    /// <summary>Within this time, both nodes of a path have checked it again and have noticed its silence.</summary>
+    private static readonly TimeSpan PathChecksMax = TimeSpan.FromMinutes(2);
+
     private readonly ILookup<string, ClusterMachine> _machines = facts.Machines.ToLookup(static each => each.Name);
 
     private bool IsUpgrading => plan.Stage == UpgradeStage.Upgrading;
@@ -61,12 +64,11 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         }
 
         ClusterMachine[] pending = [.. plan.Pending.SelectMany(name => _machines[name].Take(1)).Where(NeedsTurn)];
-        if (pending.Length < plan.Pending.Count || pending.Length == 0)
-        {
-            return KeepOnly(pending);
-        }
-
-        return BeginTurn(pending);
+        UpgradePlan next =
+            pending.Length < plan.Pending.Count || pending.Length == 0 ? KeepOnly(pending) : BeginTurn(pending);
+        return IsUpgrading && plan is { MayGoBack: true, Begun.Count: > 0 } && !next.MayGoBack
+            ? CheckPaths(next)
+            : next;
     }
 
     private static bool IsKnown(string? failure) => failure is not null;
@@ -76,6 +78,13 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         plan = plan with { Failure = failure, Awaited = [] };
         return plan.IsLate ? plan : plan with { Stage = UpgradeStage.Returning, Pending = plan.Begun, Absent = [] };
     }
+
+    /// <summary>Machines can each be healthy while their pods are cut off from each other.</summary>
+    /// <param name="final">The step after which the machines could no longer go back.</param>
+    private UpgradePlan CheckPaths(UpgradePlan final) =>
+        VxlanDiagnosis.FindFault(facts) is { } fault ? Fail(plan, $"{fault.Text}\n{fault.Advice}")
+        : VxlanDiagnosis.MayFindFault(facts) && age < PathChecksMax ? plan
+        : final;
 
     private UpgradeProgress? ProgressOf(string name) => ProgressOf(_machines[name].FirstOrDefault(), plan.Release);
 

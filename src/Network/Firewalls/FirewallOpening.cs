@@ -35,7 +35,7 @@ internal sealed record FirewallOpening(string Hook, string Name, string Iptables
             $"{State} DNAT {State} RELATED,ESTABLISHED",
             "ct status dnat ct state established,related");
         yield return new("input", "services", $"-i {Pods}+ {State} DNAT", $"iifname \"{Pods}*\" ct status dnat");
-        foreach (FirewallOpening opening in node.HasWireGuard ? OfWireGuard(node.Family) : [])
+        foreach (FirewallOpening opening in node.HasWireGuard ? OfWireGuard(node.Family) : OfVxlan(node.Family))
         {
             yield return opening;
         }
@@ -49,12 +49,25 @@ internal sealed record FirewallOpening(string Hook, string Name, string Iptables
         }
     }
 
+    /// <summary>The pings with which nodes check their paths. Without them a path would pass for broken.</summary>
+    private static IEnumerable<FirewallOpening> OfVxlan(IPFamily family)
+    {
+        string icmp = IcmpOf(family);
+        return Tunnel.Names.Select(link => new FirewallOpening(
+            "input",
+            $"{link.Split('.')[0]}-{icmp}",
+            $"-i {link} -p {icmp}",
+            $"iifname \"{link}\" meta l4proto {icmp}"));
+    }
+
+    private static string IcmpOf(IPFamily family) => family == IPFamily.IPv4 ? "icmp" : "icmpv6";
+
     /// <summary>What travels inside the direct device. Its own port is the administrator's to open.</summary>
     private static FirewallOpening[] OfWireGuard(IPFamily family)
     {
         const string Link = MeshDevices.DirectPrefix, Any = MeshDevices.Prefix;
         const int Port = MeshDevices.RelayedPort;
-        string icmp = family == IPFamily.IPv4 ? "icmp" : "icmpv6";
+        string icmp = IcmpOf(family);
         return
         [
             new("forward", "relay", $"-i {Link}+ -o {Link}+", $"iifname \"{Link}*\" oifname \"{Link}*\""),

@@ -18,13 +18,18 @@ internal sealed class MtuSearch(int floor, int ceiling, int? known)
     /// <summary>After this many probes without any reply, a path is left alone for a while.</summary>
     private const int SilencesMax = 4;
 
+    /// <summary>A path is silent after it has been left alone this often, without a reply in between.</summary>
+    private const int PausesMax = 3;
+
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(15);
 
     private int _largestPassed;
     private int _smallestLost = ceiling + 1;
     private int _size = Math.Min(known ?? ceiling, ceiling);
     private int _losses;
     private int _silences;
+    private int _pauses;
     private TimeSpan _pause = FirstPause;
 
     /// <summary>The link's until the path has proven narrower.</summary>
@@ -32,6 +37,12 @@ internal sealed class MtuSearch(int floor, int ceiling, int? known)
 
     /// <summary>Small packets pass, but not even those of the least MTU.</summary>
     public bool IsTooNarrow { get; private set; }
+
+    /// <summary>Whether several probes in a row have had no reply.</summary>
+    public bool MissesReplies => _pauses > 0;
+
+    /// <summary>Whether not even small packets have come back for a while; null until that is known.</summary>
+    public bool? IsSilent { get; private set; }
 
     /// <summary>When the next probe is to be sent.</summary>
     public DateTimeOffset DueAt { get; private set; }
@@ -51,13 +62,16 @@ internal sealed class MtuSearch(int floor, int ceiling, int? known)
 
         // A new tunnel may need a moment, and a firewall may drop all pings for good.
         Restart(now + _pause);
-        _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, Period.Ticks));
+        _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, LongestPause.Ticks));
+        _pauses = Math.Min(_pauses + 1, PausesMax);
+        IsSilent = _pauses == PausesMax ? true : IsSilent;
         return null;
     }
 
     /// <summary>The reply to a probe has come.</summary>
     public void Pass(int size, DateTimeOffset now)
     {
+        (IsSilent, _pauses) = (false, 0);
         if (size == _size && now >= DueAt)
         {
             _largestPassed = size;
@@ -68,6 +82,7 @@ internal sealed class MtuSearch(int floor, int ceiling, int? known)
     /// <summary>The reply to the small probe has come, which was sent after the one of this size.</summary>
     public void PassSmall(int size, DateTimeOffset now)
     {
+        (IsSilent, _pauses) = (false, 0);
         if (size != _size || now < DueAt)
         {
             return;

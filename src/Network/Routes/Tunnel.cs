@@ -14,6 +14,10 @@ internal sealed record Tunnel(
 
     public static string NameOf(IPFamily family) => family == IPFamily.IPv4 ? "vxlan.keelson" : "vxlan6.keelson";
 
+    /// <summary>Null if a link with this name is no tunnel.</summary>
+    public static IPFamily? FindFamily(string name) =>
+        name == NameOf(IPFamily.IPv4) ? IPFamily.IPv4 : name == NameOf(IPFamily.IPv6) ? IPFamily.IPv6 : null;
+
     /// <summary>The bytes of the outer IP, UDP and vxlan headers and of the inner Ethernet header.</summary>
     public static int OverheadOf(IPFamily family) => family == IPFamily.IPv4 ? 50 : 70;
 }

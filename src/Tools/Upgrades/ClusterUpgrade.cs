@@ -88,11 +88,17 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
                 + $"The machines run their previous program.{late}");
         }
 
-        var outcome = new UpgradeOutcome(plan, await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync());
+        MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync();
+        var outcome = new UpgradeOutcome(plan, facts);
         await Console.Out.WriteLineAsync($"The cluster runs {plan.Release.Version}.{late}");
         foreach (string omission in outcome.Omissions)
         {
             await Console.Out.WriteLineAsync($"  {Finding.Printable(omission)}");
+        }
+
+        foreach (Finding finding in VxlanDiagnosis.Of(facts).Concat(ClusterDiagnosis.OfEncryption(facts)))
+        {
+            await Console.Out.WriteLineAsync($"{finding}");
         }
 
         string[] failures =

@@ -1,6 +1,7 @@
 using Keelson.Hosting.Status;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Hosting.Upgrades;
+using Keelson.NodeAgent.Network.Routes;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 
@@ -13,6 +14,7 @@ internal sealed class UpgradeRulesTests
     private readonly HashSet<string> _silent = [];
     private readonly HashSet<string> _failing = [];
     private readonly List<string> _turns = [];
+    private readonly Dictionary<string, VxlanReport> _paths = [];
     private UpgradePlan _plan = null!;
 
     [SetUp]
@@ -22,6 +24,7 @@ internal sealed class UpgradeRulesTests
         _silent.Clear();
         _failing.Clear();
         _turns.Clear();
+        _paths.Clear();
     }
 
     [TestCase("m1", "m1")]
@@ -123,6 +126,31 @@ internal sealed class UpgradeRulesTests
         Assert.That(new UpgradeRules(_plan, facts, default).Next(), Is.SameAs(_plan));
     }
 
+    [Test]
+    public void Upgrade_ThatCutsPodsOff_IsUndone_OnceBothNodesSaySo([Values] bool hasAbsentNode)
+    {
+        Begin(hasAbsentNode ? "m1 n1 n2" : "m1 n1");
+        _silent.Add("n2");
+        _plan = _plan with { Absent = hasAbsentNode ? ["n2"] : [] };
+        (_paths["m1"], _paths["n1"]) = (new(false, [], []), new(IsChecking: true, [], []));
+        Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
+
+        _paths["n1"] = new(false, ["m1"], ["m1"]);
+        Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
+
+        _paths["m1"] = new(false, ["n1"], ["n1"]);
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 n1 m1", UpgradeStage.Undone)));
+        Assert.That(_plan.Failure, Does.Contain("m1 and n1").And.Contain("--public-address"));
+    }
+
+    [Test]
+    public void Upgrade_IsOnlyDelayed_ByTheWordOfOneNode()
+    {
+        Begin("m1 n1");
+        (_paths["m1"], _paths["n1"]) = (new(false, [], []), new(IsChecking: true, ["m1"], ["m1"]));
+        Assert.That((Run(TimeSpan.FromMinutes(3)), _plan.Stage), Is.EqualTo(("m1 n1", UpgradeStage.Done)));
+    }
+
     private void Begin(string machines)
     {
         string[] names = machines.Split(' ');
@@ -157,5 +185,11 @@ internal sealed class UpgradeRulesTests
 
     private MachineResponse Ask(MachineReport report) => _silent.Contains(report.Name)
         ? ClusterSample.Silence
-        : new(report with { Upgrade = new(Release.Id, _phases[report.Name], "it fails") }, null);
+        : new(
+            report with
+            {
+                Upgrade = new(Release.Id, _phases[report.Name], "it fails"),
+                Vxlan = _paths.GetValueOrDefault(report.Name),
+            },
+            null);
 }

@@ -29,15 +29,24 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
     private readonly SteadyClock _clock = new(options.Time);
     private readonly ProblemLog _log = new(options.Logger);
     private readonly Dictionary<IPFamily, EchoSocket> _sockets = [];
+    private readonly VxlanPaths _vxlan = new(options);
     private Dictionary<Way, MtuSearch> _searches = [];
     private DateTimeOffset _listAt;
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        while (true)
+        try
         {
-            Step();
-            await Task.Delay(_sockets.Count > 0 ? RoundTime : ListPeriod, options.Time, cancellation);
+            while (true)
+            {
+                Step();
+                await Task.Delay(_sockets.Count > 0 ? RoundTime : ListPeriod, options.Time, cancellation);
+            }
+        }
+        finally
+        {
+            // The next process may run without a pod network.
+            _vxlan.DeleteReport();
         }
     }
 
@@ -55,6 +64,7 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
                 }
 
                 SendProbes(now);
+                _vxlan.Save(now);
             });
             _log.Set([
                 .. from each in _searches
@@ -62,7 +72,7 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
                    select $"the path to {each.Key.Target} carries small pings, but none of {each.Key.Floor} bytes: "
                        + "raise its MTU, or set --pod-mtu if a firewall only drops large pings"]);
         }
-        catch (Exception exception) when (exception is IOException or SocketException)
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or SocketException)
         {
             Dispose();
             _log.Set([$"the MTU of the paths to other nodes is not known: {exception.Message}"]);
@@ -79,6 +89,11 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
     private bool ReadReplies(DateTimeOffset now)
     {
         var replies = _sockets.Values.SelectMany(static socket => socket.Receive()).ToLookup(static each => each.From);
+        foreach (IPAddress sender in replies.Select(static same => same.Key))
+        {
+            _vxlan.NoteReply(sender, now);
+        }
+
         bool hasChanged = false;
         foreach ((Way way, MtuSearch search) in _searches)
         {
@@ -106,13 +121,14 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
                     && each.Route.Destination != PodRanges.Only(each.Route.Destination.BaseAddress))
                 .OrderBy(static each => each.Route.Metric).DistinctBy(static each => each.Route.Destination),
         ];
-        Dictionary<int, int> links = routes.Length == 0
-            ? []
-            : kernel.Links.List().ToDictionary(static link => link.Index, static link => link.Mtu);
+        Dictionary<int, Link> links =
+            routes.Length == 0 ? [] : kernel.Links.List().ToDictionary(static link => link.Index);
         Dictionary<Way, MtuSearch> searches = [];
         foreach ((Route route, int? found) in routes.Where(each => links.ContainsKey(each.Route.Link)))
         {
-            var way = new Way(route.Gateway ?? route.Destination.BaseAddress, route.Link, links[route.Link]);
+            Link link = links[route.Link];
+            var way = new Way(
+                route.Gateway ?? route.Destination.BaseAddress, link.Index, link.Mtu, Tunnel.FindFamily(link.Name));
             int mtu = options.Mtu is { } given ? Math.Max(given, way.Floor)
                 : (searches[way] = _searches.GetValueOrDefault(way) ?? new(way.Floor, way.Ceiling, found)).Mtu;
             int? wanted = mtu < way.Ceiling ? mtu : null;
@@ -124,12 +140,18 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
         }
 
         (_searches, _listAt) = (searches, now + ((1 + (routes.Length / RoutesPerStep)) * ListPeriod));
+        _vxlan.Follow([
+            .. from each in searches
+               where each.Key.Outer is not null
+               select (each.Key.Target, each.Key.Outer!.Value, each.Value)]);
     }
 
     private void SendProbes(DateTimeOffset now)
     {
-        var due = _searches.Where(each => each.Value.DueAt <= now).OrderBy(static each => each.Value.DueAt)
-            .Take(PathsPerRound).ToArray();
+        // A reply that comes before the guard is in place does not prove that the guard lets it pass.
+        bool isGuarded = options.WhenGuarded().IsCompleted;
+        var due = _searches.Where(each => each.Value.DueAt <= now && (isGuarded || each.Key.Outer is null))
+            .OrderBy(static each => each.Value.DueAt).Take(PathsPerRound).ToArray();
         if (due.Length == 0)
         {
             Dispose();
@@ -142,18 +164,21 @@ internal sealed class PathMtus(PodNetworkOptions options, params byte[] protocol
                 continue;
             }
 
-            if (!_sockets.TryGetValue(way.Target.Family, out EchoSocket? socket))
+            SocketFor(way.Target).Send(way.Target, tag: size, size);
+            SocketFor(way.Target).Send(way.Target, tag: size);
+            if (_vxlan.FindDoubtful(way.Target) is { } node)
             {
-                socket = _sockets[way.Target.Family] = new EchoSocket(way.Target.Family);
+                SocketFor(node).Send(node);
             }
-
-            socket.Send(way.Target, tag: size, size);
-            socket.Send(way.Target, tag: size);
         }
     }
 
+    private EchoSocket SocketFor(IPAddress target) =>
+        _sockets.GetValueOrDefault(target.Family) ?? (_sockets[target.Family] = new EchoSocket(target.Family));
+
     /// <param name="Target">The address of the other node that is reached this way.</param>
-    private sealed record Way(IPAddress Target, int Link, int LinkMtu)
+    /// <param name="Outer">The family of the VXLAN datagrams; null if the link is of another kind.</param>
+    private sealed record Way(IPAddress Target, int Link, int LinkMtu, IPFamily? Outer)
     {
         public int Ceiling => Math.Min(LinkMtu, ushort.MaxValue);
 
