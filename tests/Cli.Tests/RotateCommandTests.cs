@@ -108,6 +108,28 @@ internal sealed class RotateCommandTests
     }
 
     [Test]
+    public async Task Master_ThatJoinsAClusterWhichEncryptsByDefault_SharesItsSecrets()
+    {
+        using var machines = new LoopbackMachines();
+        static Secret Named(string name) =>
+            new() { Metadata = { Namespace = "default", Name = name }, StringData = new() { ["word"] = name } };
+        await machines.UpAsync(1, "--simulated-nodes=0");
+        await machines.ClientOf(1).CreateAsync(Named("before"));
+
+        await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
+        await machines.ClientOf(2).CreateAsync(Named("after"));
+
+        string[] keys = Array.ConvertAll(
+            [1, 2], at => File.ReadAllText($"{machines.DirectoryOf(at)}/pki/secrets-encryption.yaml"));
+        Assert.That(keys[1], Is.EqualTo(keys[0]).And.Contain("secretbox"));
+        foreach ((int master, string name) in ((int, string)[])[(2, "before"), (1, "after")])
+        {
+            Secret read = await machines.ClientOf(master).GetAsync<Secret>("default", name);
+            Assert.That(Encoding.UTF8.GetString(read.Data!["word"]), Is.EqualTo(name));
+        }
+    }
+
+    [Test]
     public async Task CAs_WithAMasterThatDoesNotAnswer_AreLeftAsTheyAre()
     {
         using var machines = new LoopbackMachines();

@@ -130,6 +130,15 @@ internal sealed class DefaultEncryptionTests : HostFixture
             Does.StartWith("an API server that is no master"));
     }
 
+    [Test]
+    public void Status_SaysThatSecretsArePlain_WhileAMasterWaits([Values] bool waits)
+    {
+        MachineFacts facts = ClusterSample.Of("m1", report => new(report with { AwaitsEncryption = waits }, null));
+        Assert.That(
+            MachineDiagnosis.Of(facts).Select(static finding => finding.Text),
+            Has.Exactly(waits ? 1 : 0).Contains("plain text"));
+    }
+
     private static byte[] Word => "a hidden word"u8.ToArray();
 
     private static string PlainText => Convert.ToBase64String(Word);
