@@ -64,7 +64,11 @@ internal sealed class MtuSearch(int floor, int ceiling, int? known)
         Restart(now + _pause);
         _pause = TimeSpan.FromTicks(Math.Min(2 * _pause.Ticks, LongestPause.Ticks));
         _pauses = Math.Min(_pauses + 1, PausesMax);
-        IsSilent = _pauses == PausesMax ? true : IsSilent;
+        if (_pauses == PausesMax)
+        {
+            IsSilent = true;
+        }
+
         return null;
     }
 

@@ -14,7 +14,7 @@ internal sealed class VxlanPaths(PodNetworkOptions options)
     /// <summary>Longer than the pause between two probes of a silent path.</summary>
     private static readonly TimeSpan AnswerLifetime = TimeSpan.FromSeconds(30);
 
-    private Dictionary<IPAddress, Peer> _byTarget = [];
+    private Dictionary<IPAddress, FarNode> _byTarget = [];
     private Dictionary<IPAddress, DateTimeOffset> _answeredAt = [];
 
     /// <summary>Empty if there is no file; null before the first <see cref="Save"/>.</summary>
@@ -31,7 +31,7 @@ internal sealed class VxlanPaths(PodNetworkOptions options)
         foreach ((IPAddress target, IPFamily outer, MtuSearch search) in paths)
         {
             RoutedNode? node = owners[target].FirstOrDefault();
-            _byTarget[target] = new Peer(node?.Name, node?.AddressOf(outer), search);
+            _byTarget[target] = new FarNode(node?.Name, node?.AddressOf(outer), search);
         }
 
         _answeredAt = _byTarget.Values.Select(static peer => peer.Address).OfType<IPAddress>().Distinct()
@@ -53,7 +53,7 @@ internal sealed class VxlanPaths(PodNetworkOptions options)
     /// <summary>Writes the report if it has changed. A node without VXLAN paths has none.</summary>
     public void Save(DateTimeOffset now)
     {
-        Peer[] silent = [.. _byTarget.Values.Where(static peer => peer.Search.IsSilent == true)];
+        FarNode[] silent = [.. _byTarget.Values.Where(static peer => peer.Search.IsSilent == true)];
         string text = _byTarget.Count == 0 ? "" : new VxlanReport(
             _byTarget.Values.Any(static peer => peer.Search.IsSilent is null),
             NamesOf(silent),
@@ -83,12 +83,12 @@ internal sealed class VxlanPaths(PodNetworkOptions options)
         }
     }
 
-    private static string[] NamesOf(IEnumerable<Peer> peers) =>
+    private static string[] NamesOf(IEnumerable<FarNode> peers) =>
     [
         .. peers.Select(static peer => peer.Name).OfType<string>().Distinct().Order(StringComparer.Ordinal)
             .Take(VxlanReport.NamesMax),
     ];
 
     /// <param name="Name">Null while the node is not known, as after a start without an API server.</param>
-    private sealed record Peer(string? Name, IPAddress? Address, MtuSearch Search);
+    private sealed record FarNode(string? Name, IPAddress? Address, MtuSearch Search);
 }
