@@ -49,7 +49,7 @@ public sealed class TestServer : IAsyncDisposable
             ListenClientUrls = [socket],
             AdvertiseClientUrls = [socket],
         };
-        StoreNode store = (await EtcdInterfaces.StartNodeAsync(options, NullLogger.Instance))!;
+        StoreNode store = (await StoreNode.StartAsync(options, NullLogger.Instance))!;
         if (prepare is not null)
         {
             await prepare(store.KeyValues!);
