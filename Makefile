@@ -115,10 +115,6 @@ bench: ## Compare the store with etcd and write a report (half an hour), or run 
 	@test -f "bench/cases/$(or $(CASE),store).sh" || { echo "there is no case $(CASE), only:"; bench/cases/list.sh; exit 1; }
 	@ROUND_SECONDS="$(SECONDS)" exec "bench/cases/$(or $(CASE),store).sh"
 
-# Earlier releases had a target for each case, in which CASE chose a part.
-bench-%:
-	@$(MAKE) --no-print-directory bench CASE="$*" ONLY="$(or $(ONLY),$(CASE))"
-
 profile: ## Profile the native executable under the load of CASE=scale (needs perf)
 ## NODES=1000 PHASE=start, and the variables of that case
 	@eng/profile.sh

@@ -10,7 +10,7 @@ using Perfolizer.Horology;
 
 namespace Keelson.Bench.Micro;
 
-/// <summary>Costs of single parts: <c>make bench-micro</c>. Arguments: words that a name must contain.</summary>
+/// <summary>Costs of single parts: <c>make bench CASE=micro</c>. Arguments: words that a name must contain.</summary>
 internal static class Program
 {
     private const string ArtifactsFolder = ".state/bench-micro";

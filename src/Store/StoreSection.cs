@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Keelson.Store.Host.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -24,12 +23,13 @@ internal sealed class StoreSection
     public StoreSection(IServiceProvider services)
     {
         _logger = services.GetService<ILoggerFactory>()?.CreateLogger(StoreLog.Category);
-        // A program that was built with an earlier release may lack that library.
-        if (Type.GetType(
-            "Microsoft.Extensions.Configuration.IConfiguration, Microsoft.Extensions.Configuration.Abstractions")
-            is not null)
+        IConfigurationSection? section = services.GetService<IConfiguration>()?.GetSection(Name);
+        foreach ((string name, string? value) in section?.AsEnumerable(makePathsRelative: true) ?? [])
         {
-            Load(services);
+            if (value is not null)
+            {
+                _values[name] = value;
+            }
         }
     }
 
@@ -166,17 +166,4 @@ internal sealed class StoreSection
 
     /// <summary>Programs keep settings of their own beside ours, such as a connection string.</summary>
     private static bool IsOurs(string name) => name.StartsWith(Inner, StringComparison.OrdinalIgnoreCase);
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private void Load(IServiceProvider services)
-    {
-        IConfigurationSection? section = services.GetService<IConfiguration>()?.GetSection(Name);
-        foreach ((string name, string? value) in section?.AsEnumerable(makePathsRelative: true) ?? [])
-        {
-            if (value is not null)
-            {
-                _values[name] = value;
-            }
-        }
-    }
 }

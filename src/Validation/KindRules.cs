@@ -151,11 +151,6 @@ public static class KindRules
         return errors.All;
     }
 
-    [Obsolete("names may have several errors: pass a function that returns all")]
-    public static IReadOnlyList<FieldFault> Check(
-        KubernetesObject value, KubernetesObject? before, Func<string, string?> faultOfName) =>
-        Check(value, before, Names.AllOf(faultOfName));
-
     /// <summary>Validates an update of the status; empty if it may be stored.</summary>
     /// <param name="value">The object with its new status and otherwise unchanged.</param>
     public static IReadOnlyList<FieldFault> CheckStatus(KubernetesObject value, KubernetesObject before) =>

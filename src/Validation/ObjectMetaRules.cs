@@ -38,10 +38,6 @@ public static class ObjectMetaRules
         CheckContent(metadata, faults);
     }
 
-    [Obsolete("names may have several errors: pass a function that returns all")]
-    public static void Check(ObjectMeta metadata, Func<string, string?> faultOfName, FieldFaults faults) =>
-        Check(metadata, Names.AllOf(faultOfName), faults);
-
     /// <summary>Validates changed metadata. The name is immutable and was checked before.</summary>
     public static void CheckChange(ObjectMeta metadata, ObjectMeta before, FieldFaults faults)
     {

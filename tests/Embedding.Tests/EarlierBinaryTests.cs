@@ -75,28 +75,6 @@ public sealed class EarlierBinaryTests
     public async Task FailedDisk_InAProgramThatSaysSo_EndsOnlyTheCalls(string how) =>
         Assert.That(await RunAsync(how), Is.EqualTo((0, "2\nStopped\n")));
 
-    /// <summary>What it proves is that this compiles, where warnings are errors.</summary>
-    [Test]
-    public void Source_OfEitherRelease_MeansWhatItDid()
-    {
-        Bytes? text = "ab", array = new byte[3];
-        Assert.That(text.Value.Length + array.Value.Length, Is.EqualTo(5));
-        Assert.That(new Revision[] { 0, 1, 2 }.Select(Describe), Is.EqualTo(new[] { "none", "empty", "written" }));
-
-        static string Describe(Revision revision)
-        {
-            switch (revision)
-            {
-                case { Value: > 1 }:
-                    return "written";
-                case 1:
-                    return "empty";
-                default:
-                    return "none";
-            }
-        }
-    }
-
     private async Task<(int ExitCode, string Printed)> RunAsync(string how)
     {
         ProcessResult worker = await Subprocess.RunAsync(
