@@ -67,8 +67,7 @@ internal static class MasterStore
             return default;
         }
 
-        MemberRoster roster = store.Roster;
-        if (!roster.SupportedFeatures.HasFlag(RequestFeatures.TiedLeases) || roster.Arbiters.Contains(status.Leader))
+        if (store.Roster.Arbiters.Contains(status.Leader))
         {
             return new StoreTerm(status.Term.Value, StoreLeader.NoCandidate);
         }

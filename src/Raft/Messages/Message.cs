@@ -64,7 +64,7 @@ public sealed record Message
 
     /// <summary>
     /// Append: it only tells the commit index, and needs no response unless it is rejected. It travels as the mark
-    /// <see cref="Forced"/>, which releases up to 0.5 accept and ignore in an append. They would refuse a new field.
+    /// <see cref="Forced"/>, which has no other meaning in an append.
     /// </summary>
     internal bool IsCommitNotice
     {

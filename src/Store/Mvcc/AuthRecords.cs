@@ -24,7 +24,7 @@ internal static class AuthRecords
     public static bool CanWrite(ReadOnlySpan<byte> setting, byte[]? record) =>
         !IsInPieces(record) || EncodePlaceholder(setting, int.MaxValue).Length <= TreeEntry.PayloadBytesMax;
 
-    public static bool IsInPieces(byte[]? record) => record?.Length > TreeEntry.PayloadBytesMax;
+    private static bool IsInPieces(byte[]? record) => record?.Length > TreeEntry.PayloadBytesMax;
 
     /// <summary>Adds a user or role to a Settings request.</summary>
     /// <param name="setting">The setting's name, including its prefix.</param>

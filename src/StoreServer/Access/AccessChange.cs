@@ -3,7 +3,6 @@ using Google.Protobuf;
 using Keelson.Base.Codec;
 using Keelson.Etcd;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Access;
 
@@ -19,11 +18,6 @@ internal sealed class AccessChange
 
     /// <summary>Whether the name of a user or role is too long.</summary>
     public bool IsTooLarge => _settings.Any(static setting => !AuthRecords.CanWrite(setting.Name, setting.Value));
-
-    /// <summary>The features that all members must support.</summary>
-    public RequestFeatures Needs => _settings.Any(static setting => AuthRecords.IsInPieces(setting.Value))
-        ? RequestFeatures.Conditions | RequestFeatures.AuthPieces
-        : RequestFeatures.Conditions;
 
     /// <summary>Whether the auth revision increases, so that earlier permissions must be checked again.</summary>
     public bool HasNewRevision { get; init; } = true;

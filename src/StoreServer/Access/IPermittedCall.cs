@@ -32,12 +32,11 @@ internal interface IPermittedCall
     /// conditions already: concatenated protobuf messages have the fields of both.
     /// </summary>
     /// <param name="kind">What the request is.</param>
-    /// <param name="hasLeaseConditions">False while a member runs a program that does not support them.</param>
-    byte[] Condition(RequestKind kind, ReadOnlySpan<byte> request, bool hasLeaseConditions) =>
+    byte[] Condition(RequestKind kind, ReadOnlySpan<byte> request) =>
     [
         .. Conditions.Span,
         // A keep-alive deletes nothing, so it needs no lease conditions.
-        .. hasLeaseConditions && kind != RequestKind.LeaseKeepAlive ? LeaseConditions.Span : default,
+        .. kind != RequestKind.LeaseKeepAlive ? LeaseConditions.Span : default,
         .. kind == RequestKind.Conditional ? request : ConditionalRequest.Of(kind, request),
     ];
 }

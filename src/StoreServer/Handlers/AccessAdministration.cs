@@ -39,13 +39,6 @@ internal sealed class AccessAdministration(ServedStore store, Passwords password
                 return change.Status;
             }
 
-            if (!store.Cluster.Supports(change.Value.Needs))
-            {
-                // Members whose version predates users would ignore them; those whose version predates large users or
-                // roles would not know their permissions.
-                return EtcdErrors.NotCapable;
-            }
-
             error = await ProposeAsync(call, change.Value, state);
             if (error != StoreError.ConditionFailed)
             {

@@ -34,11 +34,6 @@ internal sealed class V2Writer(V2Store keys, ServedStore store, V2Counts counts)
     /// <summary>Completes when the write is durable, or with the reason why it is not.</summary>
     public async Task<V2Result> WriteAsync(V2Request request, V2Permission permission)
     {
-        if (!store.Cluster.Supports(RequestFeatures.Conditions))
-        {
-            return new V2Error(V2ErrorCode.RaftInternal, EtcdErrors.NotCapable.Message ?? "");
-        }
-
         var write = new PendingWrite(request, permission);
         StoreError refused = await store.AdmitAsync(write.StoredBytes);
         if (refused != StoreError.None)
@@ -66,7 +61,7 @@ internal sealed class V2Writer(V2Store keys, ServedStore store, V2Counts counts)
         try
         {
             WritePlan plan = keys.Plan(WritePlan.Sweep);
-            return !plan.Changes.IsEmpty && store.Cluster.Supports(RequestFeatures.Conditions)
+            return !plan.Changes.IsEmpty
                 && await ProposeAsync(plan, default) is StoreError.None or StoreError.ConditionFailed;
         }
         finally

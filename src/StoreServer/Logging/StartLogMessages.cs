@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Logging;
@@ -23,8 +24,10 @@ internal static partial class StartLogMessages
     [LoggerMessage(165, LogLevel.Error, "the leader's log contradicts entries that this member has committed")]
     public static partial void Contradicted(this ILogger logger, string remotePeerId);
 
-    [LoggerMessage(
-        166, LogLevel.Warning, "a peer is of another generation; releases before 0.6 know only generation 0")]
+    [LoggerMessage(250, LogLevel.Error, $"rejected a peer that {OldestRelease.Refusal}")]
+    public static partial void RejectedRelease(this ILogger logger, string remotePeerId);
+
+    [LoggerMessage(166, LogLevel.Warning, "a peer is of another generation")]
     public static partial void RefusedForGeneration(
         this ILogger logger, string remotePeerId, string remoteGeneration, string localGeneration);
 

@@ -7,7 +7,7 @@ namespace Keelson.StoreServer.Membership;
 
 /// <summary>
 /// Marks an arbiter in its attributes and in member lists, with a field that etcd's <see cref="Member"/> does not
-/// have. etcd's clients and earlier releases skip that field.
+/// have. etcd's clients skip that field.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ArbiterMark

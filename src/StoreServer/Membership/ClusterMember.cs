@@ -85,9 +85,6 @@ internal sealed class ClusterMember : IAsyncDisposable
     /// <summary>The version of etcd for which backups are written.</summary>
     public string StorageVersion => DowngradeTarget ?? EtcdVersion.Storage;
 
-    /// <inheritdoc cref="MemberRoster.SupportedFeatures"/>
-    public bool Supports(RequestFeatures features) => Roster.SupportedFeatures.HasFlag(features);
-
     /// <summary>Null unless the v2 API is served.</summary>
     public AppendStatistics? Appends => _network.Appends;
 

@@ -9,7 +9,7 @@ namespace Keelson.StoreServer.Membership;
 /// <summary>
 /// Keeps a member that starts empty from voting in a cluster in which it has run before. Before it hears a
 /// candidate that has entries, it asks that one for the members. <see cref="DirectoryIds"/> does not suffice: a
-/// candidate that runs an earlier release, or has just been upgraded, knows no directories. Any thread.
+/// candidate whose data is from before release 0.5.0 may know no directories yet. Any thread.
 /// </summary>
 internal sealed class FirstVoteGuard(PeerNetwork network, MemberId self, TimeSpan timeout, TimeProvider time)
 {

@@ -47,7 +47,7 @@ internal sealed class MachineRequests(TransportSecurity security)
         }
     }
 
-    /// <summary>Null if the machine does not know the path, as one of an earlier release knows none.</summary>
+    /// <summary>Null if the machine does not know the path.</summary>
     /// <exception cref="IOException">The machine does not respond, or refuses.</exception>
     public async Task<byte[]?> CallAsync(string url, string path, CancellationToken cancellation)
     {

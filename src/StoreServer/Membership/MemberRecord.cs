@@ -25,11 +25,11 @@ internal static class MemberRecord
     private const string FlagsPrefix = "flags/";
     private const string DowngradeName = "downgrade";
 
-    /// <summary>
-    /// A field that etcd does not have: the <see cref="RequestFeatures"/> that the member's program supports. Older
-    /// programs write their attributes without it.
-    /// </summary>
+    /// <summary>A field that etcd does not have: a bit for each kind of request that the member supports.</summary>
     private const int RequestsField = 100;
+
+    /// <summary>Members of 0.6.0 propose some requests only if every member has published these bits.</summary>
+    private const ulong SupportedRequests = 0b1111;
 
     /// <summary>Adds a member's peer URLs to a Settings request.</summary>
     public static void WritePeer(ProtoBuffer request, MemberId id, IEnumerable<string> peerUrls, bool isLearner)
@@ -51,7 +51,7 @@ internal static class MemberRecord
         }
 
         var attributes = new ProtoBuffer();
-        attributes.UInt64(RequestsField, (ulong)RequestFeatures.All);
+        attributes.UInt64(RequestsField, SupportedRequests);
         SettingsApplier.Write(
             request, NameOf(ClientPrefix, id), [.. member.ToByteArray(), .. attributes.Written]);
         attributes.Release();
@@ -147,8 +147,6 @@ internal static class MemberRecord
             Terms = [.. Find(settings, TermPrefix).Select(static setting => TermStart.Read(setting.Value))],
             Foundable = [.. Select(settings, FlagsPrefix).Select(static each => new ClusterId(each.ID)).Distinct()],
             Lineage = Lineage.Find(settings),
-            SupportedFeatures = Find(settings, ClientPrefix).Aggregate(
-                RequestFeatures.All, static (all, setting) => all & ReadFeatures(setting.Value)),
             Arbiters = [.. from member in members where member.IsArbiter() select new MemberId(member.ID)],
             LowDisks = [.. from member in members where low.Contains(member.ID) select new MemberId(member.ID)],
             LossKeepers = [.. from member in members where keepers.Contains(member.ID) select new MemberId(member.ID)],
@@ -165,25 +163,6 @@ internal static class MemberRecord
         return settings.Where(setting => setting.Name.AsSpan().SequenceEqual(name))
             .Select(static setting => System.Text.Encoding.ASCII.GetString(setting.Value))
             .FirstOrDefault();
-    }
-
-    private static RequestFeatures ReadFeatures(ReadOnlySpan<byte> attributes)
-    {
-        ulong requests = 0;
-        var reader = new ProtoReader(attributes);
-        while (reader.Next())
-        {
-            if (reader.Field == RequestsField)
-            {
-                requests = reader.ReadUInt64();
-            }
-            else
-            {
-                reader.Skip();
-            }
-        }
-
-        return (RequestFeatures)requests;
     }
 
     private static List<Member> Select(IReadOnlyList<(byte[] Name, byte[] Value)> settings, string prefix) =>

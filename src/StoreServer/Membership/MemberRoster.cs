@@ -40,12 +40,6 @@ internal sealed record MemberRoster(
 
     public static MemberRoster Empty { get; } = new(default, [], [], null);
 
-    /// <summary>
-    /// The features that may be proposed, because every started member supports them. A program that joins later
-    /// without them refuses the log.
-    /// </summary>
-    public RequestFeatures SupportedFeatures { get; init; }
-
     /// <summary>The members that vote, or will once they have the log.</summary>
     public IEnumerable<Member> Voters => Members.Where(member => !member.IsLearner);
 

@@ -332,7 +332,6 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     public void RefusedBy(MemberId member, HelloResponse response)
     {
-        // An earlier release gives these reasons without a look at the generation.
         bool isOfFellow = (response.Cluster, response.Member, response.Generation)
             == (_peers.Cluster, member, _peers.Generation);
         if (isOfFellow && response.Refusal == PeerRefusal.Removed)

@@ -8,7 +8,7 @@ namespace Keelson.StoreServer.Peers;
 /// </summary>
 internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusal, ClusterId Cluster, MemberId Member)
 {
-    /// <summary>The ID of the responder's generation; 0 from releases before 0.6.</summary>
+    /// <summary>The ID of the responder's generation.</summary>
     public ulong Generation { get; init; }
 
     public byte[] Encode()
@@ -36,7 +36,9 @@ internal readonly record struct HelloResponse(ushort Version, PeerRefusal Refusa
 
         ReadOnlySpan<byte> rest = payload[PeerFrameLayout.ReplyBytes..];
         response = new HelloResponse(
-            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyVersionOffset..]),
+            rest.Length < sizeof(ulong)
+                ? PeerFrameLayout.RetiredVersion
+                : BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyVersionOffset..]),
             (PeerRefusal)BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.ReplyReasonOffset..]),
             new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyClusterOffset..])),
             new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.ReplyMemberOffset..])))

@@ -170,6 +170,9 @@ internal sealed class PeerConnection
                 _logger.RefusedForCluster(
                     _member.ToString(), response.Cluster.ToString(), Options.Cluster.ToString());
                 break;
+            case PeerRefusal.Version when response.Version == PeerFrameLayout.RetiredVersion:
+                _logger.RejectedRelease(_member.ToString());
+                break;
             case PeerRefusal.Version:
                 _logger.RefusedForVersion(_member.ToString(), response.Version, PeerFrameLayout.ProtocolVersion);
                 break;

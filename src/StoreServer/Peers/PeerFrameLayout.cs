@@ -15,6 +15,11 @@ internal static class PeerFrameLayout
     public const uint HelloMagic = 0x5245504B;
     public const ushort ProtocolVersion = 1;
 
+    /// <summary>
+    /// Never on the wire: the version that is read from a handshake which lacks the fields of release 0.6.0.
+    /// </summary>
+    public const ushort RetiredVersion = 0;
+
     public const int HelloMagicOffset = 0;
     public const int HelloVersionOffset = 4;
     public const int HelloLaneOffset = 6;

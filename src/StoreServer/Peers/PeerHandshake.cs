@@ -26,10 +26,14 @@ internal static class PeerHandshake
         };
     }
 
-    /// <summary>The sender checks too, because a release without generations welcomes members of any.</summary>
     /// <exception cref="PeerRefusedException">The connection must not be used.</exception>
     public static void RequireWelcome(PeerHello hello, HelloResponse response)
     {
+        if (response.Version == PeerFrameLayout.RetiredVersion)
+        {
+            throw new PeerRefusedException(response with { Refusal = PeerRefusal.Version });
+        }
+
         if (response.Refusal != PeerRefusal.None)
         {
             throw new PeerRefusedException(response);
@@ -43,11 +47,6 @@ internal static class PeerHandshake
         if (response.Cluster != hello.Cluster || response.Member != hello.To)
         {
             throw new PeerRefusedException(response);
-        }
-
-        if (response.Generation != hello.Generation)
-        {
-            throw new PeerRefusedException(response with { Refusal = PeerRefusal.Generation });
         }
     }
 

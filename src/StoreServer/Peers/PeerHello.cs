@@ -22,15 +22,13 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
     /// </summary>
     public string Urls { get; init; } = "";
 
-    /// <summary>
-    /// The ID of the sender's directory, or 0 if it has none. Null for requests, and from releases before 0.5.
-    /// </summary>
+    /// <summary>The ID of the sender's directory, or 0 if it has none. Null for requests.</summary>
     public ulong? Directory { get; init; }
 
-    /// <summary>The ID of the sender's generation; 0 from releases before 0.6.</summary>
+    /// <summary>The ID of the sender's generation.</summary>
     public ulong Generation { get; init; }
 
-    /// <summary>What the sender knows to be committed. Null for requests, and from releases before 0.6.</summary>
+    /// <summary>What the sender knows to be committed. Null for requests.</summary>
     public CommittedTerms? Committed { get; init; }
 
     /// <summary>Whether a process that need not be a member asks whoever listens.</summary>
@@ -77,9 +75,12 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
         }
 
         ReadOnlySpan<byte> rest = payload[(PeerFrameLayout.HelloBytes + urls)..];
+        var lane = (PeerLane)payload[PeerFrameLayout.HelloLaneOffset];
         hello = new PeerHello(
-            BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.HelloVersionOffset..]),
-            (PeerLane)payload[PeerFrameLayout.HelloLaneOffset],
+            lane != PeerLane.Request && rest.Length < TermsOffset
+                ? PeerFrameLayout.RetiredVersion
+                : BinaryPrimitives.ReadUInt16LittleEndian(payload[PeerFrameLayout.HelloVersionOffset..]),
+            lane,
             new ClusterId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.HelloClusterOffset..])),
             new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.HelloFromOffset..])),
             new MemberId(BinaryPrimitives.ReadUInt64LittleEndian(payload[PeerFrameLayout.HelloToOffset..])))
@@ -111,7 +112,7 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
             : CommittedTerms.Read(rest.Slice(TermsOffset, length));
     }
 
-    /// <summary>Release 0.5 takes any bytes here for a directory's ID, so its requests get none.</summary>
+    /// <summary>A request in generation 0 has none of these fields.</summary>
     private byte[] EncodeRest()
     {
         byte[] terms = Committed?.Encode() ?? [];
@@ -120,6 +121,6 @@ internal readonly record struct PeerHello(ushort Version, PeerLane Lane, Cluster
         BinaryPrimitives.WriteUInt64LittleEndian(rest.AsSpan(GenerationOffset), Generation);
         BinaryPrimitives.WriteUInt16LittleEndian(rest.AsSpan(TermsLengthOffset), (ushort)terms.Length);
         terms.CopyTo(rest, TermsOffset);
-        return Generation == 0 && Committed is null && Directory is null ? [] : rest;
+        return Lane == PeerLane.Request && Generation == 0 ? [] : rest;
     }
 }

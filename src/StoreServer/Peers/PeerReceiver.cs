@@ -197,6 +197,10 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
             context.Logger.RejectedCluster(
                 self, context.Options.Cluster.ToString(), Hello.From.ToString(), Hello.Cluster.ToString());
         }
+        else if (Hello.Version == PeerFrameLayout.RetiredVersion)
+        {
+            context.Logger.RejectedRelease(Hello.From.ToString());
+        }
         else if (refusal == PeerRefusal.Version)
         {
             context.Logger.RejectedVersion(

@@ -297,11 +297,7 @@ internal sealed class ServedStore
             call is { OnlyAnswers: true } ? ContinuesOn.ApplyThread : ContinuesOn.BatchThread;
         return engine.State.IsProtected && call is IPermittedCall { Permit: not AccessPermit.None } permitted
             ? engine.ProposeAsync(
-                RequestKind.Conditional,
-                permitted.Condition(kind, request.Span, Cluster.Supports(RequestFeatures.LeaseConditions)),
-                body,
-                continuesOn,
-                timeout)
+                RequestKind.Conditional, permitted.Condition(kind, request.Span), body, continuesOn, timeout)
             : engine.ProposeAsync(kind, request, body, continuesOn, timeout);
     }
 

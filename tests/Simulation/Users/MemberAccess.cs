@@ -67,6 +67,6 @@ internal sealed class MemberAccess : IMemberEngine
     }
 
     private byte[] Condition(IPermittedCall call, byte[] request) => _fault == UsersFault.None
-        ? call.Condition(RequestKind.Put, request, hasLeaseConditions: true)
+        ? call.Condition(RequestKind.Put, request)
         : ConditionalRequest.Of(RequestKind.Put, request);
 }

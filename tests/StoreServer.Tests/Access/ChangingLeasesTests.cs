@@ -103,7 +103,7 @@ internal sealed class ChangingLeasesTests
 
     private async Task<StoreError> ApplyAsync(IPermittedCall call, RequestKind kind, IMessage request)
     {
-        byte[] conditional = call.Condition(kind, request.ToByteArray(), hasLeaseConditions: true);
+        byte[] conditional = call.Condition(kind, request.ToByteArray());
         return (await Engine.ProposeAsync(RequestKind.Conditional, conditional, null)).Error;
     }
 

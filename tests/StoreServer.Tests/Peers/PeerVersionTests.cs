@@ -11,6 +11,10 @@ public sealed class PeerVersionTests
 {
     private const ushort Newer = PeerFrameLayout.ProtocolVersion + 1;
 
+    private const string Retired =
+        "runs a release older than 0.6.0, which cannot work with this one: either upgrade the cluster to 0.6.0 first, "
+        + "or stop all machines and start them on the new release";
+
     private static readonly MemberId Other = new(7);
 
     [Test]
@@ -34,6 +38,28 @@ public sealed class PeerVersionTests
         Assert.That(node.Log.All, Has.Some.Contain("remotePeerVersion=2 localVersion=1"));
     }
 
+    /// <param name="bytesAfterUrls">Release 0.5.0 sent the ID of its directory there, and earlier ones nothing.</param>
+    [Test]
+    public async Task Hello_OfARetiredRelease_IsRefusedAndLogged([Values(0, 8)] int bytesAfterUrls)
+    {
+        await using PeerNode node = PeerNode.Start(1);
+        using RawPeer raw = await RawPeer.ConnectAsync(node);
+        byte[] hello = RawPeer.HelloTo(node).Encode()[..(PeerFrameLayout.HelloBytes + bytesAfterUrls)];
+        await raw.SendAsync(PeerFrame.Encode(PeerFrameKind.Hello, hello));
+        Assert.That((await raw.ReadAsync())?.Kind, Is.EqualTo(PeerFrameKind.Refusal));
+        await node.Log.WaitForAsync($"rejected a peer that {Retired}");
+    }
+
+    [Test]
+    public async Task Welcome_OfARetiredRelease_IsRefusedAndLogged()
+    {
+        await using PeerNode node = PeerNode.Start(1);
+        using Socket listening = PeerSocket.Listen(PeerNode.UrlOf(0));
+        node.Transport.SetPeers([new Peer(Other, [UrlOf(listening)])]);
+        await WelcomeAsRetiredAsync(listening);
+        await node.Log.WaitForAsync($"rejected a peer that {Retired}");
+    }
+
     [Test]
     public async Task Message_OfANewerFormat_IsLoggedAsSuch()
     {
@@ -45,8 +71,9 @@ public sealed class PeerVersionTests
         await node.Log.WaitForAsync("reason=written by a newer Keelson");
     }
 
-    [Test]
-    public async Task Join_ToAClusterOfANewerProtocol_SaysWhy()
+    [TestCase(false, "has version 2 of the protocol between members, and this one has 1: replace the older program")]
+    [TestCase(true, Retired)]
+    public async Task Join_ToAClusterOfAnotherProtocol_SaysWhy(bool isRetired, string reason)
     {
         using Socket listening = PeerSocket.Listen(PeerNode.UrlOf(0));
         string directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
@@ -59,15 +86,24 @@ public sealed class PeerVersionTests
             InitialAdvertisePeerUrls = [PeerNode.UrlOf(1)],
         };
         var log = new LogLines();
-        Task refusing = RefuseAsync(listening);
+        Task refusing = isRetired ? WelcomeAsRetiredAsync(listening) : RefuseAsync(listening);
         Assert.That(await StoreNode.StartAsync(options, log), Is.Null);
-        Assert.That(log.All, Has.Some.Contains("cannot start").And.Some.Contains(
-            "has version 2 of the protocol between members, and this one has 1: replace the older program"));
+        Assert.That(log.All, Has.Some.Contains("cannot start").And.Some.Contains(reason));
         Directory.Delete(directory, recursive: true);
         await refusing;
     }
 
     private static EndpointUrl UrlOf(Socket listening) => PeerNode.UrlOf(((IPEndPoint)listening.LocalEndPoint!).Port);
+
+    /// <summary>Before 0.6.0, a welcome ended without the generation.</summary>
+    private static async Task WelcomeAsRetiredAsync(Socket listening)
+    {
+        using RawPeer raw = await RawPeer.AcceptAsync(listening);
+        await raw.ReadAsync();
+        byte[] frame = new HelloResponse(1, PeerRefusal.None, new ClusterId(0xC1), Other).Encode();
+        byte[] payload = frame[^(PeerFrameLayout.ReplyBytes + sizeof(ulong))..^sizeof(ulong)];
+        await raw.SendAsync(PeerFrame.Encode(PeerFrameKind.Welcome, payload));
+    }
 
     /// <summary>Answers one hello as a newer member does.</summary>
     private static async Task RefuseAsync(Socket listening)
