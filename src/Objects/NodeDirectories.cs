@@ -23,7 +23,7 @@ public static class NodeDirectories
     /// <summary>Set by the node: the data is gone.</summary>
     public const string Done = "done";
 
-    /// <summary>"true" on a node that serves them as <c>local</c> volumes. Older nodes need <c>hostPath</c>.</summary>
+    /// <summary>"true" on every node. Without it, controllers of 0.6.0 would make <c>hostPath</c> volumes.</summary>
     public const string LocalAnnotation = "volumes.keelson/local";
 
     /// <summary>

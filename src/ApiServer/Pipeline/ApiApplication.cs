@@ -160,7 +160,7 @@ internal sealed class ApiApplication(
         AuditedRequest? audited = Audit?.Begin(context, info, client.Value);
         ApiResult<UserInfo> user =
             client.IsOK ? await access.ImpersonateAsync(client.Value, info, request, cancellation) : client;
-        if (user.IsOK && Gate.Check(context, info) is { } closed)
+        if (user.IsOK && Gate.Check(context, info, user.Value) is { } closed)
         {
             user = closed;
         }

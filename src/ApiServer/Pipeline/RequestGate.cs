@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Requests;
+using Keelson.Base.Identity;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Microsoft.AspNetCore.Connections.Features;
@@ -29,6 +30,9 @@ internal sealed class RequestGate(IStoreSpace? space)
 
     private static readonly StatusError Replaced =
         StatusErrors.Unavailable("this master serves the cluster that a restore has replaced");
+
+    private static readonly StatusError Retired =
+        new(StatusCodes.Status403Forbidden, "Forbidden", $"this machine {OldestRelease.Refusal}");
 
     private volatile bool _isInitialized;
 
@@ -64,8 +68,15 @@ internal sealed class RequestGate(IStoreSpace? space)
     public void Open() => _isInitialized = true;
 
     /// <summary>Null if the request may go on.</summary>
-    public StatusError? Check(HttpContext context, RequestInfo info)
+    public StatusError? Check(HttpContext context, RequestInfo info, UserInfo user)
     {
+        // Nodes, machines that join, controllers and schedulers have such names. People may use any release's commands.
+        if (OldestRelease.RefusesAgent(context.Request.Headers.UserAgent.ToString())
+            && user.Name.StartsWith("system:", StringComparison.Ordinal))
+        {
+            return Retired;
+        }
+
         // The server's own clients have no port. These subresources would reach the pods of the real cluster.
         if (IsReadOnly && context.Connection.RemotePort > 0 && (!HttpMethods.IsGet(context.Request.Method)
             || info.Subresource is "exec" or "attach" or "portforward" or "proxy" or "log"))

@@ -13,16 +13,11 @@ internal sealed record ExecStreams(bool HasInput, bool HasOutput, bool HasErrors
         request.IsTrue("stderr") && !request.IsTrue("tty"),
         request.IsTrue("tty"));
 
-    /// <summary>The query parameters, as both the kubelet (input) and older node agents (stdin) spell them.</summary>
+    /// <summary>The query parameters, as the kubelet spells them.</summary>
     public IEnumerable<KeyValuePair<string, string?>> ToParameters()
     {
-        string[] names =
-        [
-            .. HasInput ? ["input", "stdin"] : Array.Empty<string>(),
-            .. HasOutput ? ["output", "stdout"] : Array.Empty<string>(),
-            .. HasErrors ? ["error", "stderr"] : Array.Empty<string>(),
-            .. HasTerminal ? ["tty"] : Array.Empty<string>(),
-        ];
-        return names.Select(static name => KeyValuePair.Create<string, string?>(name, "1"));
+        (string Name, bool IsWanted)[] streams =
+            [("input", HasInput), ("output", HasOutput), ("error", HasErrors), ("tty", HasTerminal)];
+        return from stream in streams where stream.IsWanted select new KeyValuePair<string, string?>(stream.Name, "1");
     }
 }

@@ -22,7 +22,7 @@ internal static class GenerationHeader
     }
 
     /// <summary>
-    /// A ready server that says nothing runs 0.5.0 or an external store, which no restored cluster does, and so counts
+    /// A ready server that says nothing uses an external store, which no restored cluster does, and so counts
     /// as the earliest. Null if the response tells nothing, as a refusal does.
     /// </summary>
     public static long? Read(HttpResponseMessage response)

@@ -136,8 +136,6 @@ internal static class ProvisionPlan
     {
         string name = VolumeNameOf(claim);
         string path = DirectoryRoot.Of(node)!.PathOf(name);
-        // Backup tools skip hostPath volumes (velero, pkg/podvolume/backupper.go: isHostPathVolume).
-        bool isLocal = node.Annotation(NodeDirectories.LocalAnnotation) == "true";
         return new PersistentVolume
         {
             Metadata =
@@ -154,8 +152,8 @@ internal static class ProvisionPlan
             {
                 AccessModes = [.. claim.Spec.AccessModes ?? []],
                 Capacity = new() { ["storage"] = VolumeMatching.RequestOf(claim) },
-                Local = isLocal ? new() { Path = path } : null,
-                HostPath = isLocal ? null : new() { Path = path, Type = "DirectoryOrCreate" },
+                // Backup tools skip hostPath volumes (velero, pkg/podvolume/backupper.go: isHostPathVolume).
+                Local = new() { Path = path },
                 NodeAffinity = new() { Required = new() { NodeSelectorTerms = [TermOf(node)] } },
                 PersistentVolumeReclaimPolicy = storageClass?.ReclaimPolicy ?? "Delete",
                 StorageClassName = VolumeMatching.ClassOf(claim) ?? "",

@@ -18,7 +18,7 @@ internal sealed record BackupResult(BackupFolder Folder, DateTimeOffset? Newest,
         var folder = new BackupFolder(path, master);
         if (rest is not [var text, ..])
         {
-            // A master that still runs an earlier program does not say which backups are its own.
+            // The file of an earlier release does not say which backups are its own.
             return new BackupResult(folder, folder.FindTimes("").Max(static time => (DateTimeOffset?)time), error);
         }
 

@@ -11,7 +11,7 @@ namespace Keelson.Hosting.Machines;
 
 /// <summary>
 /// Asks other machines for a path (docs/formats/machine-requests.md), with the credentials in a data directory. Each
-/// call returns null if the machine does not know the path, as one of an earlier release knows none.
+/// call returns null if the machine does not know the path.
 /// </summary>
 /// <param name="role">That of the directory's machine.</param>
 internal sealed class MachineLinks(string directory, MachineRole role) : IDisposable

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Keelson.Client;
+using Keelson.Rpc.Certificates;
+using Keelson.StoreServer.Peers;
 
 namespace Keelson.Hosting.Machines;
 
@@ -8,7 +10,7 @@ namespace Keelson.Hosting.Machines;
 internal static class TimedQuery
 {
     /// <summary>Returns the result, or in a few words why there is none.</summary>
-    public static async Task<(T? Response, string? Error)> RunAsync<T>(
+    public static async Task<(T? Response, QueryFailure? Error)> RunAsync<T>(
         TimeSpan timeout, TimeProvider time, Func<CancellationToken, Task<T>> query)
     {
         using var deadline = new CancellationTokenSource(timeout, time);
@@ -21,8 +23,17 @@ internal static class TimedQuery
             or UnauthorizedAccessException or CryptographicException or InvalidDataException)
         {
             return (default, deadline.IsCancellationRequested
-                ? $"timed out after {timeout.TotalSeconds} s"
-                : exception.GetBaseException().Message.TrimEnd('.'));
+                ? new QueryFailure($"timed out after {timeout.TotalSeconds} s", FailureKind.TimedOut)
+                : new QueryFailure(exception.GetBaseException().Message.TrimEnd('.'), KindOf(exception)));
         }
     }
+
+    private static FailureKind KindOf(Exception? exception) => exception switch
+    {
+        null => FailureKind.Other,
+        UnknownAuthorityException => FailureKind.UnknownAuthority,
+        ApiException { Code: 401 } => FailureKind.Unauthorized,
+        PeerRefusedException { Response.Version: PeerFrameLayout.RetiredVersion } => FailureKind.Unsupported,
+        _ => KindOf(exception.InnerException),
+    };
 }

@@ -14,20 +14,14 @@ internal sealed class Troubles(string directory, Action<string> warn)
 
     private const int TextLengthMax = 1000;
 
-    public static Trouble[] ReadAll(string directory)
-    {
-        List<Trouble> found = [];
-        foreach (string path in FilesIn(directory))
-        {
-            var file = new HintFile(Path.GetRelativePath(directory, path));
-            if (file.Read(directory) is [var topic, var text, var advice])
-            {
-                found.Add(new Trouble(topic, text, advice));
-            }
-        }
+    public static Trouble[] ReadAll(string directory) =>
+    [
+        .. FilesIn(directory).Select(path => Find(directory, Path.GetFileNameWithoutExtension(path))).OfType<Trouble>(),
+    ];
 
-        return [.. found];
-    }
+    /// <summary>Null unless a trouble is reported under this key.</summary>
+    public static Trouble? Find(string directory, string key) =>
+        FileOf(key).Read(directory) is [var topic, var text, var advice] ? new Trouble(topic, text, advice) : null;
 
     /// <summary>Reports a trouble until it is cleared. Repeating it writes nothing.</summary>
     /// <param name="key">Names the trouble, and is part of a file's name. One caller at a time may use a key.</param>

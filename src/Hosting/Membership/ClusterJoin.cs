@@ -52,6 +52,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
             Flags = shared.ForNodes(master.Info.NodeFlags),
         };
         await RequireFreeNameAsync(master, machine, time);
+        await master.RequireReleaseAsync();
         MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key);
         PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
         if (secrets is null)

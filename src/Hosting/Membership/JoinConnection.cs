@@ -2,7 +2,9 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Keelson.Base.Codec;
+using Keelson.Base.Identity;
 using Keelson.Base.Net;
 using Keelson.Base.Tasks;
 using Keelson.Client;
@@ -31,14 +33,27 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
 
     private Func<HttpMessageHandler> Connect { get; init; } = null!;
 
-    /// <summary>Asks for a path below /keelson. Null if the master's release or its roles do not offer it.</summary>
+    /// <summary>Asks for a path below /keelson. Null if the master or its roles do not offer it.</summary>
     /// <exception cref="HttpRequestException">The master does not respond.</exception>
-    public async Task<byte[]?> AskAsync(string path)
+    public Task<byte[]?> AskAsync(string path) => GetAsync($"keelson/{path}");
+
+    /// <exception cref="IOException">The master is too old for this machine.</exception>
+    /// <exception cref="HttpRequestException">The master does not respond.</exception>
+    public async Task RequireReleaseAsync()
+    {
+        if (await GetAsync("version") is { } page
+            && OldestRelease.RefusesVersion($"{JsonNode.Parse(page)?["gitVersion"]}"))
+        {
+            throw new IOException($"the master at {Server} {OldestRelease.Refusal}");
+        }
+    }
+
+    private async Task<byte[]?> GetAsync(string path)
     {
         using var http = new HttpClient(Connect());
         try
         {
-            return await MachineLinks.GetAsync(http, new($"https://{Server}/keelson/{path}"), CancellationToken.None);
+            return await MachineLinks.GetAsync(http, new($"https://{Server}/{path}"), CancellationToken.None);
         }
         catch (HttpRequestException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {

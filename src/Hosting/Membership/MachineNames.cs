@@ -31,7 +31,7 @@ internal static class MachineNames
         [.. from each in node?.Status.Addresses ?? [] where each.Type == "InternalIP" select each.Address];
 
     /// <summary>A machine at the holder's address is its successor.</summary>
-    /// <param name="response">That of a master; null if it is of an earlier release.</param>
+    /// <param name="response">That of a master; null if it does not offer the path.</param>
     /// <exception cref="IOException">Another machine has the name.</exception>
     public static void RequireFree(string name, string address, byte[]? response)
     {

@@ -30,12 +30,12 @@ internal static class ContainerRuntimes
         HintFile.Runtime.TryWrite(directory, [PathOf(endpoint)], context.Warnings.WriteLine);
 
     /// <summary>Why the runtime cannot be used; null if it can.</summary>
-    public static async Task<string?> FindErrorAsync(
+    public static async Task<QueryFailure?> FindErrorAsync(
         string endpoint, TimeSpan timeout, TimeProvider time, CancellationToken cancellation)
     {
         if (ValidateSocket(PathOf(endpoint)) is { Length: > 0 } error)
         {
-            return error;
+            return new(error);
         }
 
         using var timer = new CancellationTokenSource(timeout, time);
@@ -50,8 +50,8 @@ internal static class ContainerRuntimes
         {
             cancellation.ThrowIfCancellationRequested();
             return deadline.IsCancellationRequested
-                ? $"{PathOf(endpoint)} timed out after {timeout.TotalSeconds} s"
-                : $"{PathOf(endpoint)} says: {exception.Message}";
+                ? new($"{PathOf(endpoint)} timed out after {timeout.TotalSeconds} s", FailureKind.TimedOut)
+                : new($"{PathOf(endpoint)} says: {exception.Message}");
         }
     }
 

@@ -38,7 +38,8 @@ internal sealed class RuntimeCheck(MachineNodeOptions node, TimeProvider time)
     private async Task CheckAsync(CancellationToken stop)
     {
         await new FormerRuntime(node.DataDirectory, time).RequireNoOtherAsync(node.RuntimeEndpoint).WaitAsync(stop);
-        if (await ContainerRuntimes.FindErrorAsync(node.RuntimeEndpoint, ProbeTimeout, time, stop) is { } error)
+        if (await ContainerRuntimes.FindErrorAsync(node.RuntimeEndpoint, ProbeTimeout, time, stop)
+            is { Text: var error })
         {
             throw new RuntimeException($"the container runtime is down: {error}");
         }

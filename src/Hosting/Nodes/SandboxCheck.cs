@@ -22,8 +22,7 @@ internal sealed class SandboxCheck(IContainerRuntime runtime, Troubles troubles,
     private Task _retries = Task.CompletedTask;
 
     /// <summary>What the node in this data directory has found; null if pods can start.</summary>
-    public static Trouble? FindTrouble(string directory) => Array.Find(
-        Troubles.ReadAll(directory), static trouble => trouble.Text.StartsWith(Verdict, StringComparison.Ordinal));
+    public static Trouble? FindTrouble(string directory) => Troubles.Find(directory, Key);
 
     /// <summary>Returns with the first verdict, so that a node that is ready has one.</summary>
     public async Task StartAsync()

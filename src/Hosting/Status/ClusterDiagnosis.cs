@@ -61,8 +61,8 @@ internal static class ClusterDiagnosis
             yield return Finding.Warn(
                 Topic,
                 $"the state of {Finding.List(same)} is unknown: {same.Key.Error}",
-                same.Key == MachineResponse.OfEarlierRelease
-                    ? "`keelson status` there shows it. Upgrade it by hand, as \"Upgrading\" in the manual says"
+                same.Key.IsUnsupported
+                    ? "stop it, and start this release there, as \"Upgrading\" in the manual says"
                     : "`keelson status` there shows it; if that is well, open the cluster's ports between the two"
                         + facts.Reconnect());
         }
@@ -117,8 +117,7 @@ internal static class ClusterDiagnosis
             {
                 yield return Finding.Error(
                     Second,
-                    $"a machine of 0.5.0 or earlier at {address} still runs the former cluster, whose writes will be "
-                        + "lost",
+                    $"a machine older than 0.6.0 at {address} still runs the former cluster, whose writes will be lost",
                     "stop it, and install this release there. Then run the line of "
                         + $"{facts.Command("token", "create", "--master")}, or of --arbiter, there with --rejoin");
                 continue;

@@ -45,8 +45,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
             Machines = [.. members, .. await AskNodesAsync(links, nodes)],
             ClusterBegan = origin?.Generation.Began ?? 0,
             Rivals = await rivals,
-            IsVirtualAddressTaken = shared is not null
-                && (await shared).Error?.Contains("unknown authority", StringComparison.Ordinal) == true,
+            IsVirtualAddressTaken = shared is not null && (await shared).Error?.Kind == FailureKind.UnknownAuthority,
         };
     }
 
@@ -107,7 +106,8 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
         long started = time.GetTimestamp();
         return await ManyMachines.AskAsync(nodes, async node =>
         {
-            var machine = new ClusterMachine(node.Name, MachineRole.Node, new(null, node.Error))
+            var known = new MachineResponse(null, node.Error is null ? null : new(node.Error));
+            var machine = new ClusterMachine(node.Name, MachineRole.Node, known)
             {
                 IsDown = node.Error is not null,
                 IsKubelet = !node.Version.Contains("+keelson", StringComparison.Ordinal),
@@ -119,13 +119,15 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
 
             if (server is null || time.GetElapsedTime(started) > timeout * TimeoutsForNodes)
             {
-                return machine with { Response = new(null, server is null ? "no API server is ready" : "not asked") };
+                var reason = new QueryFailure(server is null ? "no API server is ready" : "not asked");
+                return machine with { Response = new(null, reason) };
             }
 
             MachineResponse response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end));
             // A master gives its report elsewhere, so the lack of one here says nothing about its release.
-            bool isStranger = node.IsMaster && response == MachineResponse.OfEarlierRelease;
-            return machine with { Response = isStranger ? new(null, "it is no master of this cluster") : response };
+            bool isStranger = node.IsMaster && response.IsUnsupported;
+            response = isStranger ? new(null, new("it is no master of this cluster")) : response;
+            return machine with { Response = response };
         });
     }
 
@@ -181,12 +183,12 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     }
 
     /// <summary>
-    /// A cluster that has begun a generation has no member of an earlier release. A master with neither a cluster nor
+    /// A cluster that has begun a generation has no member of a retired release. A master with neither a cluster nor
     /// an obstacle to its vote has no member at all, so its store is external.
     /// </summary>
     private static bool IsOfOtherCluster(MachineResponse response, MemberOrigin own) => response.Report switch
     {
-        null => response == MachineResponse.OfEarlierRelease && own.Generation.Began > 0,
+        null => response.IsUnsupported && own.Generation.Began > 0,
         { Cluster: null } other => other is { Role: MachineRole.Master, VoteObstacle: null },
         var other => other.Cluster != OwnReport.NameCluster(own),
     };

@@ -83,7 +83,8 @@ internal static class MachineDiagnosis
             || facts.Machines.Any(static machine => machine.Report?.VoteObstacle is not null)
             || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
-            || Of(facts).Any(static finding => finding.Text.Contains("timed out after", StringComparison.Ordinal)));
+            || facts.Machines.Any(static machine => machine.Report is { HasRuntimeTimedOut: true })
+            || FailuresOf(facts).Any(static failure => failure?.Kind == FailureKind.TimedOut));
 
     public static string Summarize(IReadOnlyList<Finding> findings)
     {
@@ -93,6 +94,15 @@ internal static class MachineDiagnosis
             ? "All is well."
             : $"{Finding.Count(errors, "fault")}, {Finding.Count(warnings, "warning")}.";
     }
+
+    private static QueryFailure?[] FailuresOf(MachineFacts facts) =>
+    [
+        facts.RuntimeError,
+        facts.Unknown,
+        .. facts.Servers.Select(static server => server.Error),
+        .. (facts.Store?.Members ?? []).Select(static member => member.Error ?? member.Response?.Error),
+        .. facts.Machines.Select(static machine => machine.Response.Error),
+    ];
 
     private static IEnumerable<Finding> OfMachine(MachineFacts facts)
     {
@@ -136,7 +146,7 @@ internal static class MachineDiagnosis
                         + $"`keelson token create --{facts.Machine!.Role.Noun()}` prints on a master");
         }
 
-        if (facts.IsNode && facts.Unknown?.EndsWith("(Unauthorized)", StringComparison.Ordinal) == true)
+        if (facts is { IsNode: true, Unknown.Kind: FailureKind.Unauthorized })
         {
             yield return Finding.Error(
                 Topic, "the masters refuse its certificate, as after a restore from before a rotation", JoinAgain);
@@ -283,6 +293,8 @@ internal static class MachineDiagnosis
         IEnumerable<string> releases = all.Select(static same => same.Key.Split('+')[^1])
             .Where(static build => build.StartsWith("keelson", StringComparison.Ordinal)).Distinct();
         return all.Length == 0 ? []
+            : facts.DescribeRetired() is { } retired
+                ? [Finding.Error(Topic, retired, "follow \"Upgrading\" in the manual")]
             : releases.Count() > 1
                 ? [Finding.Warn(Topic, text, "finish the upgrade: masters first, one after the other, then nodes")]
             : [Finding.Ok(Topic, text)];

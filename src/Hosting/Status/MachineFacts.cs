@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Manifests;
 using Keelson.NodeAgent.Network.Routes;
@@ -32,7 +33,7 @@ internal sealed record MachineFacts
     public string? NewAddress { get; init; }
 
     /// <summary>Why the container runtime cannot be used; null if it can.</summary>
-    public string? RuntimeError { get; init; }
+    public QueryFailure? RuntimeError { get; init; }
 
     public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
 
@@ -84,7 +85,7 @@ internal sealed record MachineFacts
     public IReadOnlySet<string>? VolumeNames { get; init; }
 
     /// <summary>Why leases and nodes are not known; null if they are.</summary>
-    public string? Unknown { get; init; }
+    public QueryFailure? Unknown { get; init; }
 
     public IReadOnlyList<CertificateFacts> Certificates { get; init; } = [];
 
@@ -115,14 +116,15 @@ internal sealed record MachineFacts
     {
         get
         {
-            string?[] errors =
+            QueryFailure?[] errors =
             [
                 .. from server in Servers where !server.IsOwn select server.Error,
                 .. from member in Store is { IsExternal: false } ? Store.Members : []
                    where member.Name != Machine?.Name
                    select member.Error,
             ];
-            return Machine is not null && !errors.Contains(null) && errors.Any(IsFromStranger);
+            return Machine is not null && !errors.Contains(null)
+                && errors.Any(static error => error!.Kind == FailureKind.UnknownAuthority);
         }
     }
 
@@ -130,8 +132,18 @@ internal sealed record MachineFacts
     public bool Runs => Process is not null || Servers.Any(static server => server is { IsOwn: true, Error: null })
         || (IsArbiter && Store is { Leader: not null });
 
-    public static bool IsFromStranger(string? error) =>
-        error?.Contains("unknown authority", StringComparison.Ordinal) == true;
+    /// <summary>Names the API servers and nodes of releases that are too old; null if there are none.</summary>
+    public string? DescribeRetired()
+    {
+        string[] names =
+        [
+            .. from server in Servers where OldestRelease.RefusesVersion(server.Version) select server.Address,
+            .. from node in Nodes
+               where !node.IsSimulated && OldestRelease.RefusesVersion(node.Version)
+               select node.Name,
+        ];
+        return names.Length == 0 ? null : $"{Finding.List(names)}: {OldestRelease.Refusal}";
+    }
 
     /// <summary>A cluster of one machine has one master, and so needs no name for it.</summary>
     public bool IsOwn(ClusterMachine other) => other.Role == (Machine?.Role ?? MachineRole.Master)
@@ -168,10 +180,10 @@ internal sealed record ServerFacts(string Address)
     public bool IsOwn { get; init; }
 
     /// <summary>Why there was no response; null if there was one.</summary>
-    public string? Error { get; init; }
+    public QueryFailure? Error { get; init; }
 
     /// <summary>It responds with a certificate that none of this machine's CAs has signed.</summary>
-    public bool IsStranger => MachineFacts.IsFromStranger(Error);
+    public bool IsStranger => Error?.Kind == FailureKind.UnknownAuthority;
 
     public bool IsReady { get; init; }
 
@@ -224,10 +236,8 @@ internal sealed record StoreFacts(IReadOnlyList<StoreMemberFacts> Members)
 /// <param name="Name">The member's name, or its address if no name is known.</param>
 /// <param name="Error">Why there was no response; null if there was one.</param>
 /// <param name="IsLearner">The member does not vote yet.</param>
-internal sealed record StoreMemberFacts(string Name, string? Error = null, bool IsLearner = false)
+internal sealed record StoreMemberFacts(string Name, QueryFailure? Error = null, bool IsLearner = false)
 {
-    public const string OfAnotherCluster = "a member of another cluster has its address";
-
     public ulong? Id { get; init; }
 
     public bool IsArbiter { get; init; }
@@ -239,7 +249,7 @@ internal sealed record StoreMemberFacts(string Name, string? Error = null, bool 
     public MachineResponse? Response { get; init; }
 
     /// <summary>Why the vote of a member that responds does not count, or is not known to.</summary>
-    public string? Doubt => Response?.Error ?? Response?.Report?.VoteObstacle;
+    public string? Doubt => Response?.Error?.Text ?? Response?.Report?.VoteObstacle;
 
     public bool Counts => Error is null && !IsLearner && Doubt is null;
 }

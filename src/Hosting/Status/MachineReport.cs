@@ -58,6 +58,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Null if it has taken part in none.</summary>
     public UpgradeProgress? Upgrade { get; init; }
 
+    /// <summary>Whether its container runtime was too slow to respond, which load alone can explain.</summary>
+    public bool HasRuntimeTimedOut { get; init; }
+
     /// <summary>The problems that only this machine can see.</summary>
     public required IReadOnlyList<Finding> Findings { get; init; }
 

@@ -150,10 +150,10 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         string selector = facts.IsNode ? $"metadata.name={facts.Machine!.Name}" : "";
         if (facts.Servers.OrderBy(static server => !server.IsReady).FirstOrDefault(MayServe) is not { } ready)
         {
-            return facts with { Unknown = "no API server is ready" };
+            return facts with { Unknown = new("no API server is ready") };
         }
 
-        (MachineFacts? whole, string? error) = await _servers.ReadAsync(
+        (MachineFacts? whole, QueryFailure? error) = await _servers.ReadAsync(
             ready.Address,
             UserOf(facts),
             async (client, deadline) => facts with
@@ -164,7 +164,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                     await Task.WhenAll(
                         ElectionsOf(facts, cluster).Select(entry => ReadLeaseAsync(client, entry, deadline))),
             });
-        return whole ?? facts with { Unknown = $"{ready.Address} does not show them ({error})" };
+        return whole ?? facts with { Unknown = error! with { Text = $"{ready.Address} does not show them ({error})" } };
     }
 
     /// <summary>A server without its KMS plugin may still show nodes and leases.</summary>
@@ -291,7 +291,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     /// <summary>
     /// Prefers the masters that the node has discovered to the configured master, which may have left long ago. But
-    /// that may be the only way: a master of 0.5.0 behind a NAT announces no public address.
+    /// that may be the only way: a master behind a NAT need not announce a public address.
     /// </summary>
     private async Task<ServerFacts[]> QueryAsNodeAsync(MachineFile node, MachineFacts facts)
     {

@@ -21,7 +21,6 @@ internal sealed class NodeWays(IReadOnlyList<ClusterMachine> machines)
         null => null,
         [_, ..] => "tunnel",
         _ when machine.IsKubelet || machine.Report is not null => "direct",
-        _ when machine.Response == MachineResponse.OfEarlierRelease => "direct",
         _ => "unknown",
     };
 

@@ -33,6 +33,7 @@ internal static class OwnReport
             Volumes = facts.VolumeFolder,
             WireGuard = facts.WireGuard,
             Vxlan = facts.Vxlan,
+            HasRuntimeTimedOut = facts.RuntimeError?.Kind == FailureKind.TimedOut,
             Findings = MachineDiagnosis.OfOwn(facts),
         };
     }

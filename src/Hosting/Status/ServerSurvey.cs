@@ -34,7 +34,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
         }
 
         // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
-        (_, string? error) = await TimedQuery.RunAsync(timeout, time, async deadline =>
+        (_, QueryFailure? error) = await TimedQuery.RunAsync(timeout, time, async deadline =>
         {
             using var http = new HttpClient(Connect(certificate: null, key: null));
             using HttpResponseMessage named = (await GetAsync(http, "version", deadline)).EnsureSuccessStatusCode();
@@ -59,7 +59,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
     /// <param name="address">The address of a server that is ready.</param>
     /// <param name="user">The files in the directory with the certificate and its key.</param>
     /// <param name="read">Makes the requests.</param>
-    public Task<(T? Response, string? Error)> ReadAsync<T>(
+    public Task<(T? Response, QueryFailure? Error)> ReadAsync<T>(
         string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
         TimedQuery.RunAsync(timeout, time, async deadline =>
         {

@@ -63,7 +63,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["name"] = machine.Name,
         ["role"] = machine.Role.Noun(),
         ["state"] = StateOf(machine),
-        ["error"] = machine.Response.Error,
+        ["error"] = machine.Response.Error?.Text,
         ["version"] = VersionOf(machine),
         ["diskFreeBytes"] = machine.Report?.DiskFreeBytes,
         ["repairs"] = machine.Report?.Repairs,

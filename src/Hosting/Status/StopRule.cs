@@ -12,12 +12,8 @@ internal static class StopRule
             return new StopVerdict(KeepsMajority: true, []);
         }
 
-        // Earlier releases cannot prove their votes, and their clusters must still be able to lose a machine.
-        bool Counts(StoreMemberFacts voter) =>
-            voter.Counts || (leaves && voter.Error is null && voter.Response == MachineResponse.OfEarlierRelease);
-
         StoreMemberFacts[] others = [.. store.Members.Where(each => !each.IsLearner && !ReferenceEquals(each, member))];
-        StoreMemberFacts[] missing = Array.FindAll(others, other => !Counts(other));
+        StoreMemberFacts[] missing = Array.FindAll(others, static other => !other.Counts);
         int voters = leaves ? others.Length : others.Length + 1;
         bool keepsMajority = others.Length - missing.Length > voters / 2;
         return new StopVerdict(keepsMajority, keepsMajority ? [] : missing);
@@ -35,5 +31,5 @@ internal static class StopRule
 internal sealed record StopVerdict(bool KeepsMajority, IReadOnlyList<StoreMemberFacts> Awaited)
 {
     public string DescribeAwaited() =>
-        string.Join("; ", Awaited.Select(static member => $"{member.Name} ({member.Error ?? member.Doubt})"));
+        string.Join("; ", Awaited.Select(static member => $"{member.Name} ({member.Error?.Text ?? member.Doubt})"));
 }

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Machines;
 using Keelson.Hosting.Text;
 
 namespace Keelson.Hosting.Status;
@@ -8,8 +9,6 @@ internal static class StoreDiagnosis
     private const string Topic = "store";
     private const int FullPercent = 80;
     private const string ExternalAlarm = "this store is not run by the masters: its operator has to clear the alarm";
-
-    private static readonly Version FirstWithArbiters = new(0, 5);
 
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
@@ -92,7 +91,7 @@ internal static class StoreDiagnosis
 
     private static string AdviseOnMinority(StoreMemberFacts[] voters, MachineFacts facts)
     {
-        if (Array.Exists(voters, static voter => voter.Error == StoreMemberFacts.OfAnotherCluster))
+        if (Array.Exists(voters, static voter => voter.Error?.Kind == FailureKind.OtherCluster))
         {
             return "if the cluster was restored on another master, join it again: see \"Restore all masters\" in the "
                 + "manual";
@@ -162,15 +161,7 @@ internal static class StoreDiagnosis
         foreach (StoreMemberFacts each in store.Members.Where(
             static member => member is { IsArbiter: true, Error: null }))
         {
-            if (facts.Servers.FirstOrDefault(RefusesArbiters) is { } old)
-            {
-                yield return Finding.Error(
-                    Arbiter,
-                    $"the master at {old.Address} runs {old.Version}, which refuses the vote of {each.Name}: the loss "
-                        + "of another master stops the cluster",
-                    "upgrade that master");
-            }
-            else if (masters == 1)
+            if (masters == 1)
             {
                 yield return Finding.Warn(
                     Arbiter,
@@ -192,9 +183,6 @@ internal static class StoreDiagnosis
             }
         }
     }
-
-    private static bool RefusesArbiters(ServerFacts server) => server.Version.Split("+keelson.") is [_, var release]
-        && Version.TryParse(release, out Version? known) && known < FirstWithArbiters;
 
     private static bool HasAlarm(StoreFacts store, string kind) =>
         store.Alarms.Any(alarm => alarm.Contains(kind, StringComparison.Ordinal));

@@ -22,7 +22,7 @@ internal static class StoreReporting
         StoreFacts facts = await survey.RunAsync();
         return new StoreReport(
             [.. facts.Members.Select(
-                static member => new StoreMemberReport(member.Name, member.Error, member.IsLearner))])
+                static member => new StoreMemberReport(member.Name, member.Error?.Text, member.IsLearner))])
         {
             IsExternal = facts.IsExternal,
             Leader = facts.Leader,

@@ -16,7 +16,7 @@ namespace Keelson.Hosting.Status;
 internal sealed class StoreSurvey(
     string directory, MachineFile? machine, ClusterSettings cluster, TimeSpan timeout, TimeProvider time)
 {
-    private readonly Dictionary<string, Task<(MemberListResponse? Response, string? Error)>> _queries = [];
+    private readonly Dictionary<string, Task<(MemberListResponse? Response, QueryFailure? Error)>> _queries = [];
 
     /// <summary>Null for the store that the directory and the flags name.</summary>
     public ExternalStoreOptions? External { get; init; }
@@ -38,7 +38,7 @@ internal sealed class StoreSurvey(
 
     public async Task<StoreFacts> RunAsync()
     {
-        (StoreConnection[]? contacts, string? error) = await TimedQuery.RunAsync(
+        (StoreConnection[]? contacts, QueryFailure? error) = await TimedQuery.RunAsync(
             timeout,
             time,
             _ => Task.FromResult(External is null
@@ -92,7 +92,7 @@ internal sealed class StoreSurvey(
         return FactsOf(
             [
                 .. contacts.Zip(responses, static (contact, response) =>
-                    new StoreMemberFacts(contact.Address, response.IsOK ? null : $"{response.Status.Message}")),
+                    new StoreMemberFacts(contact.Address, response.IsOK ? null : new($"{response.Status.Message}"))),
             ],
             status,
             up.FirstOrDefault(entry => entry.Status.Header.MemberId == status!.Leader).Contact?.Address) with
@@ -152,7 +152,7 @@ internal sealed class StoreSurvey(
         Task<MachineResponse>? asking = AsksMachines && machine is not null
             ? MachineResponse.AskAsync(timeout, time, end => links.AskMemberAsync(url, ReportPath, end))
             : null;
-        string? error = isOwn ? null : await FindErrorAsync(member, clusterId);
+        QueryFailure? error = isOwn ? null : await FindErrorAsync(member, clusterId);
         return new StoreMemberFacts(NameOf(member), error, member.IsLearner)
         {
             Id = member.ID,
@@ -196,7 +196,7 @@ internal sealed class StoreSurvey(
             new Member { Name = machine.Name, PeerURLs = { $"https://{host}:{cluster.PeerPort}" } },
             .. MemberProbe.ReadKnown(Path.Combine(directory, "store"), Path.Combine(directory, OwnFiles.StorePeers)),
         ];
-        (MemberListResponse? Response, string? Error)[] responses =
+        (MemberListResponse? Response, QueryFailure? Error)[] responses =
             await Task.WhenAll(known.Select(member => QueryAsync(member.PeerURLs[0])));
         return responses.Select(static entry => entry.Response).FirstOrDefault(
                 list => list?.Members.Count >= known.Length && list.Members.Any(member => member.Name == machine.Name))
@@ -209,19 +209,20 @@ internal sealed class StoreSurvey(
 
     /// <param name="member">The member to query.</param>
     /// <param name="clusterId">The ID of this machine's cluster; 0 if that is not known.</param>
-    private async Task<string?> FindErrorAsync(Member member, ulong clusterId)
+    private async Task<QueryFailure?> FindErrorAsync(Member member, ulong clusterId)
     {
-        (MemberListResponse? response, string? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
+        (MemberListResponse? response, QueryFailure? error) = await QueryAsync(member.PeerURLs.FirstOrDefault(""));
         return response is null ? error
-            : clusterId != 0 && response.Header.ClusterId != clusterId ? StoreMemberFacts.OfAnotherCluster
+            : clusterId != 0 && response.Header.ClusterId != clusterId
+                ? new("a member of another cluster has its address", FailureKind.OtherCluster)
             : null;
     }
 
     /// <summary>Caches the result, so that no member is waited for twice.</summary>
-    private Task<(MemberListResponse? Response, string? Error)> QueryAsync(string url)
+    private Task<(MemberListResponse? Response, QueryFailure? Error)> QueryAsync(string url)
     {
         TransportSecurity files = ArbiterFiles.PeerSecurityOf(directory, machine is { IsArbiter: true });
-        return _queries.TryGetValue(url, out Task<(MemberListResponse?, string?)>? asked)
+        return _queries.TryGetValue(url, out Task<(MemberListResponse?, QueryFailure?)>? asked)
             ? asked
             : _queries[url] =
                 TimedQuery.RunAsync(timeout, time, deadline => new MemberProbe(files).ListMembersAsync(url, deadline));

@@ -30,10 +30,7 @@ internal static class WireGuardDiagnosis
         (string Name, PeerReport Peers)[] reports = [.. ReportsOf(facts)];
         HashSet<string> ready = [.. running.Select(static node => node.Name)];
         // A machine that is off counts as ready for most of a minute, and no firewall is to blame for it.
-        ready.ExceptWith(
-            from machine in facts.Machines
-            where machine.Report is null && machine.Response != MachineResponse.OfEarlierRelease
-            select machine.Name);
+        ready.ExceptWith(from machine in facts.Machines where machine.Report is null select machine.Name);
         string[] silent =
         [
             .. (from report in reports

@@ -142,7 +142,7 @@ internal sealed class UpgradeGuard(HostContext context)
         var survey = new StoreSurvey(directory, machine, MachineDirectory.ReadSettings(directory), SurveyTimeout, Time);
         StoreFacts store = await survey.RunAsync();
         StoreMemberFacts? own = store.Members.FirstOrDefault(member => machine is null || member.Name == machine.Name);
-        string? doubt = own is null ? "it does not respond" : own.Error ?? own.Doubt;
+        string? doubt = own is null ? "it does not respond" : own.Error?.Text ?? own.Doubt;
         return store.IsExternal || doubt is null ? null : $"the vote of its store member does not count: {doubt}";
     }
 

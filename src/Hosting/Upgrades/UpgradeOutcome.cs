@@ -32,8 +32,6 @@ internal sealed class UpgradeOutcome(UpgradePlan plan, MachineFacts facts)
             return "it is a kubelet";
         }
 
-        return machine.Response == MachineResponse.OfEarlierRelease
-            ? "it runs 0.5 or earlier, which needs the steps by hand once"
-            : machine.Report?.UpgradeExclusion;
+        return machine.Response.IsUnsupported ? machine.Response.Error!.Text : machine.Report?.UpgradeExclusion;
     }
 }

@@ -128,7 +128,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
     {
         if (machine.Report is not { } report)
         {
-            return machine.Response != MachineResponse.OfEarlierRelease;
+            return !machine.Response.IsUnsupported;
         }
 
         if (report.UpgradeExclusion is not null)

@@ -63,7 +63,7 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
         string? reason = null;
         foreach (MasterQuery master in masters.ToArray())
         {
-            (byte[]? page, string? error) =
+            (byte[]? page, QueryFailure? error) =
                 await TimedQuery.RunAsync(timeout, time, end => master(path, end)).WaitAsync(stop);
             if (page is not null)
             {
@@ -72,7 +72,7 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
                 return page;
             }
 
-            reason = error ?? reason;
+            reason = error?.Text ?? reason;
         }
 
         throw new IOException($"no master gives it what it needs ({reason ?? "none has it yet"})");

@@ -131,7 +131,7 @@ internal sealed class AddressClaim
 
     /// <summary>
     /// Two nodes hold the address, as after a partition. The first in rank announces at once, another only if that does
-    /// not happen. A node of an earlier version never yields, so in the end a substitute does.
+    /// not happen. A node that hears nothing never yields, so in the end a substitute does.
     /// </summary>
     private ClaimMessage Resolve(DateTimeOffset now)
     {

@@ -49,14 +49,11 @@ internal sealed class PodStreams(AgentContext agent, PodWorkers workers) : IDisp
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>
-    /// Accepts the kubelet's parameter names, and those that API servers of the first releases pass on.
-    /// </summary>
+    /// <summary>The parameters have the kubelet's names.</summary>
     private static StreamOptions StreamsOf(IQueryCollection query)
     {
-        bool Has(params string[] names) => names.Any(name => query[name] == "true" || query[name] == "1");
-        var streams = new StreamOptions(
-            Has("input", "stdin"), Has("output", "stdout"), Has("error", "stderr") && !Has("tty"), Has("tty"));
+        bool Has(string name) => query[name] == "true" || query[name] == "1";
+        var streams = new StreamOptions(Has("input"), Has("output"), Has("error") && !Has("tty"), Has("tty"));
         return streams.HasStdin || streams.HasStdout || streams.HasStderr
             ? streams
             : throw new LogException("you must specify at least 1 of stdin, stdout, stderr");

@@ -15,6 +15,6 @@ internal sealed record TunnelAttempt(IPEndPoint? Master)
     /// <summary>Empty if a master responded.</summary>
     public string Failure { get; init; } = "";
 
-    /// <summary>The server takes no tunnel of this node, as Kubernetes and releases before 0.6 do not.</summary>
+    /// <summary>The server takes no tunnel of this node, as kube-apiserver does not.</summary>
     public bool IsRefused { get; init; }
 }

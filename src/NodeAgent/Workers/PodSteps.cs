@@ -66,7 +66,6 @@ internal sealed class PodSteps
         switch (step)
         {
             case PodStep.PrepareVolumes:
-                await LimitAdoptedAsync(now, cancellation);
                 return await _volumes.PrepareAsync(now, cancellation);
             case PodStep.ReleaseVolumes:
                 await _volumes.ReleaseAsync(now, cancellation);
@@ -123,11 +122,6 @@ internal sealed class PodSteps
             _remember(state => state with { ReleaseDevicesAt = _agent.Clock.Now + RetryDelays.AfterLastingFailure });
         }
     }
-
-    /// <summary>Earlier releases gave the slices of their pods no weights and limits.</summary>
-    private Task LimitAdoptedAsync(PodSituation now, CancellationToken cancellation) =>
-        _agent.RuntimeSupport.UsesSystemd && now is { State.Volumes: null, Runtime.ReadySandbox: not null }
-            ? new PodLimits(_agent).TryFollowAsync(now.Pod, cancellation) : Task.CompletedTask;
 
     /// <summary>Logs may be on a disk of their own, whose failure must not keep containers and volumes.</summary>
     private void RemoveLogs(Pod pod, Action remove)

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Keelson.Rpc.Certificates;
@@ -34,26 +35,30 @@ public sealed class CertificateTrust(X509Certificate2Collection? authorities)
     /// <summary>
     /// Why the certificate is not trusted, or null if it is. The parameters are those of .NET's callback.
     /// </summary>
-    public string? FindFault(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    public string? FindFault(X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
+        FindRefusal(certificate, chain, errors)?.Message;
+
+    /// <summary>Like <see cref="FindFault"/>, as the exception that a callback throws.</summary>
+    internal AuthenticationException? FindRefusal(
+        X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (certificate is null || chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
         {
-            return "no certificate was presented";
+            return new("no certificate was presented");
         }
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
-            return $"certificate of {certificate.Subject}: "
-                + string.Join(' ', chain.ChainStatus.Select(Describe));
+            return new($"certificate of {certificate.Subject}: {string.Join(' ', chain.ChainStatus.Select(Describe))}");
         }
 
         if (!EndsAtCA(chain))
         {
-            return $"certificate of {certificate.Subject}: signed by unknown authority";
+            return new UnknownAuthorityException($"certificate of {certificate.Subject}: signed by unknown authority");
         }
 
         return errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-            ? $"certificate of {certificate.Subject}: not valid for this server's name or address"
+            ? new($"certificate of {certificate.Subject}: not valid for this server's name or address")
             : null;
     }
 

@@ -78,11 +78,11 @@ public static class ClientTls
         options.CertificateChainPolicy = new CertificateTrust(file.Current).CreatePolicy();
         options.RemoteCertificateValidationCallback = (_, presented, chain, errors) =>
             FindError(new CertificateTrust(file.Current), presented as X509Certificate2, chain, errors) is { } error
-                ? throw new AuthenticationException(error)
+                ? throw error
                 : true;
     }
 
-    private static string? FindError(
+    private static AuthenticationException? FindError(
         CertificateTrust trust, X509Certificate2? presented, X509Chain? known, SslPolicyErrors errors)
     {
         using var chain = new X509Chain { ChainPolicy = trust.CreatePolicy() };
@@ -90,7 +90,7 @@ public static class ClientTls
         chain.ChainPolicy.ExtraStore.AddRange(known?.ChainPolicy.ExtraStore ?? []);
         bool isValid = presented is not null && chain.Build(presented);
         SslPolicyErrors others = errors & ~SslPolicyErrors.RemoteCertificateChainErrors;
-        return trust.FindFault(
+        return trust.FindRefusal(
             presented, chain, isValid ? others : others | SslPolicyErrors.RemoteCertificateChainErrors);
     }
 

@@ -69,7 +69,7 @@ internal sealed class TransportTls
             options.ClientCertificateRequired = true;
             options.CertificateChainPolicy = trust.CreatePolicy();
             options.RemoteCertificateValidationCallback =
-                (_, certificate, chain, errors) => Require(trust.FindFault(certificate, chain, errors), chain);
+                (_, certificate, chain, errors) => Require(trust.FindRefusal(certificate, chain, errors), chain);
         }
 
         return options;
@@ -88,7 +88,8 @@ internal sealed class TransportTls
             CipherSuitesPolicy = _limits.Suites,
             CertificateChainPolicy = trust.CreatePolicy(),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
-                TrustsAnyServer || Require(trust.FindFault(certificate, chain, errors & ~Excused(certificate)), chain),
+                TrustsAnyServer
+                || Require(trust.FindRefusal(certificate, chain, errors & ~Excused(certificate)), chain),
         };
     }
 
@@ -98,9 +99,15 @@ internal sealed class TransportTls
             : SslPolicyErrors.None;
 
     /// <summary>Throws instead of returning false, so that the reason reaches the log.</summary>
-    private bool Require(string? error, X509Chain? chain)
+    private bool Require(AuthenticationException? refusal, X509Chain? chain)
     {
-        error ??= KeyStrength.FindFault(chain!) ?? CertificateRules.FindError(_settings, _revoked?.Current, chain!);
+        if (refusal is not null)
+        {
+            throw refusal;
+        }
+
+        string? error = KeyStrength.FindFault(chain!)
+            ?? CertificateRules.FindError(_settings, _revoked?.Current, chain!);
         return error is null ? true : throw new AuthenticationException(error);
     }
 }

@@ -27,7 +27,7 @@ internal static class ClusterAccess
     {
         if (role == MachineRole.Arbiter)
         {
-            await RequireOneReleaseAsync(master);
+            await RequireAllMastersAsync(master);
         }
 
         await Console.Out.WriteLineAsync(await master.CreateJoinCommandAsync(shared, role, ttl));
@@ -106,28 +106,19 @@ internal static class ClusterAccess
         }
 
         await Console.Error.WriteLineAsync(
-            $"{named[0].Address} is not ready ({named[0].Error ?? "it says so"}). If a restore has left two clusters, "
-            + "repeat this command once it is, so that this node stays with that master's.");
+            $"{named[0].Address} is not ready ({named[0].Error?.Text ?? "it says so"}). If a restore has left two "
+            + "clusters, repeat this command once it is, so that this node stays with that master's.");
     }
 
-    /// <summary>A master of a release without arbiters refuses an arbiter's certificate, and so its vote.</summary>
-    private static async Task RequireOneReleaseAsync(LocalMaster master)
+    /// <summary>A further member raises the majority, which a master that is down may then be needed for.</summary>
+    private static async Task RequireAllMastersAsync(LocalMaster master)
     {
         MachineFacts facts = await new MachineSurvey(master.Directory, SurveyTimeout, master.Time).RunAsync();
-        string own = ApiServer.ApiServerNode.Version.Split('+')[^1];
         if (facts.Servers.FirstOrDefault(static each => each is { IsOwn: false, Error: not null }) is { } silent)
         {
             throw new IOException(
                 $"the master at {silent.Address} does not respond ({silent.Error}): start it, or let it leave, before "
                 + "an arbiter joins");
-        }
-
-        if (facts.Servers.FirstOrDefault(each => each.Version.Length > 0 && each.Version.Split('+')[^1] != own)
-            is { } other)
-        {
-            throw new IOException(
-                $"the master at {other.Address} runs {other.Version}, and this program is {own}: finish the upgrade "
-                + "before an arbiter joins");
         }
     }
 }

@@ -261,7 +261,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         {
             MachineResponse response = await MachineResponse.AskAsync(
                 RetryDelays.AfterLastingFailure, time, end => links.AskMasterAsync(server, MachineReport.Path, end));
-            if (response.Report is not null || response == MachineResponse.OfEarlierRelease)
+            if (response.Report is not null)
             {
                 return;
             }

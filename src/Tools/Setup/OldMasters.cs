@@ -142,8 +142,8 @@ internal sealed class OldMasters(FormerCluster cluster)
             if (Time.GetElapsedTime(started) > StopTimeout)
             {
                 throw new IOException(
-                    $"{master} does not stop serving ({error ?? now.Response.Error ?? "it is slow"}), so nothing was "
-                    + "restored: run `systemctl stop keelson` there, and repeat this command");
+                    $"{master} does not stop serving ({error ?? now.Response.Error?.Text ?? "it is slow"}), so nothing "
+                    + "was restored: run `systemctl stop keelson` there, and repeat this command");
             }
 
             if (error is not null && now.Report is not null)
@@ -174,8 +174,8 @@ internal sealed class OldMasters(FormerCluster cluster)
     /// <returns>Why the master has not taken the request; null if it has.</returns>
     private async Task<string?> TellAsync(OldMaster master, string path)
     {
-        (byte[]? response, string? error) =
+        (byte[]? response, QueryFailure? error) =
             await TimedQuery.RunAsync(RequestTimeout, Time, end => cluster.AskAsync(master.Url, path, end));
-        return response is null ? Finding.Printable(error ?? "it is not waiting for a restore") : null;
+        return response is null ? Finding.Printable(error?.Text ?? "it is not waiting for a restore") : null;
     }
 }

@@ -97,11 +97,6 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
             return null;
         }
 
-        if (old.Response == MachineResponse.OfEarlierRelease)
-        {
-            return "it runs an earlier release, which cannot join a restored cluster: first install this one there";
-        }
-
         if (_isCopy)
         {
             return $"it was not stopped, as the command had no {Confirmation.Flag}";
@@ -109,7 +104,7 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
 
         if (!old.IsHeld)
         {
-            return old.Response.Error ?? "it did not respond when the others were stopped";
+            return old.Response.Error?.Text ?? "it did not respond when the others were stopped";
         }
 
         await Console.Out.WriteLineAsync($"the {old.Role.Noun()} {old} rejoins");

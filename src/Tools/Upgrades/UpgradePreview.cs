@@ -20,6 +20,11 @@ internal sealed class UpgradePreview(MachineFacts facts, string version)
     /// <summary>Null if the upgrade may begin.</summary>
     public string? FindObstacle()
     {
+        if (facts.DescribeRetired() is { } retired)
+        {
+            return retired;
+        }
+
         if (facts.HeldBy is not null || facts.Unknown is not null || facts.Rivals.Count > 0
             || facts.Machines.FirstOrDefault(facts.IsOwn)?.Report is not { } own)
         {

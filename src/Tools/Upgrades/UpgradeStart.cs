@@ -115,7 +115,7 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
                     static each => each.Progress?.Phase ?? UpgradePhase.Checking,
                     static each => Finding.Printable(
                         each.Progress is { Reason: [_, ..] reason } ? $"{each.Name} ({reason})" : each.Name));
-            string awaited = facts.Unknown ?? Finding.List(all[UpgradePhase.Checking]);
+            string awaited = facts.Unknown?.Text ?? Finding.List(all[UpgradePhase.Checking]);
             if (all.Contains(UpgradePhase.Refused))
             {
                 throw new IOException($"{release.Version} cannot run on {Finding.List(all[UpgradePhase.Refused])}");

@@ -49,14 +49,13 @@ public sealed class DirectoryPlanTests
     }
 
     [Test]
-    public void Volume_IsLocal_UnlessItsNodeIsTooOld([Values] bool isNew)
+    public void Volume_IsLocal()
     {
         Node node = Able();
-        node.Metadata.Annotations![isNew ? NodeDirectories.LocalAnnotation : "other"] = "true";
         StorageClass its = VolumeSamples.Class($"c early by={Ours}");
         Plan plan = ProvisionPlan.Of(VolumeSamples.Claim(Asks), null, its, [node]);
         PersistentVolumeSpec spec = ((PersistentVolume)plan.Writes.Single().Target).Spec;
-        Assert.That(isNew ? spec.Local!.Path : spec.HostPath!.Path, Is.EqualTo("/data/pvc-uid-of-data"));
+        Assert.That(spec.Local!.Path, Is.EqualTo("/data/pvc-uid-of-data"));
     }
 
     [Test]

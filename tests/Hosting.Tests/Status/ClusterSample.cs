@@ -6,7 +6,7 @@ namespace Keelson.Hosting.Tests.Status;
 /// <summary>The facts that m1 gathers. Names begin with m for a master, a for an arbiter and n for a node.</summary>
 internal static class ClusterSample
 {
-    public static MachineResponse Silence { get; } = new(null, "timed out after 3 s");
+    public static MachineResponse Silence { get; } = new(null, new("timed out after 3 s", FailureKind.TimedOut));
 
     public static MachineReport ReportOf(string name) =>
         new(name, RoleOf(name), "1.0.0") { Peers = [], Findings = [], DiskFreeBytes = 5_000_000_000 };

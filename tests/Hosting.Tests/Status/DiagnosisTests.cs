@@ -110,11 +110,11 @@ internal sealed class DiagnosisTests
         AssertLines(Well with { Store = Store(members) with { Leader = leader } }, expected);
 
     [Test]
-    public void Arbiter_BesideAMasterOfAnEarlierRelease_IsAFault()
+    public void Machine_OfARetiredRelease_IsAFault([Values("v1.34.0+keelson", "v1.36.0+keelson.0.5.0")] string version)
     {
-        ServerFacts old = new("10.0.0.2:6443") { IsReady = true, Version = "v1.34.0+keelson.0.4.0" };
-        AssertLines(
-            Well with { Store = Store("++A"), Servers = [old], Nodes = [] }, ["FAULT*refuses the vote of m3*"]);
+        const string Fault = "FAULT*runs a release older than 0.6.0*upgrade the cluster to 0.6.0 first*stop all*";
+        AssertLines(Well with { Servers = [Server(1) with { Version = version }] }, [Fault]);
+        AssertLines(Well with { Nodes = [new("n1", version)] }, [Fault]);
     }
 
     [TestCase("++", "m1")]
@@ -133,7 +133,7 @@ internal sealed class DiagnosisTests
     {
         MachineFacts[] busy =
         [
-            Well with { Servers = [Server(1), Silent(2) with { Error = "timed out after 3 s" }] },
+            Well with { Servers = [Server(1), Silent(2) with { Error = ClusterSample.Silence.Error }] },
             Well with { Servers = [Server(1) with { IsReady = false }] },
             Well with { Store = Store("+++") with { Leader = "" } },
             Well with { Leases = [new("scheduler", "", Now)] },
@@ -170,7 +170,7 @@ internal sealed class DiagnosisTests
         Case("damaged", Well with { Certificates = [new("a.crt", "renew") { Error = "no" }] }, "FAULT*cannot be read*"),
         Case("node", Node),
         Case("node down", Node with { Process = null }, "FAULT*the node n1*does not run*`keelson join --data-dir*"),
-        Case("node refused", Node with { Unknown = "10.0.0.1:6443 does not show them (Unauthorized)" },
+        Case("node refused", Node with { Unknown = new("Unauthorized", FailureKind.Unauthorized) },
             "FAULT*refuse its certificate*`keelson token create`*", "WARN*not known*"),
         Case("node unknown", Node with { Nodes = [] }, "FAULT*the cluster has no node n1*"),
         Case("node at home", Node with { Servers = [Server(1), Silent(2)] }, "WARN*10.0.0.2*--public-address"),
@@ -179,7 +179,7 @@ internal sealed class DiagnosisTests
             "node not told",
             Node with { Servers = [Server(1) with { GenerationBegan = 0 }, Server(2) with { GenerationBegan = 9 }] },
             "FAULT*two clusters: 10.0.0.1:6443, and the later 10.0.0.2:6443*reconnect*"),
-        Case("node cut off", Node with { Servers = [Silent(1)], Unknown = "none is ready" },
+        Case("node cut off", Node with { Servers = [Silent(1)], Unknown = new("none is ready") },
             "FAULT*Connection refused*pods keep running*if it has moved", "WARN*not known: none is ready*"),
     ];
 
@@ -234,7 +234,7 @@ internal sealed class DiagnosisTests
             "WARN*keelson.2.0.0 on 10.0.0.1:6443, *; v1.34.0+keelson on n1*finish the upgrade*"),
         Case("trouble", Well with { Troubles = [new("history", "it is short", "make room")] },
             "WARN*history*it is short*make room"),
-        Case("node left behind", Node with { Servers = [Stranger(1), Silent(2)], Unknown = "none" },
+        Case("node left behind", Node with { Servers = [Stranger(1), Silent(2)], Unknown = new("none") },
             "FAULT*CAs were rotated*run the line here that `keelson token create`*",
             "FAULT*10.0.0.1*see above", "FAULT*10.0.0.2*see above", "WARN*nodes*"),
         Case(
@@ -281,10 +281,10 @@ internal sealed class DiagnosisTests
     private static ServerFacts Server(int number) =>
         new($"10.0.0.{number}:6443") { IsReady = true, Version = Version };
 
-    private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = Refused };
+    private static ServerFacts Silent(int number) => new($"10.0.0.{number}:6443") { Error = new(Refused) };
 
     private static ServerFacts Stranger(int number) =>
-        Silent(number) with { Error = "certificate of CN=keelson: signed by unknown authority" };
+        Silent(number) with { Error = new("signed by unknown authority", FailureKind.UnknownAuthority) };
 
     private static NodeFacts Broken(string name, string error) => new(name, Version) { Error = error };
 

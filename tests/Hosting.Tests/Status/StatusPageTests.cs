@@ -26,7 +26,6 @@ internal sealed class StatusPageTests
         {
             "m1" => new(own with { Tunnels = ["m1", "n1"] }, null),
             "m2" => new(own with { Tunnels = ["n1", "n2"] }, null),
-            "n3" => MachineResponse.OfEarlierRelease,
             "n4" => ClusterSample.Silence,
             _ => new(own, null),
         }));
@@ -53,13 +52,11 @@ internal sealed class StatusPageTests
         Assert.That(page.ToText(), Does.Not.Contain("survives the loss").And.Not.Contain("a1 votes"));
     }
 
-    [TestCase("stalled", false)]
-    [TestCase("silent", false)]
-    [TestCase("earlier", true)]
-    public void Master_MayLeave_BesideAnEarlierRelease_ButNotBesideAMissingVote(string how, bool mayLeave)
+    [Test]
+    public void Master_MayNotLeave_BesideAMissingVote([Values("stalled", "silent", "earlier")] string how)
     {
         StoreFacts store = WithArbiter(how).Store!;
-        Assert.That(StopRule.Judge(store, store.Members[1], leaves: true).KeepsMajority, Is.EqualTo(mayLeave));
+        Assert.That(StopRule.Judge(store, store.Members[1], leaves: true).KeepsMajority, Is.False);
     }
 
     [Test]
@@ -83,7 +80,7 @@ internal sealed class StatusPageTests
     public void SecondCluster_OfAnEarlierRelease_IsAFault()
     {
         MachineFacts facts = ClusterSample.Of(Machines) with { Rivals = [("10.0.0.9", null)] };
-        Assert.That(PageOf(facts).ToText(), Does.Contain("FAULT  two clusters  a machine of 0.5.0 or earlier at"));
+        Assert.That(PageOf(facts).ToText(), Does.Contain("FAULT  two clusters  a machine older than 0.6.0 at"));
     }
 
     [Test]
@@ -104,7 +101,7 @@ internal sealed class StatusPageTests
     {
         ("a1", "stalled") => new(own with { VoteObstacle = "its disk does not respond" }, null),
         ("a1", "silent") => ClusterSample.Silence,
-        ("a1", _) => MachineResponse.OfEarlierRelease,
+        ("a1", _) => MachineResponse.WithoutReport,
         _ => new(own, null),
     });
 

@@ -15,7 +15,7 @@ internal sealed class UpgradeOutcomeTests
         MachineFacts facts = ClusterSample.Of("m1 n1 n2 n3 n4 n5", static report => report.Name switch
         {
             "n1" => new(report with { Upgrade = new(Release.Id, UpgradePhase.Returned, "it fails") }, null),
-            "n2" => MachineResponse.OfEarlierRelease,
+            "n2" => MachineResponse.WithoutReport,
             "n3" => new(report with { UpgradeExclusion = "it is no service" }, null),
             "n4" => new(report with { UpgradeExclusion = "it is no service", Version = Release.Version }, null),
             "n5" => ClusterSample.Silence,
@@ -26,7 +26,10 @@ internal sealed class UpgradeOutcomeTests
 
         Assert.That(outcome.Failures, Is.EqualTo(["n1: it fails"]));
         Assert.That(
-            outcome.Omissions.Select(static line => line.Split(", which")[0]),
-            Is.EqualTo(["n2: left out, because it runs 0.5 or earlier", "n3: left out, because it is no service"]));
+            outcome.Omissions,
+            Is.EqualTo([
+                "n2: left out, because it is no master, arbiter or node of release 0.6.0 or later",
+                "n3: left out, because it is no service",
+            ]));
     }
 }

@@ -113,7 +113,8 @@ internal sealed class UpgradeRulesTests
     public void Machine_ThatIsNotListed_IsDropped_OnlyIfTheListIsKnown([Values(null, "no API server")] string? unknown)
     {
         Begin("m1 n1");
-        UpgradePlan next = new UpgradeRules(_plan, ClusterSample.Of("m1") with { Unknown = unknown }, default).Next();
+        MachineFacts facts = ClusterSample.Of("m1") with { Unknown = unknown is null ? null : new(unknown) };
+        UpgradePlan next = new UpgradeRules(_plan, facts, default).Next();
         Assert.That(next.Pending, Has.Count.EqualTo(unknown is null ? 1 : 2));
     }
 
