@@ -22,7 +22,7 @@ public readonly record struct TypeMeta(string ApiVersion, string Kind)
         }
         catch (InvalidOperationException)
         {
-            throw new ObjectFormatException(JsonObjectReader.NoText);
+            throw ObjectFormatException.OfInvalidText();
         }
     }
 

@@ -32,6 +32,12 @@ internal sealed record S3Call(string Url, string Operation, string Right)
     public static AmazonServiceException? RefusalOf(IOException failure) =>
         failure.InnerException as AmazonServiceException;
 
+    /// <summary>
+    /// The HResult of failures that name their URL. It has the bit for codes of applications. Callers of the library
+    /// get a plain IOException.
+    /// </summary>
+    public const int Described = unchecked((int)0xA0530001);
+
     /// <param name="advice">Replaces the advice that follows from the failure alone.</param>
     public IOException Fail(Exception failure, string? advice = null)
     {
@@ -50,7 +56,8 @@ internal sealed record S3Call(string Url, string Operation, string Right)
             advice ??= Advise(refusal);
         }
 
-        return new IOException($"{Url}: {Operation} failed: {cause}{(advice is null ? "" : $". {advice}")}", failure);
+        string message = $"{Url}: {Operation} failed: {cause}{(advice is null ? "" : $". {advice}")}";
+        return new IOException(message, failure) { HResult = Described };
     }
 
     private string? Advise(AmazonServiceException refusal) => refusal.ErrorCode switch

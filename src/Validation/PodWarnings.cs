@@ -20,9 +20,11 @@ public static class PodWarnings
 
     public static IEnumerable<string> Of(Pod pod) =>
     [
-        .. OfAnnotations(pod.Spec, pod.Metadata.Annotations ?? [], FieldPath.Of("metadata", "annotations"))
-            .Where(text => pod.Spec.Os?.Name != "windows"
-                || !text.Contains(ProfileAnnotationRules.AppArmor, StringComparison.Ordinal)),
+        .. OfAnnotations(
+            pod.Spec,
+            pod.Metadata.Annotations ?? [],
+            FieldPath.Of("metadata", "annotations"),
+            skipsAppArmor: pod.Spec.Os?.Name == "windows"),
         .. Of(pod.Spec, FieldPath.Of("spec")),
     ];
 
@@ -34,9 +36,11 @@ public static class PodWarnings
     ];
 
     private static IEnumerable<string> OfAnnotations(
-        PodSpec spec, Dictionary<string, string> annotations, FieldPath field) =>
+        PodSpec spec, Dictionary<string, string> annotations, FieldPath field, bool skipsAppArmor = false) =>
         OldAnnotations.Where(old => annotations.ContainsKey(old.Key))
             .Concat(ProfileAnnotationRules.FindOld(spec, annotations))
+            .Where(old => !skipsAppArmor
+                || !old.Key.StartsWith(ProfileAnnotationRules.AppArmor, StringComparison.Ordinal))
             .Select(old => $"{field.Key(old.Key)}: {old.Text}");
 
     private static IEnumerable<string> Of(PodSpec spec, FieldPath field) =>

@@ -58,7 +58,7 @@ internal static class ApplyBody
                 ? NormalizeNumbers(DocumentNode.Parse(body, problems))
                 : null;
         }
-        catch (ObjectFormatException exception) when (exception.Message != JsonObjectReader.NoText)
+        catch (ObjectFormatException exception) when (!exception.HasInvalidText)
         {
             // YAML in flow style begins with a brace, too.
             problems?.Clear();

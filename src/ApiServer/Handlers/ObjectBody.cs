@@ -42,11 +42,8 @@ internal static class ObjectBody
     public static IReadOnlyList<string> DescribeProblems(
         KindDescription kind, TypeMeta type, ReadOnlySpan<byte> json, List<FieldProblem> problems)
     {
-        IReadOnlyList<string> texts = FieldProblems.Describe(json, problems);
-        return kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Split('/')[0] == kind.Group)
-            ? texts
-            : [.. texts.Where(static text => text.StartsWith("duplicate", StringComparison.Ordinal)
-                || text.StartsWith("unknown field \"metadata.", StringComparison.Ordinal))];
+        bool hasSchema = kind.Custom is null || (type.Kind == kind.Name && type.ApiVersion.Split('/')[0] == kind.Group);
+        return FieldProblems.Describe(json, problems, unknownBelow: hasSchema ? "" : "metadata.");
     }
 
     private static ApiResult<KubernetesObject> Accept(ApiCall call, KubernetesObject value)

@@ -61,7 +61,8 @@ internal static class YamlReader
         }
         catch (FormatException exception)
         {
-            throw new ObjectFormatException(exception.Message);
+            int? line = (exception.InnerException as SharpYaml.YamlException)?.Start.Line + 1;
+            throw new ObjectFormatException(exception.Message) { Line = line };
         }
     }
 

@@ -6,6 +6,9 @@ namespace Keelson.Base.Tasks;
 /// </summary>
 internal static class DeniedAccess
 {
+    /// <summary>EACCES.</summary>
+    public const int Denied = 13;
+
     private const string StatusFile = "/proc/self/status";
 
     /// <summary>The message, with the user and the cure if it is about a denied file.</summary>
@@ -27,10 +30,9 @@ internal static class DeniedAccess
             + "a pod), or name another path";
     }
 
-    /// <summary>The store's own system calls report EACCES by its number.</summary>
+    /// <summary>The store's own system calls report their errno as the HResult, as System.IO does.</summary>
     public static bool IsDenial(Exception? exception) => exception is not null
-        && (exception is UnauthorizedAccessException || IsDenial(exception.InnerException)
-            || exception.Message.EndsWith("(errno 13)", StringComparison.Ordinal));
+        && (exception is UnauthorizedAccessException or { HResult: Denied } || IsDenial(exception.InnerException));
 
     /// <summary>The last ID of the line is the one for files (proc(5)). Null on other systems than Linux.</summary>
     private static string? ReadId(string label) => !File.Exists(StatusFile) ? null : File.ReadLines(StatusFile)

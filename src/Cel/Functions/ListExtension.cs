@@ -50,8 +50,9 @@ internal static class ListExtension
         long levels = x.Count == 1 ? 1 : x.Int(1);
         if (x[0] is not CelList list || levels < 0)
         {
-            return new CelError(
-                levels < 0 ? "level must be non-negative" : $"no such overload: {x[0].Type.Name}.flatten()");
+            return levels < 0
+                ? new CelError("level must be non-negative")
+                : CelError.NoOverloadOf($"{x[0].Type.Name}.flatten()");
         }
 
         List<CelValue> flat = [];

@@ -47,14 +47,14 @@ internal sealed record Overload(string Function, bool IsMember, CelType[] Signat
         }
 
         IEnumerable<string> types = operands.Values.ToArray().Select(static value => value.Type.Name);
-        return new CelError($"no such overload: {overloads[0].Function}({string.Join(", ", types)})");
+        return CelError.NoOverloadOf($"{overloads[0].Function}({string.Join(", ", types)})");
     }
 
     /// <summary>The error for an operator that the type of its first operand does not support at all.</summary>
     public static CelError Unsupported(string function, CelValue operand) =>
         operand is CelString or CelDuration or CelTimestamp
         ? CelError.NoOverload
-        : new CelError($"no such overload: {function}");
+        : CelError.NoOverloadOf(function);
 
     /// <summary>Only the first item of a list is checked.</summary>
     private static bool Fits(CelType type, CelValue value) => type.Kind is CelKind.Dyn or CelKind.Parameter

@@ -61,7 +61,7 @@ internal static class JsonDocumentReader
         }
         catch (InvalidOperationException)
         {
-            throw new ObjectFormatException(JsonObjectReader.NoText);
+            throw ObjectFormatException.OfInvalidText();
         }
     }
 }

@@ -11,13 +11,20 @@ public static class FieldProblems
     /// <summary>One message per problem, in Kubernetes' words: <c>unknown field "spec.containers[0].nme"</c>.</summary>
     /// <param name="document">The decoded document.</param>
     /// <param name="problems">In the order of the document.</param>
-    public static IReadOnlyList<string> Describe(ReadOnlySpan<byte> document, IEnumerable<FieldProblem> problems)
+    public static IReadOnlyList<string> Describe(ReadOnlySpan<byte> document, IEnumerable<FieldProblem> problems) =>
+        Describe(document, problems, unknownBelow: "");
+
+    /// <param name="unknownBelow">Unknown fields are left out unless their path begins with this.</param>
+    internal static IReadOnlyList<string> Describe(
+        ReadOnlySpan<byte> document, IEnumerable<FieldProblem> problems, string unknownBelow)
     {
         Dictionary<long, string> paths = Locate(document, [.. problems.Select(problem => problem.Offset)]);
         return
         [
-            .. problems.Select(problem =>
-                $"{(problem.IsDuplicate ? "duplicate" : "unknown")} field \"{paths[problem.Offset]}\""),
+            .. from problem in problems
+               let path = paths[problem.Offset]
+               where problem.IsDuplicate || path.StartsWith(unknownBelow, StringComparison.Ordinal)
+               select $"{(problem.IsDuplicate ? "duplicate" : "unknown")} field \"{path}\"",
         ];
     }
 

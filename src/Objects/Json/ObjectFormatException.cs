@@ -6,4 +6,12 @@ namespace Keelson.Objects.Json;
 public sealed class ObjectFormatException(string reason, long offset = -1) : Exception(reason)
 {
     public long Offset => offset;
+
+    /// <summary>The syntax is right, but a string is no Unicode, so another parser would not do better.</summary>
+    internal bool HasInvalidText { get; private init; }
+
+    /// <summary>The line of a YAML document that cannot be parsed, from 1.</summary>
+    internal int? Line { get; init; }
+
+    internal static ObjectFormatException OfInvalidText() => new(JsonObjectReader.NoText) { HasInvalidText = true };
 }

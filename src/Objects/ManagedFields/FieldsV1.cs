@@ -31,7 +31,7 @@ internal static class FieldsV1
         }
         catch (InvalidOperationException)
         {
-            throw new ObjectFormatException(JsonObjectReader.NoText);
+            throw ObjectFormatException.OfInvalidText();
         }
     }
 

@@ -30,7 +30,7 @@ internal abstract class DocumentNode
         }
         catch (InvalidOperationException)
         {
-            throw new ObjectFormatException(JsonObjectReader.NoText);
+            throw ObjectFormatException.OfInvalidText();
         }
     }
 

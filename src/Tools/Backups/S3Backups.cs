@@ -84,7 +84,7 @@ internal sealed class S3Backups(S3Location place, TimeProvider time) : IBackupCo
         {
             await work(new S3Bucket(place, isPatient: true), stop);
         }
-        catch (IOException failure) when (!failure.Message.Contains(S3Location.Scheme, StringComparison.Ordinal))
+        catch (IOException failure) when (failure.HResult != S3Call.Described)
         {
             throw new IOException($"{place.UrlOf(key)}: {failure.Message}", failure);
         }

@@ -10,10 +10,9 @@ namespace Keelson.ApiServer.Admission.Matching;
 /// </summary>
 internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices Services)
 {
-    public const string OverBudget =
-        "validation failed due to running out of cost budget, no further validation rules will be run";
-
-    public const string NotCompiled = "compilation error";
+    public static readonly CelError OverBudget = new(
+        "validation failed due to running out of cost budget, no further validation rules will be run",
+        CelErrorKind.OverBudget);
 
     public CelValue Params { get; init; } = CelNull.Instance;
 
@@ -45,7 +44,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
             results[index] = expression is null ? CelNull.Instance
                 : found switch
                 {
-                    null => new CelError($"{NotCompiled}: {expression.Error}"),
+                    null => new CelError($"compilation error: {expression.Error}", CelErrorKind.NotCompiled),
                     { Error: { } error } =>
                         new CelError($"expression '{expression.Source}' resulted in error: {error}"),
                     { } result => result.Value,
@@ -65,7 +64,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
     /// </summary>
     /// <param name="conditions">Compiled.</param>
     /// <param name="labels">Name, kind and type of their owner, for metrics.</param>
-    public async ValueTask<(bool Holds, string? Error)> TestAsync(
+    public async ValueTask<(bool Holds, CelError? Error)> TestAsync(
         AdmissionExpression[] conditions, params string[] labels)
     {
         if (await EvaluateAsync(conditions, new CelBudget(CelBudget.ForMatchConditions)) is not { } results)
@@ -73,7 +72,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
             return (false, OverBudget);
         }
 
-        string[] errors = [.. results.OfType<CelError>().Select(static error => error.Message).Distinct()];
+        CelError[] errors = [.. results.OfType<CelError>().DistinctBy(static error => error.Message)];
         bool isExcluded = results.Contains(CelBool.False);
         if (isExcluded || errors.Length > 0)
         {
@@ -83,7 +82,7 @@ internal sealed record ExpressionInput(VersionedRequest Versioned, MatchServices
         }
 
         return isExcluded || errors.Length == 0 ? (!isExcluded, null)
-            : (false, errors.Length == 1 ? errors[0] : $"[{string.Join(", ", errors)}]");
+            : (false, errors.Length == 1 ? errors[0] : new CelError($"[{string.Join<CelError>(", ", errors)}]"));
     }
 
     private CelBindings Bind(AuthorizerDecisions responses, CelBudget budget)

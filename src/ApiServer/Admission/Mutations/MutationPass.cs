@@ -88,11 +88,11 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
         }
 
         var input = new ExpressionInput(shown.Value, services) { Params = call.Params, Variables = policy.Variables };
-        (bool holds, string? failure) = policy.Conditions.Length == 0 ? (true, null)
+        (bool holds, CelError? failure) = policy.Conditions.Length == 0 ? (true, null)
             : await input.TestAsync(policy.Conditions, call.Bound.Policy.Metadata.Name, "policy", "validate");
         if (failure is not null)
         {
-            Fail(call.Bound, call.Key.Binding, failure, PolicyFinding.Invalid);
+            Fail(call.Bound, call.Key.Binding, failure.Message, PolicyFinding.Invalid);
         }
 
         if (holds && policy.NeedsNamespace && attributes.Write.Namespace.Length > 0)
@@ -134,7 +134,7 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
     {
         long start = services.Time.GetTimestamp();
         CelValue[]? results = await input.EvaluateAsync([mutation], new CelBudget(CelBudget.ForRules));
-        string? failure = results is null ? ExpressionInput.OverBudget : (results[0] as CelError)?.Message;
+        CelError? failure = results is null ? ExpressionInput.OverBudget : results[0] as CelError;
         ApiResult<ApiDocument> changed = input.Versioned.Value!;
         try
         {
@@ -145,16 +145,15 @@ internal sealed class MutationPass(AdmissionAttributes attributes, MatchServices
         }
         catch (PatchException exception)
         {
-            failure = exception.Message;
+            failure = new CelError(exception.Message);
         }
 
         if (failure is not null)
         {
-            Fail(call.Bound, call.Key.Binding, failure, PolicyFinding.Invalid);
+            Fail(call.Bound, call.Key.Binding, failure.Message, PolicyFinding.Invalid);
         }
 
-        string type = failure is null ? "no_error" : PolicyFinding.OfError(failure).ErrorType;
-        string[] labels = [call.Bound.Policy.Metadata.Name, call.Key.Binding, type];
+        string[] labels = [call.Bound.Policy.Metadata.Name, call.Key.Binding, PolicyFinding.TypeOf(failure)];
         services.Series.Count(AdmissionMetric.Mutations, labels);
         services.Series.Record(AdmissionMetric.MutationSeconds, services.Time.GetElapsedTime(start), labels);
         return changed;

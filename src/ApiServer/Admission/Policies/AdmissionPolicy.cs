@@ -52,7 +52,7 @@ internal sealed class AdmissionPolicy
     {
         input = input with { Variables = _variables };
         // Upstream's match conditions see no namespace.
-        (bool holds, string? failure) = _conditions.Length == 0 ? (true, null)
+        (bool holds, CelError? failure) = _conditions.Length == 0 ? (true, null)
             : await (input with { NamespaceObject = static () => CelNull.Instance })
                 .TestAsync(_conditions, _policy.Metadata.Name, "policy", "validate");
         if (!holds)
@@ -77,13 +77,15 @@ internal sealed class AdmissionPolicy
         return
         [
             .. results.Index().Where(entry => failsAll || entry.Item != CelBool.True).Select(entry =>
-                (entry.Item is CelError error ? PolicyFinding.OfError(error.Message)
-                    : failsAll ? PolicyFinding.OfError($"failed messageExpression: {ExpressionInput.OverBudget}")
+                (entry.Item is CelError error ? PolicyFinding.OfError(error)
+                    : failsAll ? PolicyFinding.OfError(MessagesOverBudget)
                     : Refuse(entry.Index, messages?[entry.Index])) with { Index = entry.Index }),
-            .. notes.OfType<CelError>().Select(static error =>
-                PolicyFinding.OfError(error.Message) with { IsDenial = true }),
+            .. notes.OfType<CelError>().Select(static error => PolicyFinding.OfError(error) with { IsDenial = true }),
         ];
     }
+
+    private static CelError MessagesOverBudget =>
+        new($"failed messageExpression: {ExpressionInput.OverBudget}", CelErrorKind.OverBudget);
 
     private void Annotate(AuditNotes? audit, CelValue[] values)
     {

@@ -1,4 +1,4 @@
-using Keelson.ApiServer.Admission.Matching;
+using Keelson.Cel.Values;
 
 namespace Keelson.ApiServer.Admission.Policies;
 
@@ -8,7 +8,7 @@ internal sealed record PolicyFinding(string Message, string Reason)
     public const string Invalid = "Invalid";
 
     /// <summary>The policy's failurePolicy decides whether it counts.</summary>
-    public bool IsError { get; private init; }
+    public bool IsError => Error is not null;
 
     /// <summary>Unless the finding is ignored, it denies the request, whatever the binding's actions.</summary>
     public bool IsDenial { get; init; }
@@ -25,15 +25,23 @@ internal sealed record PolicyFinding(string Message, string Reason)
     };
 
     /// <summary>The value of the metric label.</summary>
-    public string ErrorType => !IsError ? "no_error"
-        : Message.EndsWith(ExpressionInput.OverBudget, StringComparison.Ordinal) ? "out_of_budget"
-        : Message.StartsWith(ExpressionInput.NotCompiled, StringComparison.Ordinal) ? "compile_error"
-        : "invalid_error";
+    public string ErrorType => TypeOf(Error);
 
-    public static PolicyFinding OfError(string message) => new(message, Invalid) { IsError = true };
+    private CelError? Error { get; init; }
+
+    /// <inheritdoc cref="ErrorType"/>
+    public static string TypeOf(CelError? error) => error?.Kind switch
+    {
+        null => "no_error",
+        CelErrorKind.OverBudget => "out_of_budget",
+        CelErrorKind.NotCompiled => "compile_error",
+        _ => "invalid_error",
+    };
+
+    public static PolicyFinding OfError(CelError error) => new(error.Message, Invalid) { Error = error };
 
     /// <param name="what">"policy" or "binding".</param>
     /// <param name="why">What is wrong with it.</param>
     public static PolicyFinding OfSetup(string what, string why) =>
-        OfError($"failed to configure {what}: {why}") with { IsDenial = true };
+        OfError(new($"failed to configure {what}: {why}")) with { IsDenial = true };
 }

@@ -110,9 +110,9 @@ internal sealed class WebhookAdmission(MatchServices services, WebhookCalls call
             return (shown.Value, shown.Error);
         }
 
-        (bool holds, string? failure) = await new ExpressionInput(shown.Value, services)
+        (bool holds, CelError? failure) = await new ExpressionInput(shown.Value, services)
             .TestAsync(hook.Conditions, hook.Name, "webhook", hook.IsMutating ? "admit" : "validate");
-        error = failure is null || hook.FailsOpen ? null : pass.Attributes.Forbid(failure);
+        error = failure is null || hook.FailsOpen ? null : pass.Attributes.Forbid(failure.Message);
         return (holds ? shown.Value : null, error);
     }
 }

@@ -41,7 +41,7 @@ internal sealed partial class EncryptionConfiguration
         }
         catch (ObjectFormatException exception)
         {
-            throw Invalid($"it is neither YAML nor JSON{Line().Match(exception.Message).Groups[1].Value}");
+            throw Invalid($"it is neither YAML nor JSON{(exception.Line is { } line ? $": line {line}" : "")}");
         }
         finally
         {
@@ -60,9 +60,6 @@ internal sealed partial class EncryptionConfiguration
     /// <summary>Matches a JSON path up to the first name that is long enough to be a secret key.</summary>
     [GeneratedRegex(@"^\$(\.[A-Za-z]{1,12}(?=$|[.\[])|\[\d+\])*")]
     private static partial Regex PlainPath();
-
-    [GeneratedRegex(@"^yaml(: line \d+)")]
-    private static partial Regex Line();
 
     private IEnumerable<string> FindErrors()
     {

@@ -194,7 +194,8 @@ internal sealed class LinuxDisk : IOwnedDisk
             LinuxCalls.NoSpace or LinuxCalls.QuotaExceeded => DiskError.Full,
             _ => DiskError.Failed,
         };
-        return new DiskException(error, $"{call} {file}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})");
+        string message = $"{call} {file}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})";
+        return new DiskException(error, message) { HResult = errno };
     }
 
     /// <summary>

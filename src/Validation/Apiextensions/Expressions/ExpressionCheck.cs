@@ -162,7 +162,7 @@ internal sealed class ExpressionCheck(CelBudget budget, FieldFaults errors, Fiel
         null => null,
         var error when result.IsTooExpensive =>
             $"'{error}': {NoFurtherRules} due to call cost exceeds limit for rule: {rule.Title}",
-        var error when error.StartsWith("no such overload", StringComparison.Ordinal) =>
+        var error when result.Value is CelError { Kind: CelErrorKind.NoOverload } =>
             $"'{error}': call arguments did not match a supported operator, function or macro signature for rule: "
                 + rule.Title,
         var error => $"{error} evaluating rule: {rule.Title}",
