@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Unicode;
 using Keelson.Client.Yaml;
 using Keelson.Objects.Json;
 
@@ -72,21 +71,16 @@ internal static class YamlReader
     /// </summary>
     private static string Decode(ReadOnlySpan<byte> yaml)
     {
-        ReadOnlySpan<byte> utf8Mark = [0xef, 0xbb, 0xbf];
-        if (yaml is [0xff, 0xfe, ..])
+        try
         {
-            return Encoding.Unicode.GetString(yaml[2..]);
+            var strict = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
+            using var reader = new StreamReader(new MemoryStream(yaml.ToArray()), strict);
+            return reader.ReadToEnd();
         }
-
-        if (yaml is [0xfe, 0xff, ..])
+        catch (DecoderFallbackException)
         {
-            return Encoding.BigEndianUnicode.GetString(yaml[2..]);
+            throw new ObjectFormatException("yaml: invalid UTF-8");
         }
-
-        ReadOnlySpan<byte> text = yaml.StartsWith(utf8Mark) ? yaml[utf8Mark.Length..] : yaml;
-        return Utf8.IsValid(text)
-            ? Encoding.UTF8.GetString(text)
-            : throw new ObjectFormatException("yaml: invalid UTF-8");
     }
 
     private static void Write(JsonWriter json, YamlNode<YamlScalar>? node, YamlParser<YamlScalar> parser, int depth)

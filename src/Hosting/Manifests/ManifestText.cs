@@ -19,10 +19,9 @@ internal static partial class ManifestText
     public static IEnumerable<(int Line, JsonElement Json)> Split(string text, string file)
     {
         int line = 1;
-        foreach (string part in DocumentBoundary().Split(text))
+        // Each of several files that were joined may begin with a byte order mark.
+        foreach (string document in DocumentBoundary().Split(text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal)))
         {
-            // Files that were joined each begin with their mark.
-            string document = JoinedMark().Replace(part, "");
             List<(int Line, JsonElement Json)> values = ReadJson(document) ?? [(1, ReadYaml(document, file, line))];
             foreach ((int within, JsonElement json) in values)
             {
@@ -41,7 +40,7 @@ internal static partial class ManifestText
             return null;
         }
 
-        byte[] bytes = Encoding.UTF8.GetBytes(text.Replace("\n\uFEFF", "\n", StringComparison.Ordinal));
+        byte[] bytes = Encoding.UTF8.GetBytes(text);
         var reader = new Utf8JsonReader(bytes, new() { AllowMultipleValues = true, MaxDepth = DepthMax });
         List<(int, JsonElement)> values = [];
         try
@@ -84,11 +83,8 @@ internal static partial class ManifestText
     }
 
     /// <summary>YAML allows no such line within a document, not even in a quoted text.</summary>
-    [GeneratedRegex(@"^(?=\uFEFF?---(?:\s|#|$))|(?<=^\.\.\.[ \t\r]*\n)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(?=---(?:\s|#|$))|(?<=^\.\.\.[ \t\r]*\n)", RegexOptions.Multiline)]
     private static partial Regex DocumentBoundary();
-
-    [GeneratedRegex(@"\A\uFEFF|(?<=\A\uFEFF?---[^\n]*\n\s*)\uFEFF")]
-    private static partial Regex JoinedMark();
 
     [GeneratedRegex(@"^\.\.\.\s*\z", RegexOptions.Multiline)]
     private static partial Regex EndMarker();

@@ -10,8 +10,8 @@ internal static class BackupKey
     private static readonly char[] Blanks = [' ', '\t'];
 
     /// <summary>
-    /// The first secret encrypts. The others only open backups: those of releases up to 0.5, for which line ends
-    /// counted and all bytes that are no text were equal, and those made before a copy joined or broke the key's lines.
+    /// The first secret encrypts; white space does not count in it. The others only open backups of releases up to
+    /// 0.6.0, for which line breaks counted, also if a copy has joined or broken the key's lines since.
     /// </summary>
     /// <exception cref="IOException">The key file cannot be read, or is too short.</exception>
     public static byte[][] ReadSecrets(string keyFile)
@@ -36,7 +36,7 @@ internal static class BackupKey
         string joined = string.Concat(lines.SelectMany(static line => line.Split(Blanks)));
         // OpenSSL breaks base64 after 64 characters, and coreutils after 76.
         IEnumerable<string> forms =
-            from layout in (string[][])[lines, [text], [joined], Wrap(joined, 64), Wrap(joined, 76)]
+            from layout in (string[][])[[joined], lines, [text], Wrap(joined, 64), Wrap(joined, 76)]
             from end in (string[])["\n", "\r\n"]
             select string.Join(end, layout);
         return [.. forms.Distinct().Select(Encoding.UTF8.GetBytes)];

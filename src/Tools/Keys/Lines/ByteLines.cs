@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.IO.Pipelines;
 using System.Text;
 
 namespace Keelson.Tools.Keys.Lines;
@@ -27,7 +29,7 @@ internal sealed class ByteLines(Stream input)
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(CancellationToken stop)
     {
         Number++;
-        _text ??= await DetectEncodingAsync().WaitAsync(stop);
+        _text ??= await OpenAsUtf8Async().WaitAsync(stop);
         if (_followsReturn && (_start < _end || await FillAsync(stop)) && _buffer[_start] == '\n')
         {
             _start++;
@@ -60,21 +62,23 @@ internal sealed class ByteLines(Stream input)
     {
         ReadOnlyMemory<byte> line = _buffer.AsMemory(_start, length);
         _start += length + ending;
-        // Files that were joined have a mark at the start of each part.
+        // A byte order mark is no text. Files that were joined have one at the start of each part.
         return line.Span.StartsWith(Encoding.UTF8.Preamble) ? line[Encoding.UTF8.Preamble.Length..] : line;
     }
 
-    private async Task<Stream> DetectEncodingAsync()
+    /// <summary>The reader only names the encoding. Its own decoders would replace wrong bytes in silence.</summary>
+    private async Task<Stream> OpenAsUtf8Async()
     {
-        _end = await input.ReadAtLeastAsync(_buffer.AsMemory(0, 2), 2, throwOnEndOfStream: false);
-        if (_buffer is not ([0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]))
-        {
-            return input;
-        }
-
-        _end = 0;
-        var wide = new UnicodeEncoding(bigEndian: _buffer[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
-        return Encoding.CreateTranscodingStream(input, wide, Encoding.UTF8, leaveOpen: true);
+        var pipe = PipeReader.Create(input, new(bufferSize: _buffer.Length, leaveOpen: true));
+        ReadOnlySequence<byte> start = (await pipe.ReadAtLeastAsync(4)).Buffer;
+        using var reader = new StreamReader(new MemoryStream(start.ToArray()));
+        _ = reader.Peek();
+        pipe.AdvanceTo(start.Start);
+        var strict = Encoding.GetEncoding(
+            reader.CurrentEncoding.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+        return strict is UTF8Encoding
+            ? pipe.AsStream()
+            : Encoding.CreateTranscodingStream(pipe.AsStream(), strict, Encoding.UTF8);
     }
 
     /// <summary>False at the end of the stream.</summary>

@@ -18,10 +18,20 @@ public sealed class BackupKeyTests : IDisposable
     {
         static string With(string end) => $"{new string('a', 64)}{end}{new string('b', 24)}{end}";
         File.WriteAllText(_file, With(original));
-        PieceCipher[] writers = [PieceCipher.Of(_file), ReadAsFormerReleases()];
+        PieceCipher byLines = new(Encoding.UTF8.GetBytes(With("\n").Trim()));
+        PieceCipher[] writers = [PieceCipher.Of(_file), byLines, ReadAsFormerReleases()];
         File.WriteAllText(_file, With(copied), Encoding.Unicode);
 
         Assert.That(writers.Select(FindFault), Is.All.Null);
+    }
+
+    [Test]
+    public void WhiteSpace_AnywhereInAKey_DoesNotCountForNewBackups()
+    {
+        File.WriteAllText(_file, $"{new string('a', 10)}\n{new string('b', 20)} \t{new string('c', 10)}\r\n");
+        PieceCipher writer = PieceCipher.Of(_file);
+        File.WriteAllText(_file, $"{new string('a', 10)}{new string('b', 20)}{new string('c', 10)}");
+        Assert.That(FindFault(writer), Is.Null);
     }
 
     [Test]
