@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Store.Host.Snapshots;
 
@@ -46,11 +47,7 @@ internal sealed class BackupWork : IDisposable
     }
 
     /// <summary>Gives the checked <see cref="Archive"/> the backup's name, durably.</summary>
-    public void Publish()
-    {
-        File.Move(Archive, _file, overwrite: true);
-        SnapshotRestore.Sync(Path.GetDirectoryName(_file)!);
-    }
+    public void Publish() => DurableFiles.Publish(Archive, _file);
 
     /// <summary>Deletes only a backup's own files: the folder may have existed before.</summary>
     public void Dispose()

@@ -1,4 +1,5 @@
 using Keelson.Base.Codec;
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
@@ -70,7 +71,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             Array.ForEach(Parts, part => Directory.Move(Path.Combine(work, part), Path.Combine(stage, part)));
             LaterBackups.Forget(directory, manifest, stage);
             Stage?.Invoke(manifest, stage);
-            Array.ForEach(made, static path => SnapshotRestore.Sync(Path.GetDirectoryName(path)!));
+            Array.ForEach(made, DurableFiles.SyncName);
             ReplacedState replaced = _replaced = new ReplacedState(directory, time.GetUtcNow());
             replaced.Exchange();
             bool hadState = Array.Exists(Parts, part => Directory.Exists(Path.Combine(replaced.Folder, part)));

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
@@ -44,7 +45,7 @@ internal sealed class UnpackedBackup : IDisposable
         {
             RemoveLeftover(directory);
             PrivateFiles.CreateDirectory(directory);
-            Array.ForEach(backup._made, static path => SnapshotRestore.Sync(Path.GetDirectoryName(path)!));
+            Array.ForEach(backup._made, DurableFiles.SyncName);
             PrivateFiles.CreateDirectory(backup.Folder);
             (backup.Manifest, backup._laterRevisions) = await source.UnpackAsync(backup.Folder);
             return backup;

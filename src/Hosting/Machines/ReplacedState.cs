@@ -1,4 +1,5 @@
 using System.Globalization;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
 
@@ -103,13 +104,13 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         string[] former = [.. present[false]];
         yield return () =>
         {
-            Array.ForEach(Directory.GetDirectories(stage, "*", SearchOption.AllDirectories), SnapshotRestore.Sync);
+            Array.ForEach(Directory.GetDirectories(stage, "*", SearchOption.AllDirectories), DurableFiles.SyncDirectory);
             HintFile.Replacing.Write(directory,
             [
                 Path.GetFileName(Folder), .. former.Select(static name => $"{Former} {name}"),
                 .. staged.Select(static name => $"{New} {name}"),
             ]);
-            SnapshotRestore.Sync(directory);
+            DurableFiles.SyncDirectory(directory);
         };
         foreach (string empty in present[true])
         {
@@ -130,7 +131,7 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         {
             File.Delete(HintFile.Replacing.PathIn(directory));
             IsDone = true;
-            SnapshotRestore.Sync(directory);
+            DurableFiles.SyncDirectory(directory);
         };
         yield return () => RemoveWork(directory);
     }
@@ -175,7 +176,7 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         yield return () =>
         {
             File.Delete(record);
-            SnapshotRestore.Sync(directory);
+            DurableFiles.SyncDirectory(directory);
         };
     }
 
@@ -193,12 +194,12 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         if (!Directory.Exists(folder))
         {
             PrivateFiles.CreateDirectory(folder);
-            SnapshotRestore.Sync(Path.GetDirectoryName(folder)!);
+            DurableFiles.SyncName(folder);
         }
 
         Directory.Move(from, to);
-        SnapshotRestore.Sync(folder);
-        SnapshotRestore.Sync(Path.GetDirectoryName(from)!);
+        DurableFiles.SyncDirectory(folder);
+        DurableFiles.SyncName(from);
     }
 
     private string In(string name) => Path.Combine(directory, name);

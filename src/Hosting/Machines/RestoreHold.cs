@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Machines;
@@ -32,12 +33,12 @@ internal static class RestoreHold
     public static void Write(string directory, string restorer)
     {
         HintFile.Held.Write(directory, [restorer]);
-        SnapshotRestore.Sync(directory);
+        DurableFiles.SyncDirectory(directory);
     }
 
     public static void Release(string directory)
     {
         File.Delete(HintFile.Held.PathIn(directory));
-        SnapshotRestore.Sync(directory);
+        DurableFiles.SyncDirectory(directory);
     }
 }

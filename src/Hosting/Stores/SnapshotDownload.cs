@@ -55,7 +55,7 @@ internal static class SnapshotDownload
                 Verify(written, partial, cancellationToken);
             }
 
-            File.Move(partial, file, overwrite: true);
+            DurableFiles.Rename(partial, file);
             return result;
         }
         catch

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 
@@ -55,7 +56,7 @@ internal sealed class DebianPackage(TimeProvider time)
 
         string unfinished = target + PrivateFiles.UnfinishedSuffix;
         await RunAsync("dpkg-deb", "--root-owner-group", "-Znone", "--build", root, unfinished);
-        FileReplacement.Finish(unfinished, target);
+        DurableFiles.Publish(unfinished, target);
         MountPoints.RemoveTree(root);
     }
 

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Installation;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Snapshots;
@@ -54,8 +55,8 @@ internal sealed class GuardUnit(TimeProvider time)
         // systemd warns about a unit that is not world-readable.
         File.SetUnixFileMode(UnitPath, File.GetUnixFileMode(UnitPath) | UnixFileMode.OtherRead);
         await _systemd.RunAsync("enable", Name);
-        SnapshotRestore.Sync($"{Folder}/multi-user.target.wants");
-        SnapshotRestore.Sync(Folder);
+        DurableFiles.SyncDirectory($"{Folder}/multi-user.target.wants");
+        DurableFiles.SyncDirectory(Folder);
     }
 
     /// <summary>Does nothing if it runs.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Keelson.Base;
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
@@ -42,7 +43,7 @@ internal static class UpgradeFolder
     {
         PrivateFiles.CreateDirectory(Root);
         PrivateFiles.CreateDirectory(Files);
-        SnapshotRestore.Sync(Path.GetDirectoryName(Root)!);
+        DurableFiles.SyncName(Root);
     }
 
     /// <summary>Where the command unpacks a program to ask for its version.</summary>
@@ -96,7 +97,6 @@ internal static class UpgradeFolder
             if (next is not null)
             {
                 PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, UpgradeJson.Default.UpgradeState));
-                SnapshotRestore.Sync(Root);
             }
 
             return next;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.Rpc.Certificates;
 
@@ -49,7 +50,7 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
             throw new IOException($"the file from the masters has the SHA-256 {hash}, and the plan says {file.Hash}");
         }
 
-        FileReplacement.Finish(unfinished, target);
+        DurableFiles.Publish(unfinished, target);
     }
 
     private List<MasterQuery> ListMasters(MachineLinks links, IEnumerable<string> known) => role == MachineRole.Arbiter

@@ -100,19 +100,13 @@ internal sealed record CsiRecord(PodFolder Folder, string Name, string Driver, s
         };
         string path = Path.Combine(RecordFolder, FileName);
         Directory.CreateDirectory(RecordFolder);
-        using (FileStream file = File.Create($"{path}.new"))
-        {
-            file.Write(Encoding.UTF8.GetBytes(json.ToJsonString()));
-            file.FlushDurably();
-        }
-
-        NativeFiles.Rename($"{path}.new", path);
+        DurableFiles.Replace(path, Encoding.UTF8.GetBytes(json.ToJsonString()), suffix: ".new");
     }
 
     public void Remove() => MountPoints.RemoveTree(RecordFolder);
 
     /// <summary>Hands the record from its pod to the node. Renaming works on a full disk too.</summary>
-    public void MoveToUnstage() => File.Move(Path.Combine(RecordFolder, FileName), UnstageFile, overwrite: true);
+    public void MoveToUnstage() => DurableFiles.Rename(Path.Combine(RecordFolder, FileName), UnstageFile);
 
     /// <summary>Removes the folder that the volume has on the node, if it is empty.</summary>
     public void RemoveNodeFolder() => _ = NativeFiles.TryRemove(Path.GetDirectoryName(IsBlock ? Target : Staging)!);

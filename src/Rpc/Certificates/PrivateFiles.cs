@@ -8,40 +8,25 @@ namespace Keelson.Rpc.Certificates;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrivateFiles
 {
-    /// <summary>
-    /// The suffix of a file that is being written. Under a plain ".new", people prepare the next certificate or key
-    /// themselves.
-    /// </summary>
-    public const string UnfinishedSuffix = ".keelson-new";
+    /// <summary>The suffix of a file that is being written.</summary>
+    public const string UnfinishedSuffix = DurableFiles.UnfinishedSuffix;
 
     public static void CreateDirectory(string path) => _ = OperatingSystem.IsWindows()
         ? Directory.CreateDirectory(path)
         : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
-    /// <summary>Replaces a file atomically, unless nothing would change: a start must not need disk space.</summary>
+    /// <summary>Replaces a file durably, unless nothing would change: a start must not need disk space.</summary>
     public static void Write(string path, string text)
     {
         const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         if (File.Exists(path) && (OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == Private)
             && File.ReadAllText(path) == text)
         {
+            // An earlier attempt may have ended right after its rename.
+            DurableFiles.SyncName(path);
             return;
         }
 
-        string temporary = path + UnfinishedSuffix;
-        File.Delete(temporary);
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = Private;
-        }
-
-        using (var stream = new FileStream(temporary, options))
-        {
-            stream.Write(System.Text.Encoding.UTF8.GetBytes(text));
-            stream.FlushDurably();
-        }
-
-        BusyFiles.Retry(() => File.Move(temporary, path, overwrite: true));
+        DurableFiles.Replace(path, System.Text.Encoding.UTF8.GetBytes(text), Private);
     }
 }

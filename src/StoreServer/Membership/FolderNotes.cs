@@ -10,11 +10,8 @@ internal sealed class FolderNotes(string directory) : IMemberNotes
 {
     public string[]? Read(string name) => NoteFile.Read(directory, name);
 
-    public void Write(string name, params string[] lines)
-    {
+    public void Write(string name, params string[] lines) =>
         PrivateFiles.Write(Path.Combine(directory, name), string.Concat(lines.Select(static line => line + '\n')));
-        RealDisk.Sync(directory);
-    }
 
     public void WriteUnsynced(string name, string line)
     {
@@ -29,7 +26,7 @@ internal sealed class FolderNotes(string directory) : IMemberNotes
         if (File.Exists(path))
         {
             BusyFiles.Retry(() => File.Delete(path));
-            RealDisk.Sync(directory);
+            DurableFiles.SyncDirectory(directory);
         }
     }
 }

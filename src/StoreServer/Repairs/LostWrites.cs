@@ -124,7 +124,7 @@ internal static class LostWrites
     public static void Acknowledge(WriteLoss loss)
     {
         File.Open(Path.Combine(loss.Folder, AcknowledgedName), FileMode.CreateNew).Dispose();
-        RealDisk.Sync(loss.Folder);
+        DurableFiles.SyncDirectory(loss.Folder);
     }
 
     private static bool IsOfStore(string name) => (DamagedFiles.HasData(name) && name != IdentityHeader.FileName)
@@ -163,7 +163,7 @@ internal static class LostWrites
         }
 
         BusyFiles.Retry(() => Directory.Move(unfinished, folder));
-        RealDisk.Sync(directory);
+        DurableFiles.SyncDirectory(directory);
         return folder;
     }
 

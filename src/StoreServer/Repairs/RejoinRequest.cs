@@ -16,24 +16,15 @@ internal static class RejoinRequest
     {
         // This creates no lock file. One of root's would keep out a member that runs as another user.
         using IOwnedDisk held = OverlayDisk.Open(directory);
-        string path = Path.Combine(directory, FileName);
-        string unfinished = path + PrivateFiles.UnfinishedSuffix;
-        File.Delete(unfinished);
-        using (var file = new FileStream(unfinished, FileMode.CreateNew, FileAccess.Write))
+        DurableFiles.Replace(Path.Combine(directory, FileName), static path =>
         {
+            File.WriteAllText(path, $"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n");
             if (!OperatingSystem.IsWindows())
             {
                 File.SetUnixFileMode(
-                    file.SafeFileHandle,
+                    path,
                     UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
             }
-
-            string text = $"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n{peerUrl}";
-            file.Write(Encoding.UTF8.GetBytes($"{text.TrimEnd()}\n"));
-            file.FlushDurably();
-        }
-
-        File.Move(unfinished, path, overwrite: true);
-        RealDisk.Sync(directory);
+        });
     }
 }

@@ -69,7 +69,6 @@ internal sealed class RepairJournal(string directory, TimeProvider time, ILogger
         try
         {
             PrivateFiles.Write(Path.Combine(directory, FileName), string.Join('\n', Records) + '\n');
-            SnapshotRestore.Sync(directory);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or DiskException)
         {

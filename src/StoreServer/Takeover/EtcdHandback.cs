@@ -58,10 +58,10 @@ internal sealed class EtcdHandback(string directory, string walFlag)
         var member = new BackupMember(identity.Member, self.Name, self.PeerURLs, self.ClientURLs);
         WriteDatabase(engine, member, Path.Combine(Partial, "snap"));
         WriteLog(identity, member, _wal.Length > 0 ? _wal : Path.Combine(Partial, "wal"));
-        SnapshotRestore.Sync(Partial);
+        DurableFiles.SyncDirectory(Partial);
         File.Delete(Folder);
         Directory.Move(Partial, Folder);
-        SnapshotRestore.Sync(directory);
+        DurableFiles.SyncDirectory(directory);
         logger.HandedBack(Folder);
     }
 
@@ -184,7 +184,7 @@ internal sealed class EtcdHandback(string directory, string walFlag)
             file.FlushDurably();
         }
 
-        SnapshotRestore.Sync(folder);
+        DurableFiles.SyncDirectory(folder);
     }
 
     private static byte[] Metadata(NodeIdentity identity) => Message([identity.Member.Value, identity.Cluster.Value]);

@@ -40,7 +40,7 @@ internal static class ExportFile
                 file.FlushDurably();
             }
 
-            BusyFiles.Retry(() => File.Move(part, path));
+            DurableFiles.Rename(part, path, overwrite: false);
             return result;
         }
         finally

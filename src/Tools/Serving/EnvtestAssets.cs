@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
 
 namespace Keelson.Tools.Serving;
@@ -90,6 +91,6 @@ internal static class EnvtestAssets
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         string temporary = $"{path}.{Path.GetRandomFileName()}";
         create(temporary);
-        File.Move(temporary, path, overwrite: true);
+        DurableFiles.Publish(temporary, path);
     }
 }

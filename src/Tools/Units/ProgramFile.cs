@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Tools.Units;
@@ -49,7 +50,7 @@ internal static class ProgramFile
             Directory.Move(target, kept);
         }
 
-        File.Move(unfinished, target, overwrite: true);
+        DurableFiles.Publish(unfinished, target);
         return kept;
     }
 
@@ -68,7 +69,7 @@ internal static class ProgramFile
         }
 
         File.Move(Copied, Kept);
-        File.CreateSymbolicLink(Copied, Packaged);
+        DurableFiles.Replace(Copied, static link => File.CreateSymbolicLink(link, Packaged));
         Console.Out.WriteLine($"{Copied} now leads to the package's program; the former one is {Kept}");
     }
 }

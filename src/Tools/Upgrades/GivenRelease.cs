@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
 using Keelson.Hosting.Upgrades;
 using Keelson.NodeAgent.Files;
@@ -57,7 +58,7 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
                 throw new IOException($"{path} has changed while it was read: repeat this command");
             }
 
-            FileReplacement.Finish(unfinished, UpgradeFolder.PathOf(file.Hash));
+            DurableFiles.Publish(unfinished, UpgradeFolder.PathOf(file.Hash));
         }
     }
 }

@@ -70,10 +70,9 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         InstallProgram(program);
         if (!Path.Exists(Loopback))
         {
-            Replace(Loopback, static path =>
+            DurableFiles.Replace(Loopback, static path =>
             {
                 File.WriteAllText(path, LoopbackScript);
-                Flush(path);
                 File.SetUnixFileMode(path, Executable);
             });
         }
@@ -98,7 +97,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
             ["plugins"] = new JsonArray([wanted, .. found.Skip(1).Select(static plugin => plugin?.DeepClone())]),
         };
         Directory.CreateDirectory(folders.Configuration);
-        Replace(ChoosePath(isOurs: true), path => File.WriteAllText(path, $"{list}\n"));
+        DurableFiles.Replace(ChoosePath(isOurs: true), path => File.WriteAllText(path, $"{list}\n"));
         Delete(SetAside);
         return true;
     }
@@ -148,22 +147,6 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         }
     }
 
-    /// <summary>containerd notices a file that is renamed within its folder, not one that is moved there.</summary>
-    private static void Replace(string path, Action<string> write)
-    {
-        string unfinished = path + PrivateFiles.UnfinishedSuffix;
-        File.Delete(unfinished);
-        write(unfinished);
-        NativeFiles.Rename(unfinished, path);
-    }
-
-    /// <summary>A program that a power cut has left without its content would never be written again.</summary>
-    private static void Flush(string program)
-    {
-        using SafeFileHandle file = File.OpenHandle(program);
-        DurableFiles.Flush(file, program);
-    }
-
     private static void Delete(string path)
     {
         if (Path.Exists(path))
@@ -189,15 +172,14 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         {
             if (target.LinkTarget != program)
             {
-                Replace(Plugin, path => File.CreateSymbolicLink(path, program));
+                DurableFiles.Replace(Plugin, path => File.CreateSymbolicLink(path, program));
             }
         }
         else if (!target.Exists || (target.Length, target.LastWriteTimeUtc) != (source.Length, source.LastWriteTimeUtc))
         {
-            Replace(Plugin, path =>
+            DurableFiles.Replace(Plugin, path =>
             {
                 File.Copy(program, path);
-                Flush(path);
                 File.SetUnixFileMode(path, Executable);
                 File.SetLastWriteTimeUtc(path, source.LastWriteTimeUtc);
             });

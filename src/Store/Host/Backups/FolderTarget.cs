@@ -27,28 +27,8 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
     /// <summary>Given the size of the disk, returns how much of it stays free: the store may be on it too.</summary>
     public Func<long, long> KeptFreeBytes { get; init; } = static total => Math.Min(total / 5, 1L << 30);
 
-    public static void WriteDurably(string folder, string name, ReadOnlySpan<byte> content)
-    {
-        string path = Path.Combine(folder, name);
-        string unfinished = path + UnfinishedSuffix;
-        try
-        {
-            using (SafeFileHandle file = File.OpenHandle(unfinished, FileMode.Create, FileAccess.Write))
-            {
-                RandomAccess.Write(file, content, 0);
-                DurableFiles.Flush(file, unfinished);
-            }
-
-            BusyFiles.Retry(() => File.Move(unfinished, path, overwrite: true));
-        }
-        catch (IOException) when (File.Exists(unfinished))
-        {
-            File.Delete(unfinished);
-            throw;
-        }
-
-        RealDisk.Sync(folder);
-    }
+    public static void WriteDurably(string folder, string name, ReadOnlySpan<byte> content) =>
+        DurableFiles.Replace(Path.Combine(folder, name), content, suffix: UnfinishedSuffix);
 
     /// <summary>Whether a file is a piece, or was going to be one.</summary>
     public static bool IsPiece(string path) => PieceName.Parse(
@@ -145,7 +125,7 @@ internal sealed class FolderTarget(string directory) : IBackupTarget
             Directory.CreateDirectory(path, Private);
         }
 
-        RealDisk.Sync(parent);
+        DurableFiles.SyncDirectory(parent);
     }
 
     /// <summary>Before the first write, removes the pieces that a killed process has left unfinished.</summary>

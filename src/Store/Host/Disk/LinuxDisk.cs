@@ -68,7 +68,7 @@ internal sealed class LinuxDisk : IOwnedDisk
         }
     }
 
-    public static void SyncDirectory(string directory, IFileCalls calls)
+    private static void SyncDirectory(string directory, IFileCalls calls)
     {
         using SafeFileHandle handle = OpenHandle(directory, LinuxCalls.ReadOnly);
         Check(calls.SyncDirectory(handle), "fsync", directory);

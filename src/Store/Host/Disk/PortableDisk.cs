@@ -66,7 +66,7 @@ internal sealed class PortableDisk : IOwnedDisk
     public static bool IsDeleted(string name) => name.StartsWith(DeletedPrefix, StringComparison.Ordinal)
         && Guid.TryParseExact(name[DeletedPrefix.Length..], "N", out _);
 
-    public static void SyncDirectory(string directory, IPortableCalls calls)
+    private static void SyncDirectory(string directory, IPortableCalls calls)
     {
         using SafeFileHandle handle = OpenDirectory(directory);
         Flush(handle, directory, calls);
@@ -181,10 +181,8 @@ internal sealed class PortableDisk : IOwnedDisk
         return names;
     }
 
-    private static SafeFileHandle OpenDirectory(string path) => PortableErrors.Attempt(
-        "open",
-        path,
-        () => OperatingSystem.IsWindows() ? WindowsCalls.OpenDirectory(path) : PosixCalls.OpenDirectory(path));
+    private static SafeFileHandle OpenDirectory(string path) =>
+        PortableErrors.Attempt("open", path, () => DurableFiles.OpenDirectory(path));
 
     private static void Flush(SafeFileHandle handle, string directory, IPortableCalls calls)
     {

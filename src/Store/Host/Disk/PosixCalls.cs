@@ -8,16 +8,12 @@ namespace Keelson.Store.Host.Disk;
 /// What a <see cref="PortableDisk"/> needs of macOS, and of Linux, where it is tested. A failure is an IOException with
 /// errno as its HResult, as in System.IO. The numbers are those of each system's fcntl.h and errno.h.
 /// </summary>
-/// <remarks>
-/// open gets only its fixed parameters: on Apple's arm64, variadic ones are passed in another way.
-/// </remarks>
 internal static partial class PosixCalls
 {
     public const int NoSuchFile = 2;
     public const int FileExists = 17;
     public const int NoSpace = 28;
 
-    private const int Interrupted = 4;
     private const int LockSharedNonBlocking = 1 | 4;
     private const int LockExclusiveNonBlocking = 2 | 4;
     private const int LockRelease = 8;
@@ -26,22 +22,6 @@ internal static partial class PosixCalls
     public static int WouldBlock => OperatingSystem.IsMacOS() ? 35 : 11;
 
     public static int QuotaExceeded => OperatingSystem.IsMacOS() ? 69 : 122;
-
-    private static int ReadOnlyCloseOnExec => OperatingSystem.IsMacOS() ? 0x1000000 : 0x80000;
-
-    /// <summary>.NET refuses to open a directory.</summary>
-    public static SafeFileHandle OpenDirectory(string path)
-    {
-        int descriptor;
-        do
-        {
-            descriptor = Open(path, ReadOnlyCloseOnExec);
-        }
-        while (descriptor < 0 && Marshal.GetLastPInvokeError() == Interrupted);
-
-        Check(descriptor);
-        return new SafeFileHandle(descriptor, ownsHandle: true);
-    }
 
     public static void Flush(SafeFileHandle handle, bool isDirectory) =>
         Check(DurableFiles.Synchronize(handle, withMetadata: isDirectory));
@@ -66,10 +46,6 @@ internal static partial class PosixCalls
             throw new IOException($"{Marshal.GetPInvokeErrorMessage(errno)} (errno {errno})", errno);
         }
     }
-
-    [LibraryImport(Library, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static partial int Open(string path, int flags);
 
     [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

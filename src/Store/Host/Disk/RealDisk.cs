@@ -28,19 +28,6 @@ internal static class RealDisk
         ? new LinuxDiskFile(Path.GetFullPath(path), LinuxCalls.ReadOnly, path, SectorBytesMax, LinuxFileCalls.Instance)
         : new PortableDiskFile(path, FileMode.Open, FileAccess.Read, PortableCalls.Synced);
 
-    /// <summary>Makes the names in a directory durable, without locking it.</summary>
-    public static void Sync(string directory)
-    {
-        if (Platform.UsesLinuxCalls)
-        {
-            LinuxDisk.SyncDirectory(directory, LinuxFileCalls.Instance);
-        }
-        else
-        {
-            PortableDisk.SyncDirectory(directory, PortableCalls.Synced);
-        }
-    }
-
     public static string PathOf(string directory, string name)
     {
         Invariant.Require(name.Length > 0 && name != LockName && name[0] != '.' && !name.Contains('/'));

@@ -8,13 +8,6 @@ internal static partial class WindowsCalls
 {
     private const string Library = "kernel32.dll";
 
-    /// <summary>FILE_FLAG_BACKUP_SEMANTICS, without which CreateFile refuses a directory. .NET passes it on.</summary>
-    private const FileOptions MayBeDirectory = (FileOptions)0x02000000;
-
-    /// <summary>FlushFileBuffers requires write access, for a directory too.</summary>
-    public static SafeFileHandle OpenDirectory(string path) =>
-        File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, MayBeDirectory);
-
     /// <summary>
     /// FILE_FLAG_WRITE_THROUGH would save this call, but some drivers ignore it (Raymond Chen, "Revised notes on the
     /// reliability of FlushFileBuffers", 2017).

@@ -58,7 +58,7 @@ internal static class SnapshotRestore
             else
             {
                 Directory.Move(partial, target);
-                Sync(Path.GetDirectoryName(target)!);
+                DurableFiles.SyncDirectory(Path.GetDirectoryName(target)!);
             }
 
             return result;
@@ -176,10 +176,7 @@ internal static class SnapshotRestore
                 BusyFiles.Retry(() => File.Move(Path.Combine(partial, name), Path.Combine(target, name)));
             }
 
-            Sync(target);
+            DurableFiles.SyncDirectory(target);
         }
     }
-
-    /// <summary>A rename is durable when its directory is.</summary>
-    public static void Sync(string directory) => RealDisk.Sync(directory);
 }
