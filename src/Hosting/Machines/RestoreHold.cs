@@ -1,5 +1,4 @@
 using Keelson.Base.Tasks;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Machines;
 

@@ -1,7 +1,5 @@
 using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
-using Keelson.Rpc.Certificates;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Upgrades;
 

@@ -1,7 +1,6 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Installation;
 using Keelson.Rpc.Certificates;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Upgrades;
 

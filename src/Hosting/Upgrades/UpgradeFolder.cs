@@ -4,7 +4,6 @@ using Keelson.Base.Tasks;
 using Keelson.Hosting.Machines;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
-using Keelson.Store.Host.Snapshots;
 
 namespace Keelson.Hosting.Upgrades;
 

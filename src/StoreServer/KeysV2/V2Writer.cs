@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Keelson.Etcd;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.KeysV2.Nodes;

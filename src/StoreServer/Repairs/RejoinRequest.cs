@@ -1,6 +1,4 @@
-using System.Text;
 using Keelson.Base.Tasks;
-using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
 
 namespace Keelson.StoreServer.Repairs;

@@ -1,7 +1,6 @@
 using Keelson.Base.Seams;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
-using Keelson.Store.Host.Snapshots;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,7 @@
 using Keelson.ApiServer.Admission.Matching;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
+using Keelson.Cel.Values;
 using Keelson.Objects.AdmissionregistrationV1;
 
 namespace Keelson.ApiServer.Admission.Webhooks;

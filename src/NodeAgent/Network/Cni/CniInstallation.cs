@@ -3,8 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
-using Keelson.Rpc.Certificates;
-using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.NodeAgent.Network.Cni;
 

@@ -1,7 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
 using Keelson.Store.Host.Disk;
-using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Backups;
 

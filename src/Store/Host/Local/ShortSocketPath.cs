@@ -1,7 +1,6 @@
 using System.Text;
 using Keelson.Base;
 using Keelson.Base.Tasks;
-using Keelson.Store.Host.Disk;
 using Microsoft.Win32.SafeHandles;
 
 namespace Keelson.Store.Host.Local;
@@ -28,7 +27,7 @@ internal sealed class ShortSocketPath : IDisposable
         else if (Platform.UsesLinuxCalls)
         {
             // This needs no temporary folder, which many containers lack.
-            _folder = PosixCalls.OpenDirectory(folder);
+            _folder = DurableFiles.OpenDirectory(folder);
             Text = $"/proc/self/fd/{_folder.DangerousGetHandle()}/{name}";
         }
         else
