@@ -14,7 +14,7 @@ internal static class ApiFlags
         DefineVersion("A new cluster defaults to the newest; an existing one is raised to it, for good.");
 
     private static readonly Option<string> Validation = Define.Flag<string>(
-        FlagNames.Validation, "Make a cluster from Keelson 0.3.0 or kube-apiserver strict or lenient from now on.")
+        FlagNames.Validation, "Make a cluster that began lenient, as after kube-apiserver, strict or lenient.")
         .Accepting(static text => text is "strict" or "lenient", "strict or lenient");
 
     private static readonly Option<bool> DropsFields = Define.Flag<bool>(
