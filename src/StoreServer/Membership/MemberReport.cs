@@ -50,9 +50,6 @@ internal sealed record MemberReport
     /// <summary>Whether the process has entries, or has had some.</summary>
     public bool HasPast { get; init; }
 
-    /// <summary>Whether the process runs a release without generations, which reports only its members.</summary>
-    public bool IsOfEarlierRelease { get; init; }
-
     /// <summary>
     /// The IDs of the clusters that the members' flags would found on empty disks. After a change of members, or a
     /// restore with a new token, these are not <see cref="Cluster"/>.

@@ -9,10 +9,7 @@ using Keelson.StoreServer.Replication;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>
-/// A <see cref="MemberReport"/> travels as a member list with further fields, so that earlier releases can be asked
-/// with the same request (docs/formats/peer.md).
-/// </summary>
+/// <summary>A <see cref="MemberReport"/> travels as a member list with more fields (docs/formats/peer.md).</summary>
 internal static class MemberReportCodec
 {
     private const int GenerationField = 110;
@@ -30,7 +27,7 @@ internal static class MemberReportCodec
     private const int IsSuccessorField = 122;
     private const int FoundableField = 123;
 
-    /// <summary>Earlier releases ignore the message, which is a MemberListRequest with <c>linearizable</c>.</summary>
+    /// <summary>The message is a MemberListRequest with <c>linearizable</c>.</summary>
     public static PeerRequest Request { get; } = new(PeerRequestKind.MemberList, new byte[] { 8, 1 });
 
     public static bool IsRequest(PeerRequest request) =>
@@ -75,7 +72,6 @@ internal static class MemberReportCodec
             Self = new MemberId(list.Header?.MemberId ?? 0),
             Members = [.. list.Members.Where(static member => PeerUrls.Parse(member.PeerURLs) is not null)],
             Seen = response.Index,
-            IsOfEarlierRelease = true,
         };
         var reader = new ProtoReader(response.Message.Span);
         while (reader.Next())
@@ -83,13 +79,12 @@ internal static class MemberReportCodec
             report = ReadField(report, ref reader);
         }
 
-        bool hasMembers = report.Members.Count > 0;
-        return report.IsOfEarlierRelease ? report with { HasEntries = hasMembers, HasPast = hasMembers } : report;
+        return report;
     }
 
     private static MemberReport ReadField(MemberReport report, ref ProtoReader reader) => reader.Field switch
     {
-        GenerationField => report with { Generation = Generation.Read(reader.ReadBytes()), IsOfEarlierRelease = false },
+        GenerationField => report with { Generation = Generation.Read(reader.ReadBytes()) },
         FoundersField => report with { Founders = UnpackIds(reader.ReadBytes()) },
         DirectoriesField => report with
         {

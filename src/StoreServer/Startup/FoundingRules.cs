@@ -110,8 +110,6 @@ internal static class FoundingRules
         return new StartDecision(StartCase.Founder)
         {
             Founders = isAlone ? [self] : [.. named.Select(static member => member.Id)],
-            Witness = survey.Replies.FirstOrDefault(
-                static reply => reply.Report is { IsOfEarlierRelease: true, IsUndecided: true }),
         };
     }
 

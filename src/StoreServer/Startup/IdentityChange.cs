@@ -71,10 +71,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
             new NodeIdentity(NodeIdentity.ClusterOf(decision.Founders), NodeIdentity.Of(facts.Options).Member);
         return BeginWith(new MemberOrigin(identity, decision.Founders)
         {
-            // A founder of an earlier release could join no other generation.
-            Generation = decision.Witness is { Report.IsOfEarlierRelease: true }
-                ? default
-                : Generation.Begin(kind, facts.Content.Backup, platform.Time, platform.Random),
+            Generation = Generation.Begin(kind, facts.Content.Backup, platform.Time, platform.Random),
         });
     }
 

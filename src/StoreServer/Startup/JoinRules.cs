@@ -21,7 +21,7 @@ internal static class JoinRules
         MemberReport[] reports =
             [.. survey.Replies.Select(static reply => reply.Report).Where(cluster.SharesGeneration)];
         bool isOwn = facts.Origin is not null && cluster.SharesGeneration(facts.Own);
-        bool mayHaveLeader = Array.Exists(reports, static report => report.HasLeader || report.IsOfEarlierRelease);
+        bool mayHaveLeader = Array.Exists(reports, static report => report.HasLeader);
         if (facts is { Origin: not null, Content.HasEntries: true, Verdict: null, WantsRejoin: false } && !isOwn)
         {
             StartCase end = mayHaveLeader ? StartCase.Outnumbered : StartCase.NoMajority;

@@ -47,9 +47,6 @@ internal sealed record MemberFacts(StoreServerOptions Options)
     /// <summary>Whether the member's engine is open.</summary>
     public bool IsRunning { get; init; }
 
-    /// <summary>Whether a peer has refused the running member as removed.</summary>
-    public bool IsRefusedAsRemoved { get; init; }
-
     /// <summary>Whether a peer has refused the running member, because it knows it with another directory.</summary>
     public bool IsDistrusted { get; init; }
 

@@ -130,7 +130,6 @@ internal sealed class MemberWatch(
             Directory = cluster.Start.Directories?.Own,
             Peers = cluster.Network.ListPeers(),
             IsRunning = true,
-            IsRefusedAsRemoved = cluster.Network.IsRefusedAsRemoved,
             IsDistrusted = cluster.Network.IsDistrusted,
         };
     }

@@ -66,9 +66,8 @@ internal static class ResumeRules
 
         bool IsNamesake(Member member) => member.Name == facts.Options.Name;
 
-        bool KnowsRemoval(MemberReport each) => each.IsOfEarlierRelease
-            ? facts.IsRefusedAsRemoved && each.HasEntries && each.Members.All(member => member.ID != self.Value)
-            : each.Removed.Contains(self) && !each.Committed.Contradicts(facts.Own.Committed);
+        bool KnowsRemoval(MemberReport each) =>
+            each.Removed.Contains(self) && !each.Committed.Contradicts(facts.Own.Committed);
     }
 
     /// <summary>

@@ -52,10 +52,7 @@ internal sealed class UndecidedPeer(MemberFacts facts, MemberPlatform platform) 
             return MachineRequests.RespondAsync(facts.Options.RespondAsMachine, request, cancellationToken);
         }
 
-        // A replica of an earlier release takes any list without a cluster for that of an empty replica.
-        bool responds = MemberReportCodec.IsRequest(request) || (request.Kind == PeerRequestKind.MemberList
-            && facts.Options.Replicas is not null && !HasPast);
-        return responds
+        return MemberReportCodec.IsRequest(request)
             ? Task.FromResult(MemberReportCodec.Encode(new MemberReport { Self = Id, HasPast = HasPast }))
             : base.RespondAsync(hello, request, cancellationToken);
     }
