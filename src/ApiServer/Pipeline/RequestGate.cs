@@ -70,7 +70,7 @@ internal sealed class RequestGate(IStoreSpace? space)
     /// <summary>Null if the request may go on.</summary>
     public StatusError? Check(HttpContext context, RequestInfo info, UserInfo user)
     {
-        // Nodes, machines that join, controllers and schedulers have such names. People may use any release's commands.
+        // Nodes, controllers and schedulers have such names. People may use any release's commands.
         if (OldestRelease.RefusesAgent(context.Request.Headers.UserAgent.ToString())
             && user.Name.StartsWith("system:", StringComparison.Ordinal))
         {

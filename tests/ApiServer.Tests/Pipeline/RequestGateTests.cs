@@ -22,7 +22,7 @@ internal sealed class RequestGateTests
     }
 
     [TestCase("system:node:n1", "keelson/0.5.0 (linux-x64)", true)]
-    [TestCase("system:bootstrap:abcdef", "keelson/0.1.0 (linux-arm64)", true)]
+    [TestCase("system:kube-scheduler", "keelson/0.1.0 (linux-arm64)", true)]
     [TestCase("system:node:n1", "keelson/0.6.0 (linux-x64)", false)]
     [TestCase("system:node:n1", "keelson/0.10.0 (linux-x64)", false)]
     [TestCase("system:node:n1", "keelson/status", false)]

@@ -159,7 +159,7 @@ internal sealed class DiagnosisTests
                 Store = Store("+--") with { Leader = null },
             },
             "FAULT*no majority*reconnect 192.0.2.1:6443`*", "FAULT*m2*", "FAULT*m3*"),
-        Case("runtime", Well with { RuntimeError = Refused }, "FAULT*runtime is down: Connection refused*"),
+        Case("runtime", Well with { RuntimeError = new(Refused) }, "FAULT*runtime is down: Connection refused*"),
         Case("unseen", Well with { Process = null }),
         Case("paused", Well with { Process = new(7, IsPaused: true) }, "FAULT*is paused*kill -CONT 7*"),
         Case("replaced", Well with { Process = new(7, IsReplaced: true) }, "WARN*was replaced*restart*"),
@@ -290,7 +290,7 @@ internal sealed class DiagnosisTests
 
     private static StoreFacts Store(string members) => new(
         [.. members.Select(static (kind, at) => new StoreMemberFacts(
-            $"m{at + 1}", kind is '-' or 'a' ? Refused : null, IsLearner: kind == 'l')
+            $"m{at + 1}", kind is '-' or 'a' ? new(Refused) : null, IsLearner: kind == 'l')
         {
             Id = (ulong)at + 1,
             IsArbiter = kind is 'A' or 'a',
