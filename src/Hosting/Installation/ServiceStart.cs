@@ -14,8 +14,6 @@ internal sealed class ServiceStart(string directory, HostContext context)
 {
     public const string Unit = "keelson.service";
 
-    private const string Import = "the import of ";
-
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
@@ -59,15 +57,17 @@ internal sealed class ServiceStart(string directory, HostContext context)
         long started = context.Time.GetTimestamp();
         string shown = "";
         TimeSpan next = default;
-        while (await FindAwaitedAsync(nodeName) is { } awaited)
+        while (await FindAwaitedAsync(nodeName) is { } cause)
         {
+            string? archive = NodeImages.FindImport(directory);
+            string awaited = archive is null ? cause : $"the import of {archive}";
             TimeSpan elapsed = context.Time.GetElapsedTime(started);
             if (elapsed > timeout)
             {
                 throw await FailureOfAsync($"still waiting for {awaited}{AfterTimeout}");
             }
 
-            if (elapsed >= next || (awaited != shown && awaited.StartsWith(Import, StringComparison.Ordinal)))
+            if (elapsed >= next || (awaited != shown && archive is not null))
             {
                 await context.Output.WriteLineAsync($"{elapsed.TotalSeconds,4:0} s  waiting for {awaited}");
                 (next, shown) = (elapsed + ProgressPeriod, awaited);
@@ -98,9 +98,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
             awaited = error is null ? null : $"the node {nodeName}: {error}";
         }
 
-        return awaited is not null && NodeImages.FindImport(directory) is { } archive
-            ? Import + archive
-            : awaited;
+        return awaited;
     }
 
     /// <summary>An arbiter has no node. One that was removed is active for a moment, but serves nothing.</summary>

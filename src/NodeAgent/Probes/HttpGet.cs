@@ -51,7 +51,7 @@ internal sealed class HttpGet : IDisposable
         }
         catch (HttpRequestException exception)
         {
-            return new ProbeAnswer(false, ProbeErrors.OfRequest(uri, exception));
+            return new(false, ProbeErrors.OfRequest(uri, exception)) { LacksTls = ProbeErrors.LacksTls(exception) };
         }
         catch (IOException exception)
         {

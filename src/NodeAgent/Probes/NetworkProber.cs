@@ -36,7 +36,7 @@ public sealed class NetworkProber(IContainerRuntime runtime, TimeProvider time) 
             TimeoutSeconds = 0,
         };
         ProbeAnswer response = await TryRunAsync(target, probe, cancellation);
-        if (probe.HttpGet is { } plain && response.Output.EndsWith(ProbeErrors.NoTls, StringComparison.Ordinal))
+        if (probe.HttpGet is { } plain && response.LacksTls)
         {
             // Kubelets once ignored the scheme of a hook, so they try again without TLS and credentials.
             plain.Scheme = "HTTP";

@@ -10,4 +10,7 @@ public readonly record struct ProbeAnswer(bool IsSuccess, string Output = "")
 
     /// <summary>The probe could not be tried, so it counts neither for the container nor against it.</summary>
     public bool IsUnknown { get; init; }
+
+    /// <summary>The probe used TLS, and the response did not.</summary>
+    internal bool LacksTls { get; init; }
 }

@@ -7,7 +7,9 @@ namespace Keelson.NodeAgent.Probes;
 /// <summary>What went wrong with a probe, in the kubelet's words, which people search for (pkg/probe).</summary>
 internal static class ProbeErrors
 {
-    public const string NoTls = "http: server gave HTTP response to HTTPS client";
+    /// <summary>.NET has no code for a response that is not TLS, and reads its first bytes as a length.</summary>
+    public static bool LacksTls(HttpRequestException error) =>
+        error.InnerException is AuthenticationException { InnerException: null };
 
     public static string AddressOf(string host, int? port) =>
         string.Create(CultureInfo.InvariantCulture, $"{HostName.Of(host).ToAuthority()}:{port}");
@@ -28,9 +30,7 @@ internal static class ProbeErrors
         { HttpRequestError: HttpRequestError.ConnectionError, InnerException: SocketException cause } =>
             OfDial(AddressOf(uri.IdnHost, uri.Port), cause),
         { HttpRequestError: HttpRequestError.ResponseEnded } => "EOF",
-        // .NET has no code for a response that is not TLS at all, and reads its first bytes as a length.
-        { InnerException: AuthenticationException { InnerException: null } } =>
-            NoTls,
+        _ when LacksTls(error) => "http: server gave HTTP response to HTTPS client",
         _ => error.GetBaseException().Message,
     };
 
