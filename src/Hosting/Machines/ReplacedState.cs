@@ -104,7 +104,8 @@ internal sealed class ReplacedState(string directory, DateTimeOffset now)
         string[] former = [.. present[false]];
         yield return () =>
         {
-            Array.ForEach(Directory.GetDirectories(stage, "*", SearchOption.AllDirectories), DurableFiles.SyncDirectory);
+            Array.ForEach(
+                Directory.GetDirectories(stage, "*", SearchOption.AllDirectories), DurableFiles.SyncDirectory);
             HintFile.Replacing.Write(directory,
             [
                 Path.GetFileName(Folder), .. former.Select(static name => $"{Former} {name}"),
