@@ -1,5 +1,4 @@
 using Keelson.ApiServer.Requests;
-using Keelson.Base.Identity;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Microsoft.AspNetCore.Connections.Features;

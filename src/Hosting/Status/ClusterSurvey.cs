@@ -126,8 +126,10 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
             MachineResponse response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end));
             // A master gives its report elsewhere, so the lack of one here says nothing about its release.
             bool isStranger = node.IsMaster && response.IsUnsupported;
-            response = isStranger ? new(null, new("it is no master of this cluster")) : response;
-            return machine with { Response = response };
+            return machine with
+            {
+                Response = isStranger ? new(null, new("it is no master of this cluster")) : response,
+            };
         });
     }
 

@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using Keelson.Store;
 using Keelson.Store.Mvcc;
 using Keelson.StoreServer.KeysV2.Nodes;
-using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Replication;
 using Keelson.StoreServer.Serving;
 
