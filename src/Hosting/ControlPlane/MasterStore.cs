@@ -5,7 +5,6 @@ using Keelson.Client.Elections;
 using Keelson.Hosting.Machines;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer;
-using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Hosting.ControlPlane;
