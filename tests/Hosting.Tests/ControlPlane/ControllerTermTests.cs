@@ -32,7 +32,7 @@ internal sealed class ControllerTermTests : HostFixture
         {
             await plane.Admin.CreateAsync(new Namespace { Metadata = new() { Name = name } });
             using var end = new CancellationTokenSource();
-            Task term = ControllerTerm.RunAsync(options, cloudConfig: null, end.Token);
+            Task term = ControllerTerm.RunAsync(options, source: null, end.Token);
             await AdvanceUntilAsync(
                 TimeSpan.FromMilliseconds(100),
                 async () => term.IsFaulted || await plane.Admin.FindAsync<ServiceAccount>(name, "default") is not null);
