@@ -1,8 +1,8 @@
 using System.CommandLine.Help;
 using Keelson.ApiServer;
 using Keelson.Cli.Commands;
+using Keelson.EtcdServer.Logging;
 using Keelson.NodeAgent.Network.Cni;
-using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli;
 

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Keelson.Store;
+using Keelson.Store.Locks;
 using Microsoft.AspNetCore.DataProtection.Repositories;
 
 namespace Keelson.Extensions;

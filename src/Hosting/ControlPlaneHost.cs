@@ -8,7 +8,7 @@ using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;

@@ -1,6 +1,6 @@
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Rpc.Server;
 

@@ -5,7 +5,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Network;

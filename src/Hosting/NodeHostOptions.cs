@@ -1,5 +1,5 @@
 using Keelson.Client;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 
 namespace Keelson.Hosting;

@@ -1,5 +1,6 @@
 using Keelson.Base;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Locks;
 
 namespace Keelson.Store;
 

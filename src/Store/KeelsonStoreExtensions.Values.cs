@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Base.Identity;
+using Keelson.Store.Collections;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Base.Identity;
-using Keelson.Store.Indexes;
+using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store;
 

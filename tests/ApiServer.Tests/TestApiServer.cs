@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.Etcd;
+using Keelson.EtcdServer.Flags;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;

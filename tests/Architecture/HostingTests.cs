@@ -2,12 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Keelson.Architecture;
 
-/// <summary>Goal: a test can host everything in src/Hosting, with its own clock and output.</summary>
+/// <summary>Goal: a test can host everything in Hosting and Machines, with its own clock and output.</summary>
 public sealed partial class HostingTests
 {
     [Test]
     public void Sources_OfHosting_UseNoConsoleParserOrSystemClock() => Assert.That(
-        from path in Repository.FilesBelow("src/Hosting", "*.cs")
+        from folder in (string[])["src/Hosting", "src/Machines"]
+        from path in Repository.FilesBelow(folder, "*.cs")
         from match in Ambient().Matches(Repository.ReadText(path))
         select $"{path}: {match.Value}",
         Is.Empty,

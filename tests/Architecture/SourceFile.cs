@@ -49,17 +49,17 @@ internal sealed class SourceFile
         && !IsEmbeddingApi;
 
     /// <summary>
-    /// The API that embedding programs call: it awaits Host's work, but lives in the library's root namespace.
+    /// The API that embedding programs call: it awaits Host's work, but lives in the library's root namespace, or
+    /// serves types that do.
     /// </summary>
-    private bool IsEmbeddingApi => Folder.Length == 0
-        && Project == "Keelson.Store"
-        && Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "StoreCollection"
-            or "RenewedLease" or "StoreLock" or "StoreLockOptions" or "LockQueue" or "LockWatch"
-            or "StoreSection" or "CallerContext"
-            or "KeyImport" or "KeyUpdateQueues" or "RetentionLoop" or "LatestReads" or "RangePages"
-            or "CollectionFollower" or "LiveView" or "IServerStore" or "ChangedKeys" or "PointReads"
-            or "IQuerySource" or "CollectionQuery" or "CollectionReader" or "StoreIndex" or "IndexFollower"
-            or "IndexKeeper" or "IndexMonitor" or "IndexReader" or "IndexRepair" or "IndexSeal" or "IndexWriter";
+    private bool IsEmbeddingApi => Project == "Keelson.Store" && Folder switch
+    {
+        "Collections" or "Indexes" or "Locks" => true,
+        "" => Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "RenewedLease"
+            or "StoreSection" or "CallerContext" or "KeyImport" or "RetentionLoop" or "LatestReads" or "RangePages"
+            or "IServerStore",
+        _ => false,
+    };
 
     public IEnumerable<MemberDeclarationSyntax> TopLevelTypes =>
         Root.DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax)

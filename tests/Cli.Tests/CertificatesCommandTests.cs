@@ -1,5 +1,5 @@
 using Keelson.Cli.Commands;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 
 namespace Keelson.Cli.Tests;
 

@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using Keelson.Client.Connections;
 using Keelson.Etcd.Client;
-using Keelson.Hosting.Membership;
+using Keelson.EtcdServer.Proxies;
+using Keelson.Machines.Membership;
 using Keelson.StoreServer.Options;
-using Keelson.StoreServer.Proxies;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Serving;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Net;
 using Keelson.Etcd;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Rpc;
 using Keelson.Rpc.Server;
 using Keelson.Tools.Migration;

@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Cli.Flags;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Hosting.Stores;
 using Keelson.Tools.Migration;
 

@@ -1,6 +1,7 @@
 using Keelson.Client;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 

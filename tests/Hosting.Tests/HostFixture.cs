@@ -1,4 +1,5 @@
 using Keelson.Hosting.ControlPlane;
+using Keelson.Machines;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Time.Testing;
 

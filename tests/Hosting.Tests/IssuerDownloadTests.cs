@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Hosting.Membership;
+using Keelson.Machines.Membership;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Tests;

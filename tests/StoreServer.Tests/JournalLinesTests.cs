@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.StoreServer.Logging;
+using Keelson.EtcdServer.Logging;
 
 namespace Keelson.StoreServer.Tests;
 

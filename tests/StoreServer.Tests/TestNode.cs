@@ -1,6 +1,8 @@
 using System.Buffers;
 using Google.Protobuf;
 using Keelson.Etcd.Client;
+using Keelson.EtcdServer;
+using Keelson.EtcdServer.Flags;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
 using Keelson.Wire;

@@ -4,8 +4,8 @@ using Keelson.ApiServer.Certificates;
 using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Stores;
+using Keelson.Machines.Status;
 using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;

@@ -2,7 +2,7 @@ using System.Net;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Objects;
 
 namespace Keelson.Cli.Commands;

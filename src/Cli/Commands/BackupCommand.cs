@@ -1,5 +1,5 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Backups;
 using Keelson.Tools.Progress;
 
 namespace Keelson.Cli.Commands;

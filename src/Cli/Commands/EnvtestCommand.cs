@@ -1,5 +1,5 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.Hosting.Text;
-using Keelson.StoreServer.Options;
 using Keelson.Tools.Serving;
 
 namespace Keelson.Cli.Commands;

@@ -1,4 +1,4 @@
-using Keelson.StoreServer.Proxies;
+using Keelson.EtcdServer.Proxies;
 
 namespace Keelson.Cli.Commands;
 

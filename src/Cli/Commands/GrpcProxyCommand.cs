@@ -1,8 +1,8 @@
 using System.Net.Security;
 using Keelson.Etcd.Client;
+using Keelson.EtcdServer.Proxies;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Logging;
-using Keelson.StoreServer.Proxies;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Cli.Commands;

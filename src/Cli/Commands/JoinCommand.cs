@@ -1,5 +1,5 @@
-using Keelson.Hosting;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Setup;

@@ -1,5 +1,5 @@
 using Keelson.Base.Codec;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Cli.Commands;
 

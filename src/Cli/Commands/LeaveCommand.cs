@@ -1,5 +1,5 @@
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Membership;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Membership;
 
 namespace Keelson.Cli.Commands;
 

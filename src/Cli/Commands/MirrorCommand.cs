@@ -1,4 +1,4 @@
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Tools.Migration;
 using Keelson.Tools.Progress;
 

@@ -1,8 +1,9 @@
 using Keelson.Base.Codec;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines;
 
 namespace Keelson.Cli.Commands;
 

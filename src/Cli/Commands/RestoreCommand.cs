@@ -1,5 +1,5 @@
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Status;
 using Keelson.Tools.Backups;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Setup;

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Keys;
+using Keelson.Machines.Keys;
 using Keelson.Tools.Machines;
 
 namespace Keelson.Cli.Commands;

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;
 

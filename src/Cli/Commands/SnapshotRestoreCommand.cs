@@ -1,3 +1,4 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;

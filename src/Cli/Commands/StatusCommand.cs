@@ -1,5 +1,5 @@
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Status;
 using Keelson.Tools.Setup;
 
 namespace Keelson.Cli.Commands;

@@ -1,5 +1,6 @@
 using System.Collections;
 using Keelson.Base.Identity;
+using Keelson.EtcdServer.Flags;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;

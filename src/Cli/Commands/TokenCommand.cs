@@ -1,5 +1,5 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Membership;
 using Keelson.Objects.CoreV1;
 using Keelson.Tools.Machines;
 

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Membership;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Membership;
 using Keelson.Tools.Units;
 
 namespace Keelson.Cli.Commands;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Setup;

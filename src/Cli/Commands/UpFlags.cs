@@ -1,7 +1,7 @@
 using System.Net;
 using Keelson.Controllers.Balancers;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Scheduling;
 using Keelson.StoreServer.Options;

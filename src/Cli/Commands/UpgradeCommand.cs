@@ -1,7 +1,7 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Text;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.StoreServer.Membership;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;

@@ -1,6 +1,6 @@
 using System.Net;
-using Keelson.Hosting;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;

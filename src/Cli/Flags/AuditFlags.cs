@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Audit;
+using Keelson.EtcdServer.Logging;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Flags;

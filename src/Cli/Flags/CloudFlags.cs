@@ -1,4 +1,4 @@
-using Keelson.Hosting.Cloud;
+using Keelson.Machines.Cloud;
 using Keelson.NodeAgent;
 
 namespace Keelson.Cli.Flags;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using Keelson.Base.Input;
-using Keelson.Hosting.Status;
-using Keelson.StoreServer.Logging;
+using Keelson.EtcdServer.Logging;
+using Keelson.Machines.Status;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,7 +1,7 @@
 using System.Net;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;

@@ -1,5 +1,5 @@
 using System.Text;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 
 namespace Keelson.Cli.Flags;
 

@@ -4,8 +4,9 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Base.Net;
+using Keelson.EtcdServer.Logging;
+using Keelson.EtcdServer.Proxies;
 using Keelson.StoreServer.Logging;
-using Keelson.StoreServer.Proxies;
 using Keelson.Tools.Migration;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.EtcdServer.Flags;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;

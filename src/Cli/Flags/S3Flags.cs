@@ -1,5 +1,5 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.S3;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.Cli.Flags;
 

@@ -1,5 +1,5 @@
 using Keelson.Client.Connections;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 
 namespace Keelson.Cli.Flags;
 

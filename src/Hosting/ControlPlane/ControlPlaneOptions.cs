@@ -6,7 +6,7 @@ using Keelson.Controllers.Autoscalers;
 using Keelson.Controllers.Balancers;
 using Keelson.Controllers.NodeLifecycle;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Scheduler.Configuration;

@@ -5,7 +5,7 @@ using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Objects.CoreV1;
 

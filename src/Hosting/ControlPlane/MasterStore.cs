@@ -2,7 +2,7 @@ using System.Net;
 using Keelson.ApiServer.Certificates;
 using Keelson.Base.Codec;
 using Keelson.Client.Elections;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;

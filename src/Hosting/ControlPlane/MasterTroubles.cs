@@ -1,5 +1,5 @@
 using Keelson.ApiServer.Requests;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Network.Balancers;
 using Keelson.Scheduler;

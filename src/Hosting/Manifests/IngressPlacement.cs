@@ -1,6 +1,6 @@
 using Keelson.Base;
 using Keelson.Client;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Hosting.Manifests;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Runtime;

@@ -3,7 +3,7 @@ using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.Objects.CoreV1;

@@ -4,7 +4,7 @@ using Keelson.ApiServer;
 using Keelson.Base.Codec;
 using Keelson.Client;
 using Keelson.Client.Metrics;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Images;

@@ -1,5 +1,5 @@
 using System.Net;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Hosting.Nodes;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Network.Balancers;
 using Keelson.NodeAgent.Network.Dns;

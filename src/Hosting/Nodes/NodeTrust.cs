@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 using System.Threading.Channels;
 using Keelson.Base;
 using Keelson.Client;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CoreV1;

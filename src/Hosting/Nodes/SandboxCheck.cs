@@ -1,5 +1,5 @@
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
 using Keelson.StoreServer.Logging;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Keelson.Hosting.Backups;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 
 namespace Keelson.Tools.Backups;
 

@@ -1,6 +1,6 @@
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Backups;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using Keelson.Base;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.S3;
 
 namespace Keelson.Tools.Backups;

@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
-using Keelson.Hosting.Backups;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer;

@@ -1,3 +1,4 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.StoreServer.Options;

@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
-using Keelson.Store.Indexes;
+using Keelson.Store.Indexes.Layout;
 using Keelson.Tools.Keys.Lines;
 
 namespace Keelson.Tools.Keys;

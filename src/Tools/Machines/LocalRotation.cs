@@ -1,10 +1,10 @@
 using Keelson.Client;
 using Keelson.Etcd.Client;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Keys;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Keys;
+using Keelson.Machines.Upgrades;
 
 namespace Keelson.Tools.Machines;
 

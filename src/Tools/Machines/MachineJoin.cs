@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Membership;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Machines;

@@ -1,10 +1,10 @@
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
+using Keelson.EtcdServer.Takeover;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.Takeover;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
 

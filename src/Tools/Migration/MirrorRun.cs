@@ -1,6 +1,6 @@
 using Keelson.Base;
 using Keelson.Base.Tasks;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Hosting.Stores;
 
 namespace Keelson.Tools.Migration;

@@ -2,7 +2,7 @@ using System.Net.Security;
 using Keelson.Base.Net;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc;
 

@@ -2,7 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 using Keelson.Hosting.Stores;
 using Keelson.Rpc;
 using StatusCode = Keelson.Rpc.StatusCode;

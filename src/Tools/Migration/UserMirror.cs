@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Keelson.Etcd;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 
 namespace Keelson.Tools.Migration;
 

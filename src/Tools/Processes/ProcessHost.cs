@@ -1,5 +1,6 @@
+using Keelson.EtcdServer.Logging;
 using Keelson.Hosting;
-using Keelson.Hosting.Installation;
+using Keelson.Machines.Installation;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.Tools.Processes;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Keelson.Hosting.Installation;
+using Keelson.Machines.Installation;
 
 namespace Keelson.Tools.Processes;
 

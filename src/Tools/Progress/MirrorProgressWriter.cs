@@ -1,5 +1,5 @@
 using System.Globalization;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 
 namespace Keelson.Tools.Progress;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting;
+using Keelson.Machines;
 using Keelson.StoreServer;
 using Keelson.Tools.Processes;
 

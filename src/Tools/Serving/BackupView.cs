@@ -1,13 +1,15 @@
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Encryption;
 using Keelson.Base.Tasks;
+using Keelson.EtcdServer;
 using Keelson.Hosting;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Hosting.Text;
+using Keelson.Machines;
+using Keelson.Machines.Backups;
 using Keelson.Store;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;

@@ -1,6 +1,7 @@
 using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines;
 using Keelson.StoreServer;
 using Keelson.Tools.Processes;
 

@@ -1,3 +1,6 @@
+using Keelson.EtcdServer;
+using Keelson.EtcdServer.Flags;
+using Keelson.EtcdServer.Logging;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;

@@ -1,6 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Tools.Settings;
 

@@ -1,9 +1,9 @@
 using Keelson.Base.Input;
-using Keelson.Hosting.Cloud;
+using Keelson.EtcdServer.Logging;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Scheduling;
-using Keelson.StoreServer.Logging;
+using Keelson.Machines.Cloud;
 
 namespace Keelson.Tools.Settings;
 

@@ -1,6 +1,6 @@
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Setup;

@@ -1,9 +1,9 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Membership;
+using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;
 using Keelson.Tools.Units;

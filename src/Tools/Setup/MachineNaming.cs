@@ -1,6 +1,6 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Membership;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Setup;

@@ -1,9 +1,9 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Status;
 using Keelson.Store;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;

@@ -1,11 +1,11 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Membership;
+using Keelson.Machines.Status;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;

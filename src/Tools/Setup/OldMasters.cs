@@ -1,7 +1,7 @@
 using Keelson.Base;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
+using Keelson.Machines.Status;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Setup;

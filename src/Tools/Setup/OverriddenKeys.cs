@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 using Keelson.Tools.Settings;
 using Keelson.Tools.Units;
 

@@ -1,6 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
 
 namespace Keelson.Tools.Setup;
 

@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Status;
 
 namespace Keelson.Tools.Setup;
 

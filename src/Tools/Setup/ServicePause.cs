@@ -1,4 +1,4 @@
-using Keelson.Hosting.Installation;
+using Keelson.Machines.Installation;
 using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Setup;

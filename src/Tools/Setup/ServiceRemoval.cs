@@ -1,7 +1,7 @@
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
-using Keelson.Hosting.Upgrades;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Units;
 

@@ -1,8 +1,8 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;
 

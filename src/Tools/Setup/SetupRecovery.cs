@@ -1,6 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Membership;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;
 using Keelson.Tools.Machines;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Upgrades;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Upgrades;
 using Keelson.Store.Host.Backups;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Startup;

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Installation;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Installation;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 

@@ -1,3 +1,4 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Text;
 using Keelson.StoreServer.Options;

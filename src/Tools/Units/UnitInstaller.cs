@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Rpc.Certificates;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Processes;

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Units;

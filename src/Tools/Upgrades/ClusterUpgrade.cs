@@ -1,9 +1,9 @@
 using Keelson.Base;
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Setup;
 

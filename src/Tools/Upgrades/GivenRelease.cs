@@ -1,6 +1,6 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
 using Keelson.NodeAgent.Files;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Units;

@@ -1,6 +1,6 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
-using Keelson.Hosting.Upgrades;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 
 namespace Keelson.Tools.Upgrades;
 

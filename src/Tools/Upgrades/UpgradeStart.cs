@@ -1,10 +1,10 @@
 using Keelson.Base;
 using Keelson.Client;
-using Keelson.Hosting.Backups;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
-using Keelson.Hosting.Status;
-using Keelson.Hosting.Upgrades;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Membership;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Certificates;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;

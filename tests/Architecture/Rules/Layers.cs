@@ -10,6 +10,9 @@ internal sealed class Layers(string name, params string[][] levels)
 
     public string Namespace => name;
 
+    /// <summary>Folders that only group the files of <see cref="Top"/>, and so may use each other.</summary>
+    public string[] TopFolders { get; init; } = [];
+
     public bool Contains(SourceFile file) =>
         file.Path.StartsWith("src/", StringComparison.Ordinal)
         && $"{NamespaceOf(file)}.".StartsWith($"{name}.", StringComparison.Ordinal);
@@ -30,8 +33,9 @@ internal sealed class Layers(string name, params string[][] levels)
         }
 
         string[] parts = qualified[(name.Length + 1)..].Split('.');
-        return Enumerable.Range(1, parts.Length).Select(count => string.Join('/', parts[..count]))
+        string folder = Enumerable.Range(1, parts.Length).Select(count => string.Join('/', parts[..count]))
             .LastOrDefault(IsListed, parts[0]);
+        return TopFolders.Contains(folder) ? Top : folder;
     }
 
     /// <summary>

@@ -33,13 +33,19 @@ internal static class NamingRules
         string expected = file.Folder.Length == 0 ? file.Project : $"{file.Project}.{file.Folder.Replace('/', '.')}";
         foreach (BaseNamespaceDeclarationSyntax space in file.Root.Members.OfType<BaseNamespaceDeclarationSyntax>())
         {
-            if (space.Name.ToString() != expected && !ReleasedNames.Contains($"{space.Name}.{file.Name}"))
+            if (space.Name.ToString() != expected && !ReleasedNames.Contains($"{space.Name}.{file.Name}")
+                && !IsPublicInStore(file, space))
             {
                 yield return file.ViolationAt("namespace", file.LineOf(space), space.Name.ToString(),
                     $"namespaces equal folders: write `namespace {expected};` or move the file");
             }
         }
     }
+
+    /// <summary>A program needs one <c>using</c> for the whole store, whichever folder has the type.</summary>
+    private static bool IsPublicInStore(SourceFile file, BaseNamespaceDeclarationSyntax space) =>
+        file.Project == "Keelson.Store" && space.Name.ToString() == file.Project
+        && file.TopLevelTypes.Any(static type => type.Modifiers.Any(SyntaxKind.PublicKeyword));
 
     private static IEnumerable<RuleViolation> OneType(SourceFile file)
     {

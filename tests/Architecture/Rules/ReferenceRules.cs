@@ -16,6 +16,7 @@ internal static class ReferenceRules
         ["Rpc"] = ["Base"],
         ["Etcd"] = ["Base", "Rpc"],
         ["StoreServer"] = ["Base", "Raft", "Store", "Rpc", "Etcd"],
+        ["EtcdServer"] = ["StoreServer"],
         ["Cluster"] = ["Base", "Remote", "Store", "StoreServer"],
         ["Objects"] = ["Base"],
         ["Cel"] = ["Base", "Objects"],
@@ -31,10 +32,11 @@ internal static class ReferenceRules
             "Base", "Raft", "Store", "Rpc", "Etcd", "StoreServer", "Objects", "Validation", "Client", "ApiServer",
             "Controllers", "Scheduler", "Network", "NodeAgent",
         ],
+        ["Machines"] = ["EtcdServer", "Hosting"],
         ["Operators"] = ["Client"],
         ["Testing"] = ["Client", "Cluster", "Hosting"],
         ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
-        ["Tools"] = ["Cluster", "Hosting", "S3"],
+        ["Tools"] = ["Cluster", "Machines", "S3"],
         ["Cli"] = ["Dashboard", "Hosting", "Tools"],
     };
 

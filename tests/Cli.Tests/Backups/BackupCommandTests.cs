@@ -1,7 +1,7 @@
 using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Backups;

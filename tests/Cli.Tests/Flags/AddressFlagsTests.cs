@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Keelson.Base.Codec;
 using Keelson.Cli.Flags;
+using Keelson.EtcdServer.Flags;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;

@@ -3,7 +3,7 @@ using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Tools.Machines;
 using Keelson.Tools.Settings;
 

@@ -2,8 +2,8 @@ using System.CommandLine;
 using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Membership;
 
 namespace Keelson.Cli.Tests.Flags;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Help;
-using Keelson.StoreServer.Options;
+using Keelson.EtcdServer.Flags;
 
 namespace Keelson.Cli.Tests.Help;
 

@@ -1,7 +1,7 @@
 using Keelson.Cli.Tests.Nodes;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Objects.CoreV1;
 using Keelson.Processes;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Keelson.Cli.Commands;
-using Keelson.StoreServer.Options;
+using Keelson.EtcdServer.Flags;
 
 namespace Keelson.Cli.Tests.Manual;
 

@@ -121,7 +121,7 @@ internal sealed class ContainerNetworkTests
         Assert.That(await node.WaitForLineAsync("provides no pod network"), Does.Contain("cannot impersonate"));
         await node.WaitForLineAsync("node real is registered");
         Assert.That(
-            Hosting.Machines.Troubles.ReadAll(Path.Combine(_cluster.Folder, "real")).Select(static each => each.Text),
+            Hosting.Local.Troubles.ReadAll(Path.Combine(_cluster.Folder, "real")).Select(static each => each.Text),
             Has.One.Contains("provides no pod network"));
     }
 

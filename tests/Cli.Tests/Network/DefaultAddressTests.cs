@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Cli.Tests.Network;
 

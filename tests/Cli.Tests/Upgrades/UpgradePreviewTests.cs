@@ -1,4 +1,4 @@
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 using Keelson.Tools.Upgrades;
 
 namespace Keelson.Cli.Tests.Upgrades;

@@ -1,6 +1,6 @@
 using System.Text;
+using Keelson.EtcdServer.Flags;
 using Keelson.Fuzz.Driver;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.Fuzz.Targets;
 

@@ -1,7 +1,7 @@
 using Keelson.Base.Codec;
+using Keelson.EtcdServer.Takeover;
 using Keelson.Fuzz.Driver;
 using Keelson.Store;
-using Keelson.StoreServer.Takeover;
 
 namespace Keelson.Fuzz.Targets;
 

@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Keelson.Base.Codec;
 using Keelson.Etcd;
-using Keelson.Etcd.Json;
+using Keelson.EtcdServer.Json;
 using Keelson.Fuzz.Driver;
 
 namespace Keelson.Fuzz.Targets;

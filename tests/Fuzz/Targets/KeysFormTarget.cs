@@ -1,7 +1,7 @@
 using System.Text;
+using Keelson.EtcdServer.KeysV2;
+using Keelson.EtcdServer.KeysV2.Nodes;
 using Keelson.Fuzz.Driver;
-using Keelson.StoreServer.KeysV2;
-using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.Fuzz.Targets;
 

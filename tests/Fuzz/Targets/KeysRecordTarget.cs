@@ -1,5 +1,5 @@
+using Keelson.EtcdServer.KeysV2.Nodes;
 using Keelson.Fuzz.Driver;
-using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.Fuzz.Targets;
 

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Backups;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 
 namespace Keelson.Hosting.Tests.Backups;
 

@@ -1,7 +1,7 @@
 using System.IO.Compression;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.Store;
 
 namespace Keelson.Hosting.Tests.Backups;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Keelson.Hosting.Backups;
+using Keelson.Machines.Backups;
 
 namespace Keelson.Hosting.Tests.Backups;
 

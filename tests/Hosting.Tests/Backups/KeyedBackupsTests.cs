@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Tests.Backups;

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.Flags;
+using Keelson.Machines.Backups;
 
 namespace Keelson.Hosting.Tests.Backups;
 

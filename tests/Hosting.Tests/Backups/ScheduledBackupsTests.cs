@@ -1,6 +1,6 @@
-using Keelson.Hosting.Backups;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Backups;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,8 @@
-using Keelson.Hosting.Backups;
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Backups;
+using Keelson.Machines.Installation;
 
 namespace Keelson.Hosting.Tests.Installation;
 

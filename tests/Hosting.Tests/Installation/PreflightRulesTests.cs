@@ -1,6 +1,6 @@
 using System.Net;
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Installation;
+using Keelson.Machines.Status;
 
 namespace Keelson.Hosting.Tests.Installation;
 

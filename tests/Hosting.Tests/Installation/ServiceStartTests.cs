@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using Keelson.Hosting.Installation;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Installation;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Tests.Installation;

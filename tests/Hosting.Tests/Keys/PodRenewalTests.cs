@@ -1,4 +1,4 @@
-using Keelson.Hosting.Keys;
+using Keelson.Machines.Keys;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 

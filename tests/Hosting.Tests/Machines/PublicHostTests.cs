@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Keelson.Hosting.Tests.Machines;

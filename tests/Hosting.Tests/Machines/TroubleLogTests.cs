@@ -1,6 +1,6 @@
 using System.Reflection;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.Client;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Time.Testing;
 

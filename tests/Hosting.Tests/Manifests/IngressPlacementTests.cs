@@ -1,8 +1,8 @@
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Tests.Upgrades;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Membership;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Membership;
 
 namespace Keelson.Hosting.Tests.Membership;
 

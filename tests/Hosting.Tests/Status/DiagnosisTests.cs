@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Keelson.Hosting.Clients;
-using Keelson.Hosting.Machines;
-using Keelson.Hosting.Status;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Status;
 using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Hosting.Tests.Status;

@@ -1,5 +1,5 @@
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
 
 namespace Keelson.Hosting.Tests.Status;
 

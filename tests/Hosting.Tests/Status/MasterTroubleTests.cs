@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.Etcd;
-using Keelson.Hosting.Machines;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Cloud;
 using Keelson.Objects.ApiregistrationV1;
 
 namespace Keelson.Hosting.Tests.Status;
@@ -28,7 +29,7 @@ internal sealed class MasterTroubleTests : HostFixture
         await File.WriteAllTextAsync(cloud, Cloud);
         await using ControlPlaneHost host = await StartAsync(Options with
         {
-            Cloud = new Hosting.Cloud.LocalCloudSource(cloud),
+            Cloud = new LocalCloudSource(cloud),
             ConfigureApiServer = api => api with { Access = new() { AuthenticationFile = access } },
         });
         Assert.That(Topics, Is.Empty);

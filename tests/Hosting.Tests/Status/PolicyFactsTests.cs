@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Hosting.Tests.Status;

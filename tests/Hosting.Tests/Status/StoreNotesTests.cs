@@ -1,4 +1,4 @@
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 
 namespace Keelson.Hosting.Tests.Status;
 

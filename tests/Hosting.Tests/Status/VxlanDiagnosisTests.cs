@@ -1,4 +1,4 @@
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 using Keelson.NodeAgent.Network.Routes;
 
 namespace Keelson.Hosting.Tests.Status;

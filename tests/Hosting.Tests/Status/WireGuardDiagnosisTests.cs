@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Keelson.Hosting.Status;
+using Keelson.Machines.Status;
 using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Tests.Status;

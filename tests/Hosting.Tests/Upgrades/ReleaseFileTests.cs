@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Upgrades;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 

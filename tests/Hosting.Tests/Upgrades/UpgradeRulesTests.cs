@@ -1,6 +1,6 @@
-using Keelson.Hosting.Status;
 using Keelson.Hosting.Tests.Status;
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Network.Routes;
 
 namespace Keelson.Hosting.Tests.Upgrades;

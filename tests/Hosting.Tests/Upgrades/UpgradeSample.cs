@@ -1,4 +1,4 @@
-using Keelson.Hosting.Upgrades;
+using Keelson.Machines.Upgrades;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 

@@ -40,7 +40,7 @@ internal static partial class StoreRoutes
 
     private static IEnumerable<string> FindCandidates()
     {
-        string table = File.ReadAllText(Path.Combine(Shell.Repository, "src/StoreServer/Gateway/GatewayRoutes.cs"));
+        string table = File.ReadAllText(Path.Combine(Shell.Repository, "src/EtcdServer/Gateway/GatewayRoutes.cs"));
         return Pages.Select(static page => $"store GET {page}")
             .Append("store gRPC /grpc.health.v1.Health/Check")
             .Concat(GatewayRoute().Matches(table).SelectMany(static route => new[]

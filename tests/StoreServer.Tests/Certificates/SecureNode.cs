@@ -2,8 +2,9 @@ using System.Net.Security;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.EtcdServer;
+using Keelson.EtcdServer.Flags;
 using Keelson.Rpc;
-using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Tests.Peers;
 using Keelson.Wire;
 

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.EtcdServer;
 using Keelson.Processes;
 using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;

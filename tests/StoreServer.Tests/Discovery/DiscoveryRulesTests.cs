@@ -1,6 +1,6 @@
 using System.Net;
 using Keelson.Base.Identity;
-using Keelson.StoreServer.Discovery;
+using Keelson.EtcdServer.Discovery;
 
 namespace Keelson.StoreServer.Tests.Discovery;
 

@@ -2,9 +2,9 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text;
 using Keelson.Etcd;
-using Keelson.Etcd.Json;
+using Keelson.EtcdServer.Gateway;
+using Keelson.EtcdServer.Json;
 using Keelson.Rpc;
-using Keelson.StoreServer.Gateway;
 
 namespace Keelson.StoreServer.Tests.Gateway;
 

@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
 using Keelson.Etcd;
-using Keelson.Etcd.Json;
+using Keelson.EtcdServer.Json;
 
 namespace Keelson.StoreServer.Tests.Gateway;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using Keelson.Base.Codec;
+using Keelson.EtcdServer.KeysV2;
+using Keelson.EtcdServer.KeysV2.Nodes;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.KeysV2;
-using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.Tests.KeysV2;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using Keelson.EtcdServer.KeysV2.Nodes;
 using Keelson.Store.Mvcc;
-using Keelson.StoreServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.Tests.KeysV2;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Keelson.StoreServer.KeysV2;
-using Keelson.StoreServer.KeysV2.Nodes;
+using Keelson.EtcdServer.KeysV2;
+using Keelson.EtcdServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.Tests.KeysV2;
 

@@ -1,4 +1,4 @@
-using Keelson.StoreServer.KeysV2.Nodes;
+using Keelson.EtcdServer.KeysV2.Nodes;
 
 namespace Keelson.StoreServer.Tests.KeysV2;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.EtcdServer.Logging;
 using Keelson.StoreServer.Logging;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Keelson.EtcdServer.Logging;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.StoreServer.Tests.Logging;

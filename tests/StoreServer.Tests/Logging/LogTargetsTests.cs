@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using System.Text;
-using Keelson.StoreServer.Logging;
+using Keelson.EtcdServer.Logging;
 
 namespace Keelson.StoreServer.Tests.Logging;
 

@@ -1,5 +1,5 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.StoreServer.Membership;
-using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Tests.Membership;
 

@@ -2,7 +2,7 @@ using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
-using Keelson.Etcd.Mirroring;
+using Keelson.EtcdServer.Mirroring;
 
 namespace Keelson.StoreServer.Tests.Mirroring;
 

@@ -1,4 +1,4 @@
-using Keelson.StoreServer.Options;
+using Keelson.EtcdServer.Flags;
 
 namespace Keelson.StoreServer.Tests.Options;
 

@@ -1,3 +1,4 @@
+using Keelson.EtcdServer;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Membership;

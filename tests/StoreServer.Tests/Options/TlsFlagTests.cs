@@ -1,3 +1,4 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Tests.Options;

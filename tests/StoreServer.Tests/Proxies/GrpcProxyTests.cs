@@ -2,9 +2,9 @@ using System.Text;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
+using Keelson.EtcdServer.Proxies;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;
-using Keelson.StoreServer.Proxies;
 using Keelson.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,6 @@
 using System.Net;
+using Keelson.EtcdServer.Proxies;
 using Keelson.Processes;
-using Keelson.StoreServer.Proxies;
 using Keelson.StoreServer.Tests.Discovery;
 using Microsoft.Extensions.Logging.Abstractions;
 

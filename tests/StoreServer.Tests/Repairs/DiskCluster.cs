@@ -1,3 +1,4 @@
+using Keelson.EtcdServer.Flags;
 using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Options;

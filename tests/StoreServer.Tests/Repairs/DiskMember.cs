@@ -1,5 +1,6 @@
 using System.Text;
 using Keelson.Etcd;
+using Keelson.EtcdServer;
 using Keelson.Rpc;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;

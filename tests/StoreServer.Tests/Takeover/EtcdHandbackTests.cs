@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Keelson.Etcd;
+using Keelson.EtcdServer.Takeover;
 using Keelson.Store.Host.Disk;
-using Keelson.StoreServer.Takeover;
 using static Keelson.Etcd.DowngradeRequest.Types;
 
 namespace Keelson.StoreServer.Tests.Takeover;

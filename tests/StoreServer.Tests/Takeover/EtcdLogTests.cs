@@ -1,5 +1,5 @@
+using Keelson.EtcdServer.Takeover;
 using Keelson.Store;
-using Keelson.StoreServer.Takeover;
 
 namespace Keelson.StoreServer.Tests.Takeover;
 

@@ -1,8 +1,0 @@
-using Keelson.Base.Identity;
-
-namespace Keelson.Etcd.Mirroring;
-
-/// <summary>One transaction at the target.</summary>
-/// <param name="Changes">May be empty, if only the position moves.</param>
-/// <param name="Reached">The source revision that this step completes; null if more of that revision follows.</param>
-internal sealed record MirrorStep(IReadOnlyList<TxnOperation> Changes, Revision? Reached);

@@ -1,0 +1,62 @@
+using Keelson.Etcd;
+
+namespace Keelson.EtcdServer.Mirroring;
+
+/// <summary>Compares the keys of both sides in one pass, without keeping them in memory.</summary>
+internal static class KeyDifference
+{
+    /// <summary>
+    /// Returns for each key that either side has what to change at the target, which is null for equal ones, and the
+    /// value that the target has now.
+    /// </summary>
+    /// <param name="source">In order of their keys.</param>
+    /// <param name="target">Likewise, under the names that the target uses.</param>
+    /// <param name="keys">The names at the target.</param>
+    public static async IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> FindAsync(
+        IAsyncEnumerable<StoredValue> source, IAsyncEnumerable<StoredValue> target, MirrorKeys keys)
+    {
+        await using IAsyncEnumerator<StoredValue> wanted = source.GetAsyncEnumerator();
+        await using IAsyncEnumerator<StoredValue> present = target.GetAsyncEnumerator();
+        StoredValue? next = await NextAsync(wanted);
+        StoredValue? old = await NextAsync(present);
+        while (next is not null || old is not null)
+        {
+            int order = Compare(next is null ? null : (ReadOnlyMemory<byte>?)keys.ToTarget(next.Key), old?.Key);
+            TxnOperation? change = order > 0 ? ChangePlan.Delete(old!.Key)
+                : order == 0 && IsSame(next!, old!) ? null
+                : ChangePlan.Put(next!, keys);
+            yield return (change, order >= 0 ? old : null);
+            if (order <= 0)
+            {
+                next = await NextAsync(wanted);
+            }
+
+            if (order >= 0)
+            {
+                old = await NextAsync(present);
+            }
+        }
+    }
+
+    /// <summary>A side that has ended comes last.</summary>
+    private static int Compare(ReadOnlyMemory<byte>? left, ReadOnlyMemory<byte>? right) =>
+        left is not { } one ? 1
+        : right is not { } other ? -1
+        : one.Span.SequenceCompareTo(other.Span);
+
+    private static bool IsSame(StoredValue one, StoredValue other) =>
+        one.Lease == other.Lease && one.Value.Span.SequenceEqual(other.Value.Span);
+
+    private static async ValueTask<StoredValue?> NextAsync(IAsyncEnumerator<StoredValue> values)
+    {
+        while (await values.MoveNextAsync())
+        {
+            if (!MirrorPosition.IsKey(values.Current.Key))
+            {
+                return values.Current;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,183 @@
+using Keelson.Base;
+using Keelson.Etcd;
+using Keelson.Hosting;
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Local;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.Machines.Membership;
+using Keelson.Machines.Status;
+using Keelson.Objects.CoreV1;
+using Keelson.StoreServer.Membership;
+
+namespace Keelson.Machines.Installation;
+
+/// <summary>Takes a machine out of its cluster, whether it runs or is lost.</summary>
+internal sealed class MachineRemoval(HostContext context)
+{
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(10);
+
+    public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout)
+    {
+        name ??= master.Machine.Name;
+        bool isOwn = name == master.Machine.Name;
+        IReadOnlyList<Member> members = await master.ListMembersAsync();
+        // A master that was added and never ran has only its address.
+        Member? member = members.FirstOrDefault(
+            member => member.Name == name || (member.Name.Length == 0 && new Uri(member.PeerURLs[0]).IdnHost == name));
+        bool isOnlyMaster = member is not null && members.All(other => other.ID == member.ID || other.IsArbiter());
+        if (member is not null && !isOnlyMaster && await RemoveIfCorruptAsync(master, member))
+        {
+            return;
+        }
+
+        Node? node = await master.Admin.FindAsync<Node>("", name);
+        if (isOnlyMaster)
+        {
+            throw new IOException(
+                $"{name} is the only master, and the cluster would end with it: let another one join first");
+        }
+
+        if (node is not null && member?.IsArbiter() == true)
+        {
+            // An arbiter has no node, so these are two machines.
+            await context.Output.WriteLineAsync($"an arbiter is named {name} too, and stays unless you repeat this");
+            member = null;
+        }
+
+        await RequireOthersAsync(master, name, member);
+        if (node is not null)
+        {
+            await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
+        }
+
+        bool wasInStore = await RemoveFromStoreAsync(master, name, member);
+        if (!wasInStore && node is null && !isOwn)
+        {
+            throw new IOException(
+                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones");
+        }
+
+        await context.Output.WriteLineAsync($"{name} has left the cluster");
+        if (isOwn && member is not null)
+        {
+            await WaitForEndAsync(master.Directory);
+            await ClearAsync(master.Directory, name: null);
+        }
+        else if (member?.IsArbiter() == true)
+        {
+            await context.Output.WriteLineAsync(
+                "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.");
+        }
+        else if (!master.HasMember && (isOwn || wasInStore))
+        {
+            await context.Output.WriteLineAsync(
+                "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
+                + "`keelson leave --force` there removes the cluster's keys.");
+        }
+        else if (isOwn || wasInStore)
+        {
+            await context.Output.WriteLineAsync(
+                "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them.");
+        }
+    }
+
+    public async Task ClearAsync(string directory, string? name)
+    {
+        MachineFile machine = MachineFile.Find(directory)
+            ?? throw new IOException($"{directory} does not belong to a machine in a cluster: name it with --data-dir");
+        if (name is not null && name != machine.Name)
+        {
+            throw new IOException($"--force clears this machine, {machine.Name}: leave it out to remove {name}");
+        }
+
+        await using FileStream held = MachineDirectory.Hold(directory);
+        BackupFolder? backups = BackupResult.Find(directory)?.Folder;
+        string? place = backups?.FindTimes("").Any() == true
+            ? backups.Folder
+            : HintFile.ContinuousBackup.Read(directory).FirstOrDefault();
+        MachineDirectory.Forget(directory);
+        await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
+        if (place is not null)
+        {
+            await context.Output.WriteLineAsync(
+                $"The backups in {place} stay, and have the cluster's keys: delete those you do not need.");
+        }
+    }
+
+    /// <returns>Whether the store knew the machine as a master or an arbiter.</returns>
+    private async Task<bool> RemoveFromStoreAsync(LocalMaster master, string name, Member? member)
+    {
+        if (member is null)
+        {
+            return !master.HasMember && await MasterRecord.DeleteAsync(master.Directory, master.Machine.Cluster, name);
+        }
+
+        using var store = new StoreMembers(master.Directory, context.Time);
+        await store.RemoveAsync(member);
+        return true;
+    }
+
+    /// <summary>The store would refuse only after the drain, and it takes a stalled member for a vote.</summary>
+    private async Task RequireOthersAsync(LocalMaster master, string name, Member? member)
+    {
+        if (master.HasMember && member is not { IsLearner: false })
+        {
+            return;
+        }
+
+        MachineFile machine = master.Machine;
+        StoreFacts store =
+            await new StoreSurvey(master.Directory, machine, machine.Cluster, SurveyTimeout, context.Time).RunAsync();
+        if (member is null)
+        {
+            if (store.Masters?.ContainsKey(name) == true && !StopRule.JudgeMaster(store, name).KeepsMajority)
+            {
+                throw new IOException($"{name} is the only master that runs: start another one first, or let one join");
+            }
+
+            return;
+        }
+
+        StopVerdict verdict =
+            StopRule.Judge(store, store.Members.FirstOrDefault(each => each.Id == member.ID), leaves: true);
+        if (verdict.Awaited.Count > 0)
+        {
+            throw new IOException(
+                $"without {member.Name}, the store would lack a majority: start {verdict.DescribeAwaited()}, or let "
+                + "that leave first. Nothing was changed");
+        }
+    }
+
+    /// <summary>The CORRUPT alarm blocks the API until its member is gone, so the node cannot be drained.</summary>
+    private async Task<bool> RemoveIfCorruptAsync(LocalMaster master, Member member)
+    {
+        using StoreConnection contact = StoreConnection.Open(master.Directory, ClusterSettings.Default, StopTimeout)[0];
+        if ((await contact.ReadStatusAsync()).Value?.Errors.Contains($"memberID:{member.ID} alarm:CORRUPT ") != true)
+        {
+            return false;
+        }
+
+        using var store = new StoreMembers(master.Directory, context.Time);
+        await store.RemoveAsync(member);
+        await context.Output.WriteLineAsync(
+            $"{member.Name} has left the store, which ends the alarm. Its pods keep running: run "
+            + "`keelson leave --force` there, and join it again.");
+        return true;
+    }
+
+    private async Task WaitForEndAsync(string directory)
+    {
+        for (TimeSpan waited = default; waited < StopTimeout; waited += RetryDelays.UntilReady)
+        {
+            await using FileStream? held = MachineDirectory.TryHold(directory);
+            if (held is not null)
+            {
+                return;
+            }
+
+            await Task.Delay(RetryDelays.UntilReady, context.Time);
+        }
+    }
+}

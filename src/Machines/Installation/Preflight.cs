@@ -1,0 +1,89 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Keelson.Machines.Status;
+using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Network.Netlink;
+using Keelson.NodeAgent.Network.Routes;
+using Keelson.NodeAgent.Network.WireGuard;
+
+namespace Keelson.Machines.Installation;
+
+/// <summary>Reads what <see cref="PreflightRules"/> judges. It changes nothing.</summary>
+internal sealed class Preflight(TimeProvider time)
+{
+    private const string Cgroups = "/sys/fs/cgroup";
+
+    public static bool HasUnifiedCgroups => File.Exists($"{Cgroups}/cgroup.controllers");
+
+    public async Task<IReadOnlyList<Finding>> RunAsync(MachineNeeds needs)
+    {
+        if (!needs.RunsPods)
+        {
+            // An arbiter does not need nftables itself.
+            Finding firewall = await CheckFirewallAsync(needs);
+            return
+            [
+                .. PreflightRules.OfClock(time.GetUtcNow()),
+                PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
+                .. firewall.Severity == FindingSeverity.Fault ? [] : (Finding[])[firewall],
+            ];
+        }
+
+        string[] programs = needs.RunsContainerd ? ["containerd", "ctr", "runc", "nft"] : ["nft"];
+        string kernel = (await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim();
+        bool hasModule = Directory.Exists("/sys/module/wireguard")
+            || Directory.Exists($"/lib/modules/{kernel}/kernel/drivers/net/wireguard");
+        bool IsInstalled(string name) => new Tool(name, time).Find() is not null;
+        return
+        [
+            PreflightRules.OfKernel(kernel),
+            PreflightRules.OfCgroups(HasUnifiedCgroups, ReadControllers()),
+            PreflightRules.OfPrograms(programs, IsInstalled),
+            .. needs.HasWireGuard ? [PreflightRules.OfWireGuard(hasModule, IsInstalled)] : (Finding[])[],
+            .. PreflightRules.OfHostsFile(File.Exists("/etc/hosts")),
+            .. PreflightRules.OfClock(time.GetUtcNow()),
+            PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
+            PreflightRules.OfRanges(needs.Ranges, needs.IsRunning ? [] : ReadRoutes()),
+            await CheckFirewallAsync(needs),
+        ];
+    }
+
+    private static string[] ReadControllers() => HasUnifiedCgroups
+        ? File.ReadAllText($"{Cgroups}/cgroup.controllers").Trim().Split(' ')
+        : [.. (Directory.Exists(Cgroups) ? Directory.GetDirectories(Cgroups) : []).Select(Path.GetFileName)!];
+
+    private static int[] ReadPorts() =>
+        [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(static each => each.Port)];
+
+    /// <summary>Without those that an earlier start has left.</summary>
+    private static (IPNetwork Network, string Link, bool IsLocal)[] ReadRoutes()
+    {
+        using var kernel = new KernelNetwork();
+        Dictionary<int, string> links = kernel.Links.List().ToDictionary(link => link.Index, link => link.Name);
+        return
+        [
+            .. from route in kernel.Routes.List()
+               let link = links.GetValueOrDefault(route.Link)
+               where link is not null && route.Protocol != RouteWriter.Protocol && !PodInterfaces.IsName(link)
+                   && route.Protocol != DeviceWriter.Protocol
+               select (route.Destination, link, route.Gateway is null),
+        ];
+    }
+
+    private async Task<Finding> CheckFirewallAsync(MachineNeeds needs)
+    {
+        try
+        {
+            string rules = await new Tool("nft", time).RunAsync(["--terse", "list", "ruleset"], CancellationToken.None);
+            return PreflightRules.OfFirewall(rules, needs.Ports, needs.RunsPods, needs.HasWireGuard);
+        }
+        catch (IOException exception)
+        {
+            return Finding.Error(
+                "firewall",
+                $"nftables does not work: {exception.Message}",
+                "install it, and load the module nf_tables");
+        }
+    }
+}

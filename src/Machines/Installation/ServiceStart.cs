@@ -1,0 +1,170 @@
+using Keelson.Base;
+using Keelson.Client;
+using Keelson.Client.Failover;
+using Keelson.Hosting;
+using Keelson.Hosting.Local;
+using Keelson.Hosting.Nodes;
+using Keelson.Hosting.Stores;
+using Keelson.NodeAgent.Cri;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Machines.Installation;
+
+/// <summary>Starts the machine's service, now and at every boot, and waits until its node is ready.</summary>
+internal sealed class ServiceStart(string directory, HostContext context)
+{
+    public const string Unit = "keelson.service";
+
+    private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Systemctl _systemd = new(context.Time);
+    private DateTimeOffset _stoppedAt;
+
+    /// <summary>Ends the message of a failure.</summary>
+    public string Advice { get; init; } =
+        "`keelson status` and `journalctl -u keelson` say more. Remove the cause, and repeat this command";
+
+    /// <summary>What happens to a service that is late.</summary>
+    public string AfterTimeout { get; init; } = "; the service goes on trying";
+
+    /// <summary>False if another plugin is to connect the pods, which can only be installed afterwards.</summary>
+    public bool AwaitsPodNetwork { get; init; } = true;
+
+    public async Task<bool> IsNodeReadyAsync(string name) => await FindNodeErrorAsync(name) is null;
+
+    /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
+    public async Task RunAsync(string nodeName, TimeSpan timeout)
+    {
+        await _systemd.RunAsync("daemon-reload");
+        await _systemd.RunAsync("enable", Unit);
+        await RestartAsync(nodeName, timeout);
+    }
+
+    /// <param name="nodeName">Null if no node is awaited.</param>
+    /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
+    public async Task RestartAsync(string? nodeName, TimeSpan timeout)
+    {
+        // Not "restart": without waiting for that, the old process would pass for the new one.
+        await _systemd.RunAsync("stop", Unit);
+        // A unit that was stopped between two restarts keeps their count, which says nothing about this start.
+        if (await _systemd.ShowAsync(Unit, "NRestarts") is not ("" or "0"))
+        {
+            await _systemd.RunAsync("reset-failed", Unit);
+        }
+
+        _stoppedAt = context.Time.GetUtcNow();
+        await _systemd.RunAsync("start", "--no-block", Unit);
+        long started = context.Time.GetTimestamp();
+        string shown = "";
+        TimeSpan next = default;
+        while (await FindAwaitedAsync(nodeName) is { } cause)
+        {
+            string? archive = NodeImages.FindImport(directory);
+            string awaited = archive is null ? cause : $"the import of {archive}";
+            TimeSpan elapsed = context.Time.GetElapsedTime(started);
+            if (elapsed > timeout)
+            {
+                throw await FailureOfAsync($"still waiting for {awaited}{AfterTimeout}");
+            }
+
+            if (elapsed >= next || (awaited != shown && archive is not null))
+            {
+                await context.Output.WriteLineAsync($"{elapsed.TotalSeconds,4:0} s  waiting for {awaited}");
+                (next, shown) = (elapsed + ProgressPeriod, awaited);
+            }
+
+            await Task.Delay(RetryDelays.UntilOthersAct, context.Time);
+        }
+    }
+
+    /// <summary>Null once all is ready.</summary>
+    private async Task<string?> FindAwaitedAsync(string? nodeName)
+    {
+        UnitActivity service = await _systemd.ReadActivityAsync(Unit);
+        if (service.HasEnded || service.KeepsFailing)
+        {
+            throw await FailureOfAsync("the service does not start");
+        }
+
+        if (service.IsActive && MachineFile.Find(directory) is { IsArbiter: true })
+        {
+            return await FindArbiterErrorAsync();
+        }
+
+        string? awaited = "the service to start";
+        if (service.IsActive)
+        {
+            string? error = nodeName is null ? null : await FindNodeErrorAsync(nodeName);
+            awaited = error is null ? null : $"the node {nodeName}: {error}";
+        }
+
+        return awaited;
+    }
+
+    /// <summary>An arbiter has no node. One that was removed is active for a moment, but serves nothing.</summary>
+    private async Task<string?> FindArbiterErrorAsync()
+    {
+        try
+        {
+            using var store = new StoreMembers(directory, context.Time);
+            await store.ListAsync();
+            return null;
+        }
+        catch (IOException)
+        {
+            return "the arbiter's store";
+        }
+    }
+
+    private ApiClient Connect(MachineFile? machine, string kubeconfig)
+    {
+        if (machine is not { IsMaster: false })
+        {
+            return ApiClient.FromKubeconfig(kubeconfig);
+        }
+
+        var servers = new ApiServers(KnownMasters.ReadNamed(directory, machine))
+        {
+            EarliestGeneration = FollowedGeneration.Read(directory),
+        };
+        servers.Learn(KnownMasters.ReadLearned(directory));
+        return ApiClient.Connect(new ClientOptions { Kubeconfig = kubeconfig, Servers = servers });
+    }
+
+    private async Task<string?> FindNodeErrorAsync(string name)
+    {
+        MachineFile? machine = MachineFile.Find(directory);
+        string kubeconfig =
+            Path.Combine(directory, machine is { IsMaster: false } ? "node.kubeconfig" : "admin.kubeconfig");
+        try
+        {
+            using var timeout = new CancellationTokenSource(RequestTimeout, context.Time);
+            Node? node = File.Exists(kubeconfig)
+                ? await Connect(machine, kubeconfig).FindAsync<Node>("", name, timeout.Token)
+                : null;
+            NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
+            // The former process' report says nothing about this one. The API's times are whole seconds.
+            if (ready?.LastHeartbeatTime?.AddSeconds(1) <= _stoppedAt)
+            {
+                return "it has not reported since its start";
+            }
+
+            bool lacksOnlyNetwork = ready is { Status: "False" } && CriResponses.IsOnlyNetworkError(ready.Message);
+            return ready is { Status: "True" } || (lacksOnlyNetwork && !AwaitsPodNetwork)
+                ? null
+                : ready?.Message ?? "it is not registered yet";
+        }
+        catch (OperationCanceledException)
+        {
+            return "the API server does not respond yet";
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+        {
+            return exception.Message;
+        }
+    }
+
+    private async Task<IOException> FailureOfAsync(string what) =>
+        new($"{what}\n{await _systemd.ReadLogAsync(Unit)}{Advice}");
+}

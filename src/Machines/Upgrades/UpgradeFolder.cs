@@ -1,0 +1,147 @@
+using System.Text.Json;
+using Keelson.Base;
+using Keelson.Base.Tasks;
+using Keelson.Hosting.Local;
+using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Machines.Upgrades;
+
+/// <summary>
+/// The files of a machine's upgrade. They are not in its data directory, which may be mounted without the right to run
+/// programs, and which a restore replaces.
+/// </summary>
+internal static class UpgradeFolder
+{
+    public const string Root = "/var/lib/keelson-upgrade";
+
+    private const int PieceBytes = 2 << 20;
+    private const string LockFile = "state.lock";
+    private const string TrialFile = "given";
+
+    public static string Next => Path.Combine(Files, "next");
+
+    /// <summary>The program from before the latest upgrade. It stays afterwards.</summary>
+    public static string Previous => Path.Combine(Root, "previous");
+
+    public static string PreviousPackage => Path.Combine(Files, "previous.deb");
+
+    /// <summary>The variables by which the guard finds the service's HTTP proxy.</summary>
+    public static string Proxy => Path.Combine(Files, "proxy");
+
+    /// <summary>What is needed only until the upgrade has ended.</summary>
+    public static string Files => Path.Combine(Root, "files");
+
+    public static string StatePath => Path.Combine(Root, "state.json");
+
+    /// <exception cref="IOException">The text is no hash.</exception>
+    public static string PathOf(string hash) =>
+        ReleaseFile.IsHash(hash) ? Path.Combine(Files, hash) : throw new IOException($"\"{hash}\" is no SHA-256");
+
+    public static void Create()
+    {
+        PrivateFiles.CreateDirectory(Root);
+        PrivateFiles.CreateDirectory(Files);
+        DurableFiles.SyncName(Root);
+    }
+
+    /// <summary>Where the command unpacks a program to ask for its version.</summary>
+    public static string CreateTrialPath()
+    {
+        PrivateFiles.CreateDirectory(Root);
+        RequireRunnable(Root);
+        return Path.Combine(Root, TrialFile);
+    }
+
+    /// <summary>The new program is tried from here, and the previous one guards the upgrade from here.</summary>
+    /// <exception cref="IOException">The folder's mount forbids that.</exception>
+    public static void RequireRunnable(string folder)
+    {
+        if (NativeFiles.ForbidsPrograms(folder))
+        {
+            throw new IOException(
+                $"an upgrade runs programs from {folder}, which is mounted noexec: allow that with "
+                + $"`mount --bind {folder} {folder} && mount -o remount,bind,exec {folder}`, and repeat the upgrade");
+        }
+    }
+
+    /// <summary>Null if there is none, or it is damaged: the next upgrade then checks the machine anew.</summary>
+    public static UpgradeState? ReadState()
+    {
+        try
+        {
+            return File.Exists(StatePath)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(StatePath), UpgradeJson.Default.UpgradeState)
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
+    public static async Task<UpgradeState?> ChangeAsync(Func<UpgradeState?, UpgradeState?> change, TimeProvider time)
+    {
+        while (true)
+        {
+            await using FileStream? held = MachineDirectory.TryHold(Root, LockFile);
+            if (held is null)
+            {
+                await Task.Delay(RetryDelays.UntilReady, time);
+                continue;
+            }
+
+            UpgradeState? next = change(ReadState());
+            if (next is not null)
+            {
+                PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, UpgradeJson.Default.UpgradeState));
+            }
+
+            return next;
+        }
+    }
+
+    /// <summary>Null if this machine does not have the file.</summary>
+    public static byte[]? ReadPiece(string hash, long offset)
+    {
+        if (!File.Exists(PathOf(hash)))
+        {
+            return null;
+        }
+
+        using var file = File.OpenHandle(PathOf(hash));
+        byte[] piece = new byte[Math.Clamp(RandomAccess.GetLength(file) - offset, 0, PieceBytes)];
+        return piece[..RandomAccess.Read(file, piece, offset)];
+    }
+
+    /// <summary>Deletes what earlier upgrades have left.</summary>
+    public static void KeepOnly(Release release)
+    {
+        foreach (FileInfo file in new DirectoryInfo(Files).GetFiles())
+        {
+            if (!release.Files.Any(wanted => file.Name.StartsWith(wanted.Hash, StringComparison.Ordinal)))
+            {
+                file.Delete();
+            }
+        }
+    }
+
+    public static void DeleteFiles()
+    {
+        if (Directory.Exists(Files))
+        {
+            Directory.Delete(Files, recursive: true);
+        }
+    }
+
+    public static void Delete()
+    {
+        if (Directory.Exists(Root))
+        {
+            DeleteFiles();
+            OwnFiles.Delete(Root, [Path.GetFileName(Previous), Path.GetFileName(StatePath), TrialFile, LockFile]);
+            OwnFiles.DeleteIfEmpty(Root);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using Keelson.Base.Tasks;
+using Keelson.Hosting.Text;
+using Keelson.Machines.Status;
+using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
+
+namespace Keelson.Machines.Upgrades;
+
+/// <summary>Fetches the new program, and lets it check this machine. The service stays as it is.</summary>
+internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time)
+{
+    /// <summary>The flag by which every later program checks a machine, and prints its version.</summary>
+    public const string CheckFlag = "--check";
+
+    /// <summary>The previous program, its package and that one's files, and the new one beside the old.</summary>
+    private const int ProgramCopies = 4;
+
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>Masters have all files, so that a machine that was off gets its own from any of them.</summary>
+    public bool FetchesAll { get; init; }
+
+    /// <param name="state">Says what is upgraded.</param>
+    /// <returns>The same with the result.</returns>
+    /// <exception cref="IOException">A file could not be fetched, which may pass.</exception>
+    public async Task<UpgradeState> RunAsync(UpgradeState state, CancellationToken stop)
+    {
+        Release release = state.Release;
+        bool isPackaged = await new DebianPackage(time).HasAsync(state.Program);
+        ReleaseFile? own = release.Files
+            .Where(file => file.Architecture == ReleaseFile.OwnArchitecture && (file.IsPackage || !isPackaged))
+            .MinBy(static file => file.IsPackage);
+        UpgradeFolder.Create();
+        UpgradeFolder.KeepOnly(release);
+        if (own is null)
+        {
+            string kind = isPackaged ? "the .deb, from which it was installed," : "a file";
+            return Refuse(state, $"it needs {kind} for {ReleaseFile.OwnArchitecture}");
+        }
+
+        foreach (ReleaseFile file in FetchesAll ? release.Files : [own])
+        {
+            string path = UpgradeFolder.PathOf(file.Hash);
+            if (!File.Exists(path) || ReleaseFile.HashOf(path) != file.Hash)
+            {
+                await source.FetchAsync(release, file, path, stop);
+            }
+        }
+
+        try
+        {
+            UpgradeFolder.RequireRunnable(UpgradeFolder.Root);
+            ReleaseFile.Unpack(UpgradeFolder.PathOf(own.Hash), UpgradeFolder.Next);
+            return await CheckAsync(state with { Package = isPackaged ? own.Hash : null }, stop);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return Refuse(state, exception.Message);
+        }
+    }
+
+    private static UpgradeState Refuse(UpgradeState state, string reason) =>
+        state with { Phase = UpgradePhase.Refused, Reason = reason };
+
+    private async Task<UpgradeState> CheckAsync(UpgradeState state, CancellationToken stop)
+    {
+        if (ProcessSurvey.Read(Environment.ProcessId) is { IsReplaced: true })
+        {
+            return Refuse(state, "its program was replaced since its start, so it cannot go back: restart it first");
+        }
+
+        if (ReleaseFile.HashOf(state.Program) == ReleaseFile.HashOf(UpgradeFolder.Next))
+        {
+            return state with { Phase = UpgradePhase.Current };
+        }
+
+        long size = new FileInfo(UpgradeFolder.Next).Length;
+        (string, long)[] needs =
+            [(UpgradeFolder.Files, ProgramCopies * size), (Path.GetDirectoryName(state.Program)!, size)];
+        foreach ((string place, long needed) in needs)
+        {
+            if (DiskSpace.Of(place).FreeBytes < needed)
+            {
+                return Refuse(state, $"it needs {HumanBytes.Format(needed)} free in {place}");
+            }
+        }
+
+        // A read-only system is found out now, and not after other machines have restarted.
+        await File.Create(state.Program + PrivateFiles.UnfinishedSuffix, 1, FileOptions.DeleteOnClose).DisposeAsync();
+        var next = new Tool(UpgradeFolder.Next, time) { Timeout = CheckTimeout, Input = "" };
+        string version = ProgramVersion.Shorten(await next.RunAsync(["upgrade", CheckFlag], stop));
+        return version == state.Release.Version
+            ? state with { Phase = UpgradePhase.Checked }
+            : Refuse(state, $"its file has the version {version}, and the master's has {state.Release.Version}");
+    }
+}

@@ -1,0 +1,243 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+
+namespace Keelson.Store.Indexes.Layout;
+
+/// <summary>
+/// Encodes the keys of an index so that their bytes sort as the keys do (docs/formats/index.md). A key is a row of
+/// parts, each with a tag that says where it ends, and then a zero byte.
+/// </summary>
+internal static class IndexKeys
+{
+    private const byte End = 0;
+    private const byte Null = 1;
+    private const byte Text = 2;
+    private const byte Word = 3;
+    private const byte Id = 4;
+    private const byte Money = 5;
+    private const byte NoKey = 0xFF;
+
+    private const int UsualBytes = 48;
+    private const int IdBytes = 16;
+    private const int MoneyBytes = 33;
+    private const ulong SignBit = 1UL << 63;
+
+    /// <summary>In a text, a zero byte is followed by this for a zero of the text, and by 1 for its end.</summary>
+    private const byte EscapedZero = 0xFF;
+
+    /// <summary>The key of a value that cannot be read. It sorts behind all others.</summary>
+    public static Bytes Unreadable { get; } = new byte[] { NoKey, End };
+
+    /// <summary>Names a type of keys. Types whose equal values have equal bytes have one name.</summary>
+    /// <exception cref="NotSupportedException">It is no type of keys.</exception>
+    public static string Describe(Type type)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (type.IsGenericType && typeof(ITuple).IsAssignableFrom(type))
+        {
+            return $"({string.Join(", ", type.GenericTypeArguments.Select(Describe))})";
+        }
+
+        return Type.GetTypeCode(type) switch
+        {
+            TypeCode.String => "text",
+            TypeCode.UInt64 => "unsigned",
+            >= TypeCode.Boolean and <= TypeCode.Int64 => "integer",
+            TypeCode.Single or TypeCode.Double => "real",
+            TypeCode.Decimal => "decimal",
+            TypeCode.DateTime => "time",
+            _ when type == typeof(Bytes) => "text",
+            _ when type == typeof(DateTimeOffset) => "time",
+            _ when type == typeof(DateOnly) => "date",
+            _ when type == typeof(TimeOnly) || type == typeof(TimeSpan) => "duration",
+            _ when type == typeof(Guid) => "guid",
+            _ => throw new NotSupportedException(
+                $"expected a string, number, enum, time, Guid or a tuple of them as an index's key, found {type}. "
+                + "For a list of keys, call AddMultiIndex"),
+        };
+    }
+
+    public static Bytes Encode(object key)
+    {
+        var target = new ArrayBufferWriter<byte>(UsualBytes);
+        Write(target, key);
+        target.Write([End]);
+        return new Bytes(target.WrittenMemory);
+    }
+
+    /// <summary>What the keys begin with whose first parts are these.</summary>
+    public static Bytes EncodeParts(object? parts)
+    {
+        var target = new ArrayBufferWriter<byte>(UsualBytes);
+        Write(target, parts);
+        return new Bytes(target.WrittenMemory);
+    }
+
+    /// <summary>What the keys begin with that differ from this one only by a longer text in the last part.</summary>
+    /// <exception cref="ArgumentException">The last part is no text.</exception>
+    public static Bytes EncodePrefix(object key)
+    {
+        object? last = key;
+        while (last is ITuple parts)
+        {
+            last = parts[parts.Length - 1];
+        }
+
+        return last is string or Bytes
+            ? new Bytes(EncodeParts(key).Memory[..^2])
+            : throw new ArgumentException($"expected a key that ends with a text, found {key}", nameof(key));
+    }
+
+    /// <summary>The length of the key at the beginning of these bytes.</summary>
+    /// <exception cref="InvalidDataException">There is none.</exception>
+    public static int Measure(ReadOnlySpan<byte> bytes)
+    {
+        for (int length = 0; length < bytes.Length;)
+        {
+            byte tag = bytes[length++];
+            if (tag == End)
+            {
+                return length;
+            }
+
+            length += tag switch
+            {
+                Null or NoKey => 0,
+                Word => sizeof(ulong),
+                Id => IdBytes,
+                Money => MoneyBytes,
+                Text when bytes[length..].IndexOf([End, Null]) is >= 0 and var end => end + 2,
+                _ => bytes.Length,
+            };
+        }
+
+        throw new InvalidDataException(
+            $"expected the key of an index, found {Convert.ToHexString(bytes)}: DropIndexAsync builds it anew");
+    }
+
+    /// <summary>The keys in a row of them.</summary>
+    public static Bytes[] Split(Bytes row)
+    {
+        List<Bytes> keys = [];
+        for (ReadOnlyMemory<byte> rest = row.Memory; !rest.IsEmpty; rest = rest[keys[^1].Length..])
+        {
+            keys.Add(new Bytes(rest[..Measure(rest.Span)]));
+        }
+
+        return [.. keys];
+    }
+
+    public static Bytes Join(Bytes[] keys) => keys is [var only] ? only : keys.SelectMany(BytesOf).ToArray();
+
+    /// <summary>Writes bytes so that they contain no zero before anything but 0xFF.</summary>
+    public static void WriteEscaped(ArrayBufferWriter<byte> target, ReadOnlySpan<byte> text)
+    {
+        for (int zero; (zero = text.IndexOf((byte)0)) >= 0; text = text[(zero + 1)..])
+        {
+            target.Write(text[..(zero + 1)]);
+            target.Write([EscapedZero]);
+        }
+
+        target.Write(text);
+    }
+
+    private static byte[] BytesOf(Bytes key) => key.Span.ToArray();
+
+    private static void Write(ArrayBufferWriter<byte> target, object? part)
+    {
+        switch (part)
+        {
+            case null:
+                target.Write([Null]);
+                break;
+            case string text:
+                WriteText(target, text);
+                break;
+            case Bytes bytes:
+                WriteText(target, bytes);
+                break;
+            case ITuple parts:
+                for (int index = 0; index < parts.Length; index++)
+                {
+                    Write(target, parts[index]);
+                }
+
+                break;
+            case Guid id:
+                id.TryWriteBytes(Reserve(target, Id, IdBytes), bigEndian: true, out _);
+                break;
+            case decimal number:
+                WriteDecimal(Reserve(target, Money, MoneyBytes), number);
+                break;
+            default:
+                BinaryPrimitives.WriteUInt64BigEndian(Reserve(target, Word, sizeof(ulong)), RankOf(part));
+                break;
+        }
+    }
+
+    private static Span<byte> Reserve(ArrayBufferWriter<byte> target, byte tag, int length)
+    {
+        Span<byte> part = target.GetSpan(1 + length);
+        part[0] = tag;
+        target.Advance(1 + length);
+        return part.Slice(1, length);
+    }
+
+    private static void WriteText(ArrayBufferWriter<byte> target, Bytes text)
+    {
+        target.Write([Text]);
+        WriteEscaped(target, text.Span);
+        target.Write([End, Null]);
+    }
+
+    /// <summary>A local time is stored as UTC, because programs in other time zones read it as another.</summary>
+    private static ulong RankOf(object part) => part switch
+    {
+        int number => RankOf(number),
+        long number => RankOf(number),
+        double number => RankOf(number),
+        float number => RankOf((double)number),
+        DateTime time => RankOf((time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks),
+        DateTimeOffset time => RankOf(time.UtcTicks),
+        DateOnly date => RankOf(date.DayNumber),
+        TimeOnly time => RankOf(time.Ticks),
+        TimeSpan duration => RankOf(duration.Ticks),
+        _ when Convert.GetTypeCode(part) == TypeCode.UInt64 => Convert.ToUInt64(part, CultureInfo.InvariantCulture),
+        _ => RankOf(Convert.ToInt64(part, CultureInfo.InvariantCulture)),
+    };
+
+    private static ulong RankOf(long number) => unchecked((ulong)number) ^ SignBit;
+
+    /// <summary>As in <see cref="double.CompareTo(double)"/>, NaN comes first, and the two zeros are equal.</summary>
+    private static ulong RankOf(double number)
+    {
+        ulong bits = BitConverter.DoubleToUInt64Bits(number == 0 ? 0 : number);
+        if (double.IsNaN(number))
+        {
+            return 0;
+        }
+
+        return number < 0 ? ~bits : bits | SignBit;
+    }
+
+    /// <summary>The sign, the whole part, and the fraction with all its digits, so that 1.50 is 1.5.</summary>
+    private static void WriteDecimal(Span<byte> target, decimal number)
+    {
+        decimal size = Math.Abs(number);
+        decimal whole = decimal.Truncate(size);
+        decimal fraction = (size - whole) * 1e28m;
+        target[0] = 1;
+        BinaryPrimitives.WriteUInt128BigEndian(target[1..], (UInt128)whole);
+        BinaryPrimitives.WriteUInt128BigEndian(target[(1 + IdBytes)..], (UInt128)fraction);
+        if (number < 0)
+        {
+            foreach (ref byte each in target)
+            {
+                each = unchecked((byte)(each ^ 0xFF));
+            }
+
+            target[0] = 0;
+        }
+    }
+}
