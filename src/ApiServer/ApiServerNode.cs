@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.ApiServer;
 
 /// <summary>A running API server.</summary>
-public sealed class ApiServerNode : IAsyncDisposable
+internal sealed class ApiServerNode : IAsyncDisposable
 {
     /// <summary>How long requests may take to finish at shutdown.</summary>
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);

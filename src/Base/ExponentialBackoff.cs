@@ -3,8 +3,7 @@ namespace Keelson.Base;
 /// <summary>A delay that doubles with each failure in a row, up to a limit.</summary>
 /// <param name="first">After the first failure.</param>
 /// <param name="longest">The limit.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ExponentialBackoff(TimeSpan first, TimeSpan longest)
+internal sealed class ExponentialBackoff(TimeSpan first, TimeSpan longest)
 {
     public TimeSpan First => first;
 

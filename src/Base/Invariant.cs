@@ -7,8 +7,7 @@ namespace Keelson.Base;
 /// Assertions that can fail only through a bug or damaged memory. They are always enabled, also in production, because
 /// a store that continues after a broken invariant spreads the damage.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Invariant
+internal static class Invariant
 {
     /// <summary>Stops the caller when <paramref name="condition"/> is false.</summary>
     /// <exception cref="InvariantException">The condition is false.</exception>

@@ -1,5 +1,4 @@
 namespace Keelson.Base;
 
 /// <summary>A broken invariant: a bug. It kills the node, never only the request.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class InvariantException(string fact) : Exception($"broken invariant: {fact}");
+internal sealed class InvariantException(string fact) : Exception($"broken invariant: {fact}");

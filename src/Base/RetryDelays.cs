@@ -4,8 +4,7 @@ namespace Keelson.Base;
 /// How long a loop waits before it retries or polls, by reason. A delay that etcd or Kubernetes prescribes, or that has
 /// a reason of its own, is defined where it is used, with that source or reason.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class RetryDelays
+internal static class RetryDelays
 {
     /// <summary>Another thread of this process has to finish a short step.</summary>
     public static TimeSpan UntilThreadActs => TimeSpan.FromMilliseconds(5);

@@ -1,7 +1,7 @@
 namespace Keelson.Client;
 
 /// <summary>Names that a node and its cloud controller share (k8s.io/cloud-provider, api).</summary>
-public static class CloudNames
+internal static class CloudNames
 {
     /// <summary>The taint with which a node waits for its addresses and zone.</summary>
     public const string Uninitialized = "node.cloudprovider.kubernetes.io/uninitialized";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
@@ -9,8 +8,7 @@ namespace Keelson.Etcd;
 /// are not encoded: etcd sends no revision in responses about members, and only the revision in responses inside a
 /// transaction.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct AnswerHeader(ClusterId Cluster, MemberId Member, Revision Revision, Term Term)
+internal readonly record struct AnswerHeader(ClusterId Cluster, MemberId Member, Revision Revision, Term Term)
 {
     /// <summary>
     /// The maximum size of the field: four tags and four varints, and the tag and length of the header itself.

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <param name="Header">
@@ -7,5 +5,4 @@ namespace Keelson.Etcd;
 /// </param>
 /// <param name="Deleted">The number of deleted keys.</param>
 /// <param name="Previous">The deleted keys with their last values; empty unless requested.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record DeleteRangeReply(AnswerHeader Header, long Deleted, IReadOnlyList<StoredValue> Previous);
+internal sealed record DeleteRangeReply(AnswerHeader Header, long Deleted, IReadOnlyList<StoredValue> Previous);

@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// All errors of etcd 3.7's v3 API. Clients compare the complete text, so texts and codes are part of the protocol.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EtcdErrors
 {
     private const string Prefix = "etcdserver: ";

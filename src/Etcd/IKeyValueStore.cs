@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
@@ -8,8 +7,7 @@ namespace Keelson.Etcd;
 /// process. Errors have etcd's codes and texts (<see cref="EtcdErrors"/>). A write that fails with Unavailable,
 /// DeadlineExceeded or Canceled may have been executed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IKeyValueStore
+internal interface IKeyValueStore
 {
     ValueTask<RpcResult<RangeReply>> RangeAsync(RangeCommand command, CancellationToken cancellationToken);
 

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// The space of a store in the same process that accepts all of the process's writes. Only the caller knows which of
 /// them a full store still needs: deleting a Kubernetes object takes several puts.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStoreSpace
 {
     /// <summary>Whether this member has fallen behind the others because its disk has no room for the log.</summary>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// The keys from <paramref name="Key"/> up to, but not including, <paramref name="RangeEnd"/>. As in etcd, an empty end
 /// means only the key itself, and the end "\0" means all keys from the key on.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KeyBounds(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> RangeEnd)
 {
     private static readonly byte[] Zero = [0];

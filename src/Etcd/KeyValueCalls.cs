@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
@@ -6,8 +5,7 @@ namespace Keelson.Etcd;
 /// <summary>
 /// The unary calls of <see cref="IKeyValueStore"/> that are the same for a server and for a store in the same process.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class KeyValueCalls
+internal abstract class KeyValueCalls
 {
     private protected KeyValueCalls()
     {

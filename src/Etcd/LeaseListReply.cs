@@ -1,8 +1,6 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
 
 /// <summary>All leases that exist, in no particular order.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseListReply(AnswerHeader Header, IReadOnlyList<LeaseId> Leases);
+internal sealed record LeaseListReply(AnswerHeader Header, IReadOnlyList<LeaseId> Leases);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
@@ -9,8 +8,7 @@ namespace Keelson.Etcd;
 /// The remaining time to live. If the lease does not exist, it is 0 for a keep-alive and −1 for a time-to-live
 /// request.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record LeaseReply(AnswerHeader Header, LeaseId Lease, long TtlSeconds)
+internal sealed record LeaseReply(AnswerHeader Header, LeaseId Lease, long TtlSeconds)
 {
     /// <summary>The granted time to live; only set for a time-to-live request.</summary>
     public long GrantedTtlSeconds { get; init; }

@@ -1,9 +1,7 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
 
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PutCommand(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)
 {
     /// <summary>The lease to which the key is attached. 0 detaches the key from its present lease.</summary>

@@ -1,8 +1,5 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <param name="Header">Contains the revision of the change.</param>
 /// <param name="Previous">The key before the change, if it was requested and the key existed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PutReply(AnswerHeader Header, StoredValue? Previous);
+internal sealed record PutReply(AnswerHeader Header, StoredValue? Previous);

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
 
 /// <summary>A request to read a range of keys.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RangeCommand(KeyBounds Keys)
 {
     /// <summary>The maximum number of keys to return; 0 for no limit.</summary>

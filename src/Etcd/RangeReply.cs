@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
@@ -10,8 +8,7 @@ namespace Keelson.Etcd;
 /// <param name="Values">The keys with their values, in the requested order.</param>
 /// <param name="More">Whether the limit excluded some keys.</param>
 /// <param name="Count">The number of keys in the range, regardless of the limit.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RangeReply(AnswerHeader Header, IReadOnlyList<StoredValue> Values, bool More, long Count)
+internal sealed record RangeReply(AnswerHeader Header, IReadOnlyList<StoredValue> Values, bool More, long Count)
     : IDisposable
 {
     /// <summary>Releases the memory of the keys and values for reuse; null if the garbage collector frees it.</summary>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>How much room a store has.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SpaceLevel
 {
     /// <summary>There is room for new data.</summary>

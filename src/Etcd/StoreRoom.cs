@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Keelson.Etcd;
@@ -10,5 +9,4 @@ namespace Keelson.Etcd;
 /// with room, and the smallest if they leave the store without one.
 /// </param>
 [StructLayout(LayoutKind.Auto)]
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StoreRoom(long UsedBytes, long QuotaBytes, long DiskAvailableBytes);

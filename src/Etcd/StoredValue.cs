@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
 
 /// <summary>A key with its value and metadata at a certain revision (mvccpb.KeyValue).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoredValue
 {
     public required ReadOnlyMemory<byte> Key { get; init; }

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// A transaction. If all <see cref="Compares"/> hold, it executes <see cref="Success"/>, otherwise
 /// <see cref="Failure"/>. It is atomic.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TxnCommand
 {
     public IReadOnlyList<TxnCompare> Compares { get; init; } = [];

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// A condition of a transaction. <paramref name="Number"/> is the version, revision or lease to compare with.
 /// Comparisons of values use <see cref="Value"/> instead.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TxnCompare(
     KeyBounds Keys,
     Compare.Types.CompareTarget Target,

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>An operation in a transaction.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record TxnOperation
 {
     private TxnOperation()

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <summary>
 /// The result of an operation in the executed branch of a transaction. Results have the order of the operations.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract record TxnOutcome
+internal abstract record TxnOutcome
 {
     private TxnOutcome()
     {

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TxnReply(AnswerHeader Header, bool Succeeded, IReadOnlyList<TxnOutcome> Outcomes);
+internal sealed record TxnReply(AnswerHeader Header, bool Succeeded, IReadOnlyList<TxnOutcome> Outcomes);

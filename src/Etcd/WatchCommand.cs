@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
 
 /// <summary>A request to watch a range of keys.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WatchCommand(KeyBounds Keys)
 {
     /// <summary>The first revision to report; 0 to report only new changes.</summary>

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd;
 
 /// <param name="IsDelete">
@@ -7,5 +5,4 @@ namespace Keelson.Etcd;
 /// </param>
 /// <param name="Current">The key after the change.</param>
 /// <param name="Previous">The key before the change, if it was requested, existed and is not compacted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record WatchEvent(bool IsDelete, StoredValue Current, StoredValue? Previous);

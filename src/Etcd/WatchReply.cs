@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd;
@@ -8,8 +7,7 @@ namespace Keelson.Etcd;
 /// later reply without events and without <see cref="End"/> is a progress notification: all events up to the header's
 /// revision have been sent.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record WatchReply(AnswerHeader Header, IReadOnlyList<WatchEvent> Events)
+internal sealed record WatchReply(AnswerHeader Header, IReadOnlyList<WatchEvent> Events)
 {
     /// <summary>Why the watch has ended; only set in the last reply.</summary>
     public RpcStatus? End { get; init; }

@@ -7,7 +7,7 @@ namespace Keelson.Objects;
 /// <summary>
 /// Writes an object as the body of a server-side apply, which claims ownership of every field that it has.
 /// </summary>
-public static class AppliedJson
+internal static class AppliedJson
 {
     /// <summary>
     /// Leaves out managedFields, and what ordinary JSON has although nobody set it: nulls, and zeros and empty objects

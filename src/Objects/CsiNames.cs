@@ -7,7 +7,7 @@ namespace Keelson.Objects;
 /// What nodes, controllers and the sidecars of drivers call a CSI volume (kubernetes, pkg/volume/csi: GetVolumeName and
 /// getAttachmentName).
 /// </summary>
-public static class CsiNames
+internal static class CsiNames
 {
     /// <summary>How the names of CSI volumes in a node's status begin.</summary>
     public const string Prefix = "kubernetes.io/csi/";

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects;
 
 /// <summary>A port of the node that a container takes.</summary>
-public readonly record struct HostPort(string Address, string Protocol, int Number)
+internal readonly record struct HostPort(string Address, string Protocol, int Number)
 {
     private const string AnyAddress = "0.0.0.0";
 

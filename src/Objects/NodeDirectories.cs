@@ -4,7 +4,7 @@ namespace Keelson.Objects;
 /// The names by which the built-in provisioner and the nodes coordinate directory volumes. They communicate through
 /// annotations on the Node, which the node may read and write anyway.
 /// </summary>
-public static class NodeDirectories
+internal static class NodeDirectories
 {
     public const string Provisioner = "volumes.keelson/directory";
 

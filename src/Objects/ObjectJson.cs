@@ -5,7 +5,7 @@ using Keelson.Objects.MetaV1;
 namespace Keelson.Objects;
 
 /// <summary>Reads and writes objects as JSON.</summary>
-public static class ObjectJson
+internal static class ObjectJson
 {
     /// <summary>Reads an object. The document's own kind and apiVersion are ignored.</summary>
     /// <param name="kind">The kind to read.</param>

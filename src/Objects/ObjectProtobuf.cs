@@ -9,7 +9,7 @@ namespace Keelson.Objects;
 /// Reads and writes objects as protobuf: a magic number of four bytes, then an envelope with the kind and the object's
 /// own message (apimachinery, runtime/serializer/protobuf: Unknown).
 /// </summary>
-public static class ObjectProtobuf
+internal static class ObjectProtobuf
 {
     private const int TypeMetaField = 1;
     private const int RawField = 2;

@@ -5,7 +5,7 @@ namespace Keelson.Objects;
 /// <summary>
 /// The objects that a pod's spec names, which its node needs to run it (kubernetes, pkg/api/v1/pod/util.go).
 /// </summary>
-public static class PodObjects
+internal static class PodObjects
 {
     /// <summary>Names may come more than once.</summary>
     public static IEnumerable<string> SecretsOf(PodSpec spec)

@@ -4,7 +4,7 @@ using Keelson.Objects.Defaults;
 namespace Keelson.Objects;
 
 /// <summary>What a whole pod asks for.</summary>
-public static class PodResources
+internal static class PodResources
 {
     private const long AmountMax = 1L << 53;
 

@@ -7,7 +7,7 @@ namespace Keelson.Objects;
 /// A pod's quality of service class: a node under memory pressure evicts BestEffort pods first and Guaranteed ones last
 /// (kubernetes, pkg/apis/core/v1/helper/qos/qos.go).
 /// </summary>
-public static class QosClass
+internal static class QosClass
 {
     /// <summary>The resources that determine the class.</summary>
     private static readonly string[] Resources = ["cpu", "memory"];

@@ -1,7 +1,7 @@
 namespace Keelson.Objects;
 
 /// <summary>All known kinds, by their names in the API.</summary>
-public static partial class Scheme
+internal static partial class Scheme
 {
     private static readonly Lazy<IReadOnlyList<KindDescription>> All = new(ListKinds);
 

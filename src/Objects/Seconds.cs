@@ -1,7 +1,7 @@
 namespace Keelson.Objects;
 
 /// <summary>Times that objects give in seconds.</summary>
-public static class Seconds
+internal static class Seconds
 {
     private const long Max = 100L * 365 * 24 * 60 * 60;
 

@@ -4,7 +4,7 @@ using Keelson.Objects.Json;
 namespace Keelson.Objects;
 
 /// <summary>apiVersion and kind of a document; empty if missing.</summary>
-public readonly record struct TypeMeta(string ApiVersion, string Kind)
+internal readonly record struct TypeMeta(string ApiVersion, string Kind)
 {
     /// <summary>Reads both from the top level of a JSON object, wherever they are.</summary>
     /// <exception cref="ObjectFormatException">

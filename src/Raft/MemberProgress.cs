@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Raft.Replication;
 
 namespace Keelson.Raft;
@@ -8,6 +7,5 @@ namespace Keelson.Raft;
 /// <param name="Next">The next entry to send.</param>
 /// <param name="State">How appends are sent.</param>
 /// <param name="RecentlyActive">Whether the member sent anything since the last quorum check.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record MemberProgress(
+internal sealed record MemberProgress(
     MemberId Member, LogIndex Match, LogIndex Next, ProgressState State, bool RecentlyActive);

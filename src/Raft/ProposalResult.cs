@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft;
 
 /// <summary>
 /// The result of a proposal. After all results but <see cref="Appended"/> and <see cref="Forwarded"/>, it will
 /// certainly never be applied.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProposalResult
 {
     /// <summary>The entry is in the leader's log. If it is committed, it is handed out later.</summary>

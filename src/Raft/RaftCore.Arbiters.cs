@@ -6,7 +6,7 @@ namespace Keelson.Raft;
 /// Arbiters: voters that lead only when they must. They change only whom a leader prefers, so members may disagree
 /// about them without harm to safety.
 /// </summary>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     /// <summary>A handover that fails holds up writes for one election timeout of this many.</summary>
     private const int ArbiterRetryTimeouts = 10;

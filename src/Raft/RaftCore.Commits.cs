@@ -3,7 +3,7 @@ using Keelson.Raft.Replication;
 namespace Keelson.Raft;
 
 /// <summary>When followers learn the commit index.</summary>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     /// <summary>Ticks for which a follower that waits for a commit is told about it immediately.</summary>
     private const int CommitAwaitedTicks = 2;

@@ -9,7 +9,7 @@ namespace Keelson.Raft;
 /// member 3 of three loses its network for an hour. Without pre-votes it would enter a new term at every timeout, and
 /// depose the leader when it returns. With them it is still in the old term and follows the leader's next heartbeat.
 /// </remarks>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     /// <summary>
     /// The first campaigns after a leader's process ended use a short timeout, in case a vote is split. Later ones use

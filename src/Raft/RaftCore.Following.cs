@@ -5,7 +5,7 @@ using Keelson.Raft.Messages;
 namespace Keelson.Raft;
 
 /// <summary>The follower's part: appends, heartbeats and snapshots from the leader.</summary>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private void FollowLeader(Message message)
     {

@@ -4,7 +4,7 @@ using Keelson.Raft.Membership;
 namespace Keelson.Raft;
 
 /// <summary>Disaster recovery after a majority was lost permanently.</summary>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     /// <summary>
     /// Makes this member the only one of its cluster, with its log as it is, uncommitted entries included. Call it

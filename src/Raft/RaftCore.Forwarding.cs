@@ -20,7 +20,7 @@ namespace Keelson.Raft;
 /// proposals forwarded in an earlier term, and not seen yet, will never appear.
 /// </para>
 /// </remarks>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private readonly ForwardLedger _forwards;
     private readonly List<ForwardedProposal> _forwarded = [];

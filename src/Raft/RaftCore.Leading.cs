@@ -20,7 +20,7 @@ namespace Keelson.Raft;
 /// probing. A follower that needs entries that were compacted gets a snapshot.
 /// </para>
 /// </remarks>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private readonly ProgressTable _progress = new();
     private readonly Queue<(LogIndex Index, int Bytes)> _uncommitted = new();

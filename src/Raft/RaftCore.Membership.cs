@@ -11,7 +11,7 @@ namespace Keelson.Raft;
 /// every election and every commit needs a majority of {1, 2, 3} and a majority of {1, 2, 4}. When this entry is
 /// committed, the leader appends the configuration {1, 2, 4}. At no time can two separate majorities decide.
 /// </remarks>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private readonly ConfigurationHistory _configurations;
 

@@ -10,7 +10,7 @@ namespace Keelson.Raft;
 /// follower receives a read and sends a read-index request. The leader's commit index is 40, and a majority answers
 /// heartbeat round 8. The leader replies 40, and the follower serves the read once it has applied entry 40.
 /// </remarks>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private readonly List<Reader> _nextRound = [];
     private readonly Queue<Round> _rounds = new();

@@ -4,7 +4,7 @@ using Keelson.Raft.Replication;
 namespace Keelson.Raft;
 
 /// <summary>Leadership transfer (dissertation, section 3.10).</summary>
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     /// <summary>A member that has missed more heartbeats than this has probably ended.</summary>
     private const int MissedHeartbeatsMax = 2;

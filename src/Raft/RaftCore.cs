@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Seams;
 using Keelson.Raft.Forwarding;
 using Keelson.Raft.Log;
@@ -24,8 +23,7 @@ namespace Keelson.Raft;
 /// <see cref="Ready.Committed"/>.
 /// </para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RaftCore
+internal sealed partial class RaftCore
 {
     private readonly RaftOptions _options;
     private readonly IRandom _random;

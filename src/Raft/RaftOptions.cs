@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft;
 
 /// <summary>
 /// The timing in ticks and the limits of one member. Pre-vote and check-quorum are always on, because only both
 /// together prevent livelocks.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftOptions
+internal sealed record RaftOptions
 {
     public required MemberId Self { get; init; }
 

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft;
 
 /// <summary>The role of a member in its term.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftRole
 {
     Follower,

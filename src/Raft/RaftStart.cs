@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Raft.Log;
 using Keelson.Raft.Membership;
 
@@ -10,6 +9,5 @@ namespace Keelson.Raft;
 /// <param name="Configuration">The configuration as of <paramref name="Base"/>.</param>
 /// <param name="Applied">The last entry in the member's durable state, at or after <paramref name="Base"/>.</param>
 /// <param name="Tail">The durable entries after <paramref name="Base"/>, in order.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftStart(
+internal sealed record RaftStart(
     HardState HardState, EntryId Base, Configuration Configuration, LogIndex Applied, IEnumerable<Entry> Tail);

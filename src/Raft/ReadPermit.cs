@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft;
 
 /// <summary>
@@ -8,5 +6,4 @@ namespace Keelson.Raft;
 /// </summary>
 /// <param name="Token">The token that the host gave to the read.</param>
 /// <param name="Index">The read index.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ReadPermit(long Token, LogIndex? Index);
+internal readonly record struct ReadPermit(long Token, LogIndex? Index);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Raft.Log;
 using Keelson.Raft.Messages;
 
@@ -10,8 +9,7 @@ namespace Keelson.Raft;
 /// one write after all earlier ones, and then calls <see cref="RaftCore.Persisted"/> with <see cref="Write"/>. It can
 /// send <see cref="Messages"/> at once: messages that must wait for the write are in a later <see cref="Ready"/>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Ready
+internal sealed record Ready
 {
     /// <summary>The number of the write; 0 if there is nothing to make durable.</summary>
     public long Write { get; init; }

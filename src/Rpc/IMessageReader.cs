@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc;
 
 /// <summary>The messages that the other side sends in one call. One read at a time.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMessageReader
 {
     /// <summary>

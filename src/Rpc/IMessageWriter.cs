@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc;
 
 /// <summary>Sends the messages of one call. One message at a time, from one task at a time.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IMessageWriter
 {
     /// <summary>Starts a message; its bytes go to the returned buffer until <see cref="SendAsync"/>.</summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Rpc.Framing;
 
 namespace Keelson.Rpc;
 
 /// <summary>Message objects over the byte streams of a call.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageStreamExtensions
 {
     /// <summary>Sends one message; false when the call is over.</summary>

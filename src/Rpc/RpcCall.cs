@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Keelson.Rpc;
@@ -7,7 +6,6 @@ namespace Keelson.Rpc;
 /// What a handler knows of its caller. Valid until the handler's task completes, not longer: servers reuse it for the
 /// next call.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class RpcCall
 {
     /// <summary>The full method name, e.g. <c>/etcdserverpb.KV/Range</c>.</summary>

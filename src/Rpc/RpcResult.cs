@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.Rpc;
 
 /// <summary>A value, or the status that says why there is none.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RpcResult<T>
     where T : class
 {

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc;
 
 /// <summary>How a call ended, with the text that clients match on. The default value is success.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RpcStatus(StatusCode Code, string? Message = null)
 {
     public static readonly RpcStatus OK = new(StatusCode.OK);

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc;
 
 /// <summary>How a call ended: the numbers of gRPC's <c>grpc-status</c> (gRPC core, "Status codes").</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StatusCode
 {
     OK = 0,

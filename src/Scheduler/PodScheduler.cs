@@ -11,7 +11,7 @@ namespace Keelson.Scheduler;
 /// Assigns pods to nodes. One task keeps the cluster state and decides on one pod at a time; the decisions are written
 /// concurrently in the background.
 /// </summary>
-public sealed class PodScheduler
+internal sealed class PodScheduler
 {
     private readonly SchedulerOptions _options;
     private readonly ClusterChanges _changes = new();

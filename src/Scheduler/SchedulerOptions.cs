@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Scheduler;
 
 /// <summary>Where the scheduler works, and for which pods.</summary>
-public sealed record SchedulerOptions
+internal sealed record SchedulerOptions
 {
     /// <summary>For the user system:kube-scheduler.</summary>
     public required ApiClient Client { get; init; }

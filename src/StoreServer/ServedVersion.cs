@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer;
 
 /// <summary>The version that this server and its program report.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServedVersion
 {
     /// <inheritdoc cref="EtcdVersion"/>

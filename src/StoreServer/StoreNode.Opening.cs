@@ -23,7 +23,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer;
 
 /// <summary>A node's start: who its member is, and whether it may still be that.</summary>
-public sealed partial class StoreNode
+internal sealed partial class StoreNode
 {
     /// <summary>An arbiter serves hardly any reads, so it sizes its caches as if it had only this much.</summary>
     private const long ArbiterMemoryBytes = 96 << 20;

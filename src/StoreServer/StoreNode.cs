@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
@@ -30,8 +29,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer;
 
 /// <summary>A store node: opens its directory, serves clients, stops cleanly.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class StoreNode : IAsyncDisposable, IStoreMember
+internal sealed partial class StoreNode : IAsyncDisposable, IStoreMember
 {
     /// <summary>Why a removed member's node stops, in etcd's words.</summary>
     public const string RemovedReason = StartAdvice.RemovedReason;

@@ -15,7 +15,7 @@ using Keelson.Validation.Storage;
 namespace Keelson.Objects.Rules;
 
 /// <summary>Finds and runs the validation rules of a kind.</summary>
-public static class KindRules
+internal static class KindRules
 {
     private static readonly PodRules PodRules = new();
 

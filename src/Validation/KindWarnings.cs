@@ -12,7 +12,7 @@ namespace Keelson.Objects.Warnings;
 /// Warnings about valid objects that may not do what the user expects, or use deprecated fields (kubernetes,
 /// pkg/registry: WarningsOnCreate and WarningsOnUpdate of each kind).
 /// </summary>
-public static class KindWarnings
+internal static class KindWarnings
 {
     private const string Balancers = "status.loadBalancer.ingress";
     private const string TokensInAttributes = "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI "

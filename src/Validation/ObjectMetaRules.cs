@@ -6,7 +6,7 @@ using Keelson.Validation;
 namespace Keelson.Objects.Rules;
 
 /// <summary>Metadata of objects of every kind (apimachinery, api/validation/objectmeta.go).</summary>
-public static class ObjectMetaRules
+internal static class ObjectMetaRules
 {
     private const int AnnotationBytesMax = 256 * 1024;
     private const int ManagerBytesMax = 128;

@@ -5,7 +5,7 @@ using Keelson.Validation.Warnings;
 namespace Keelson.Objects.Warnings;
 
 /// <summary>Warnings about pods and pod templates (kubernetes, pkg/api/pod/warnings.go).</summary>
-public static class PodWarnings
+internal static class PodWarnings
 {
     private const string NoPod = "a null labelSelector results in matching no pod";
     private const string UseSysctls = "non-functional in v1.11+; use the \"sysctls\" field instead";

@@ -69,13 +69,13 @@ public sealed class PackageTests
     [TestCase("Keelson.Client", 1)]
     [TestCase("Keelson.Cluster", 5)]
     [TestCase("Keelson.Extensions", 1)]
-    [TestCase("Keelson.Objects", 3)]
+    [TestCase("Keelson.Objects", 1)]
     [TestCase("Keelson.Store", 1)]
     [TestCase("Keelson.Operators", 1)]
     [TestCase("Keelson.Remote", 1)]
     [TestCase("Keelson.S3", 1)]
     [TestCase("Keelson.SignalR", 1)]
-    [TestCase("Keelson.Testing", 7)]
+    [TestCase("Keelson.Testing", 9)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
         PEReader[] libraries = [.. Open(name, "lib/net10.0", ".dll").Select(static file => new PEReader(file))];
@@ -94,7 +94,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Base")]
     [TestCase("Keelson.Caching")]
     [TestCase("Keelson.Client")]
-    [TestCase("Keelson.Cluster")]
+    [TestCase("Keelson.Cluster", "ref/net10.0")]
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Objects")]
     [TestCase("Keelson.Store")]
@@ -120,7 +120,7 @@ public sealed class PackageTests
     }
 
     [TestCase("Cluster", "Etcd Raft Rpc StoreServer")]
-    [TestCase("Testing Client Cluster", "ApiServer Controllers Hosting Network NodeAgent Scheduler")]
+    [TestCase("Testing Client Cluster", "ApiServer Cel Controllers Hosting Network NodeAgent Scheduler Validation")]
     public void Package_WithTheServersLibraries_HasWhatTheyNeed(string packages, string libraries)
     {
         IEnumerable<string> needed = libraries.Split(' ').SelectMany(ReadReferences).Distinct();

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Keelson.Servers;
 
 /// <summary>A real API server with a store of its own, and an administrator's clients of both kinds.</summary>
-public sealed class TestServer : IAsyncDisposable
+internal sealed class TestServer : IAsyncDisposable
 {
     private readonly string _directory;
     private readonly StoreNode _store;

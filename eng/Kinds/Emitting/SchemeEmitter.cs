@@ -21,7 +21,7 @@ internal static class SchemeEmitter
             code.Line($"{ConverterAttribute} partial {scalar};");
         }
 
-        code.Block("public static partial class Scheme", () =>
+        code.Block("internal static partial class Scheme", () =>
         {
             ILookup<bool, DescribedType> byOptIn =
                 catalog.Types.Where(type => type.IsKind).ToLookup(type => type.Resource is { IsOptIn: true });

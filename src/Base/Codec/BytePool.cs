@@ -9,8 +9,7 @@ namespace Keelson.Base.Codec;
 /// debug builds, and with the runtime option <c>Keelson.CheckBuffers</c>, which all test suites set, returned memory is
 /// overwritten and a second return throws.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class BytePool
+internal static class BytePool
 {
     private const byte Poison = 0xDD;
 

@@ -8,8 +8,7 @@ namespace Keelson.Base.Codec;
 /// <summary>
 /// CRC-32C (Castagnoli, RFC 3720 appendix B.4), the checksum of every structure on disk and of HashKV.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Crc32C
+internal static class Crc32C
 {
     private const uint ReversedPolynomial = 0x82F63B78;
     private static readonly uint[] Table = BuildTable();

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Codec;
 
 /// <summary>Booleans as Go's strconv.ParseBool reads them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoBoolean
+internal static class GoBoolean
 {
     /// <summary>Null for any other text.</summary>
     public static bool? Parse(string? text) => text switch

@@ -5,8 +5,7 @@ namespace Keelson.Base.Codec;
 /// <summary>
 /// Durations as Go writes them: <c>1h30m</c>, <c>100ms</c>, <c>1.5s</c>, <c>0</c> (time.ParseDuration).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class GoDuration
+internal static class GoDuration
 {
     private const string Invalid = "invalid";
     private const long NanosecondsPerTick = 100;

@@ -8,8 +8,7 @@ namespace Keelson.Base.Codec;
 /// XXH64 (Yann Collet's xxHash specification, version 0.1.1): the 64-bit hash of log chains and of outcome chains.
 /// Stable across processes and machines, not cryptographic.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class Hash64
+internal static class Hash64
 {
     private const int StripeBytes = 32;
     private const ulong Prime1 = 0x9E3779B185EBCA87;

@@ -7,9 +7,8 @@ namespace Keelson.Base.Codec;
 /// Parses IP addresses as the Kubernetes API does: IPv4 is four decimal numbers, even with leading zeros (k8s.io/utils,
 /// net/parse.go). .NET's own parsers read "010" as octal, and take "1" and "0x7f.1" for addresses.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 [SuppressMessage("ApiDesign", "RS0030", Justification = "Addresses are plain values; no socket is used.")]
-public static class IPText
+internal static class IPText
 {
     private const int MappedPrefixLength = 96;
 

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Codec;
 
 /// <summary>A message grew beyond what one array, and one gRPC message, can hold. Only that response fails.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class MessageTooLargeException(long bytes) : Exception($"a message of at least {bytes} bytes")
+internal sealed class MessageTooLargeException(long bytes) : Exception($"a message of at least {bytes} bytes")
 {
     public long Bytes => bytes;
 }

@@ -6,8 +6,7 @@ namespace Keelson.Base.Codec;
 /// A growing protobuf message. Nested messages are closed by inserting their length, so that the bytes are the same as
 /// any other encoder's.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProtoBuffer : PooledBuffer
+internal sealed class ProtoBuffer : PooledBuffer
 {
     /// <summary>Whether the owner wants references to stored values, which it reads later, in their place.</summary>
     internal bool IsOutline { get; init; }

@@ -19,8 +19,7 @@ namespace Keelson.Base.Codec;
 ///     }
 /// }
 /// </code></example>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct ProtoReader
+internal ref struct ProtoReader
 {
     /// <summary>Groups nest; deeper ones are refused instead of recursing without bound.</summary>
     private const int GroupDepthMax = 32;

@@ -6,8 +6,7 @@ namespace Keelson.Base.Codec;
 /// <summary>
 /// Sizes in bytes of protobuf fields as <see cref="ProtoWriter"/> writes them: absent when zero or empty.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ProtoSize
+internal static class ProtoSize
 {
     /// <summary>The longest varint.</summary>
     public const int VarintBytesMax = 10;

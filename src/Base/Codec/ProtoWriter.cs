@@ -7,8 +7,7 @@ namespace Keelson.Base.Codec;
 /// empty values are left out.
 /// </summary>
 /// <exception cref="IndexOutOfRangeException">The span is too small: a bug of the caller.</exception>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct ProtoWriter
+internal ref struct ProtoWriter
 {
     private readonly Span<byte> _destination;
 

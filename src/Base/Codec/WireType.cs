@@ -1,8 +1,7 @@
 namespace Keelson.Base.Codec;
 
 /// <summary>How a protobuf field's value is laid out (protobuf encoding guide, "Message Structure").</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum WireType
+internal enum WireType
 {
     Varint = 0,
     Fixed64 = 1,

@@ -6,8 +6,7 @@ namespace Keelson.Base.Identity;
 /// The revision of one change: the main revision of its request and the position of the change inside that request
 /// (etcd's main and sub revision). It is also the address of the change in the history.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ChangeRevision(long Main, int Sub) : IComparable<ChangeRevision>
+internal readonly record struct ChangeRevision(long Main, int Sub) : IComparable<ChangeRevision>
 {
     /// <summary>Sorts after every change.</summary>
     public static ChangeRevision Last => new(long.MaxValue, int.MaxValue);

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Identity;
 
 /// <summary>A cluster's id, shown in hexadecimal as etcd shows it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct ClusterId(ulong Value) : IComparable<ClusterId>
+internal readonly record struct ClusterId(ulong Value) : IComparable<ClusterId>
 {
     public bool Equals(ClusterId other) => Value == other.Value;
 

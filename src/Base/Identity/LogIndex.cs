@@ -1,8 +1,7 @@
 namespace Keelson.Base.Identity;
 
 /// <summary>The position of an entry in the replicated log, from 1; 0 means before the first entry.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct LogIndex(long Value) : IComparable<LogIndex>
+internal readonly record struct LogIndex(long Value) : IComparable<LogIndex>
 {
     public LogIndex Next => new(Value + 1);
 

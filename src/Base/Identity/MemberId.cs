@@ -1,8 +1,7 @@
 namespace Keelson.Base.Identity;
 
 /// <summary>A member's id, shown in hexadecimal as etcd shows it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct MemberId(ulong Value) : IComparable<MemberId>
+internal readonly record struct MemberId(ulong Value) : IComparable<MemberId>
 {
     public bool Equals(MemberId other) => Value == other.Value;
 

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Identity;
 
 /// <summary>The position of a record in this member's own log: dense, member-local, never falls.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct SequenceNumber(long Value) : IComparable<SequenceNumber>
+internal readonly record struct SequenceNumber(long Value) : IComparable<SequenceNumber>
 {
     public bool Equals(SequenceNumber other) => Value == other.Value;
 

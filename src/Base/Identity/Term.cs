@@ -1,8 +1,7 @@
 namespace Keelson.Base.Identity;
 
 /// <summary>A Raft term; a standalone store stays in term 1 and never votes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct Term(long Value) : IComparable<Term>
+internal readonly record struct Term(long Value) : IComparable<Term>
 {
     public Term Next => new(Value + 1);
 

@@ -13,8 +13,7 @@ namespace Keelson.Base.Memory;
 /// the epoch of that moment; memory is freed once every announced epoch is younger. A slot holds 0 when free. Entering
 /// allocates nothing. <see cref="Retire"/> and <see cref="Collect"/> may be called from any thread.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EpochGate : IDisposable
+internal sealed class EpochGate : IDisposable
 {
     /// <summary>More readers than this at once wait for a slot; a reader holds one for microseconds.</summary>
     public const int ReadersMax = 128;

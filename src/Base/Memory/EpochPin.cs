@@ -3,8 +3,7 @@ namespace Keelson.Base.Memory;
 /// <summary>
 /// A reader's registration with an <see cref="EpochGate"/>: the memory it sees stays valid until the pin is disposed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct EpochPin
+internal ref struct EpochPin
 {
     private ref long _slot;
 

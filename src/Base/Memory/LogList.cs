@@ -6,8 +6,7 @@ namespace Keelson.Base.Memory;
 /// One item per entry for a consecutive range of a log. It grows at its end and shrinks at both ends. The cost of
 /// adding, reading and dropping does not depend on its size.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LogList<T>
+internal sealed class LogList<T>
 {
     private readonly List<T> _items = [];
     private int _dropped;

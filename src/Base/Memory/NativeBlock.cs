@@ -7,8 +7,7 @@ namespace Keelson.Base.Memory;
 /// thousands of objects instead of millions. It is a value: its owner frees it exactly once, directly with
 /// <see cref="Free"/> or, if readers may still see it, through <see cref="EpochGate.Retire"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
+internal readonly unsafe partial struct NativeBlock : IEquatable<NativeBlock>
 {
     /// <summary>MADV_POPULATE_WRITE of madvise(2).</summary>
     private const int PopulateForWriting = 23;

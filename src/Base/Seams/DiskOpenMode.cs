@@ -1,8 +1,7 @@
 namespace Keelson.Base.Seams;
 
 /// <summary>Whether a file is there already.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum DiskOpenMode
+internal enum DiskOpenMode
 {
     /// <summary>The file must exist.</summary>
     Existing,

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Seams;
 
 /// <summary>The only source of time.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IClock
+internal interface IClock
 {
     /// <summary>Milliseconds since an arbitrary start; never falls, unaffected by changes of the wall clock.</summary>
     long MonotonicMilliseconds { get; }

@@ -5,8 +5,7 @@ namespace Keelson.Base.Seams;
 /// caller that sees one from a write or a sync must stop, because what the disk holds is then unknown (fsync is never
 /// retried: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDisk
+internal interface IDisk
 {
     /// <summary>Bytes that can still be written.</summary>
     long FreeBytes { get; }

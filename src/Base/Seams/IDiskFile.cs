@@ -1,8 +1,7 @@
 namespace Keelson.Base.Seams;
 
 /// <summary>An open file. Reads and writes at offsets may run concurrently from any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IDiskFile : IDisposable
+internal interface IDiskFile : IDisposable
 {
     /// <summary>Length in bytes.</summary>
     long Length { get; }

@@ -1,8 +1,7 @@
 namespace Keelson.Base.Seams;
 
 /// <summary>The only source of randomness. Not guaranteed to be cryptographic.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface IRandom
+internal interface IRandom
 {
     /// <summary>64 bits, uniform.</summary>
     ulong Next();

@@ -12,8 +12,7 @@ namespace Keelson.Base.Seams;
 /// <param name="openMax">Files kept open.</param>
 /// <param name="numberOf">The segment's number, different for each file.</param>
 /// <param name="open">Opens its file.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numberOf, Func<TSegment, IDiskFile> open)
+internal sealed class OpenFiles<TSegment>(int openMax, Func<TSegment, ulong> numberOf, Func<TSegment, IDiskFile> open)
     : IDisposable
 {
     private readonly Lock _lock = new();

@@ -1,7 +1,7 @@
 namespace Keelson.Client.Caches;
 
 /// <summary>Objects by name, and by the values of indexes. Each result is a consistent snapshot.</summary>
-public sealed class Indexer<T> : ILister<T>
+internal sealed class Indexer<T> : ILister<T>
     where T : KubernetesObject
 {
     private readonly Lock _lock = new();

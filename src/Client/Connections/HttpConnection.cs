@@ -11,7 +11,7 @@ namespace Keelson.Client.Connections;
 /// <param name="http">Sends requests, with the user's credentials.</param>
 /// <param name="address">The server's. A path in it comes before that of each request.</param>
 /// <param name="userAgent">Names the program in the server's logs and in managed fields.</param>
-public sealed class HttpConnection(HttpMessageInvoker http, Uri address, string userAgent) : IApiConnection
+internal sealed class HttpConnection(HttpMessageInvoker http, Uri address, string userAgent) : IApiConnection
 {
     private const string Json = "application/json";
 

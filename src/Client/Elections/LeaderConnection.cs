@@ -4,7 +4,7 @@ namespace Keelson.Client.Elections;
 /// The connection of a leader, with fencing. A process can be paused for a minute between a decision and its write, and
 /// lose its lease meanwhile. So each write names the term in which it was decided, and the server can refuse it.
 /// </summary>
-public sealed class LeaderConnection(IApiConnection connection, LeaderElector elector) : IApiConnection
+internal sealed class LeaderConnection(IApiConnection connection, LeaderElector elector) : IApiConnection
 {
     public Task<ApiDocument> SendAsync(ApiRequest request, CancellationToken cancellation) =>
         connection.SendAsync(

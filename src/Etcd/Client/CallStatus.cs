@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 using Grpc.Core;
 using GrpcCode = Grpc.Core.StatusCode;
@@ -7,7 +6,6 @@ using StatusCode = Keelson.Rpc.StatusCode;
 namespace Keelson.Etcd.Client;
 
 /// <summary>Converts exceptions of the gRPC library to the status of the call.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CallStatus
 {
     public static RpcStatus Of(RpcException exception) => exception.Status switch

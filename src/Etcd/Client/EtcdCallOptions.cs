@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Grpc.Core;
 
 namespace Keelson.Etcd.Client;
 
 /// <summary>The options of a call.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdCallOptions
 {
     public static readonly EtcdCallOptions None = new();

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Grpc.Core;
 
 namespace Keelson.Etcd.Client;
@@ -7,7 +6,6 @@ namespace Keelson.Etcd.Client;
 /// Distributes gRPC calls over several servers round robin. If a connection to a server fails, the server is skipped
 /// until it responds again. This class is thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EtcdChannel : CallInvoker, IDisposable
 {
     private static readonly Method<AuthenticateRequest, AuthenticateResponse> Authenticate =

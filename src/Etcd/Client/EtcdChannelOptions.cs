@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Net.Security;
 
 namespace Keelson.Etcd.Client;
 
 /// <summary>The servers of a channel, and how to connect to them.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EtcdChannelOptions
 {
     /// <summary>

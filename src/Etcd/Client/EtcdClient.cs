@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Keelson.Base.Identity;
@@ -9,8 +8,7 @@ namespace Keelson.Etcd.Client;
 /// <summary>
 /// A client for etcd and compatible servers. It retries calls as etcd's Go client does (<see cref="RetryRule"/>).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class EtcdClient : KeyValueCalls, IKeyValueStore
+internal sealed class EtcdClient : KeyValueCalls, IKeyValueStore
 {
     private static readonly Method<WatchRequest, WatchReply> Watch = new(
         MethodType.DuplexStreaming,

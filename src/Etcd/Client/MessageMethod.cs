@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Grpc.Core;
 using Keelson.Etcd.Messages;
@@ -6,7 +5,6 @@ using Keelson.Etcd.Messages;
 namespace Keelson.Etcd.Client;
 
 /// <summary>Creates gRPC method definitions for protobuf message classes.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageMethod
 {
     /// <param name="type">Unary, or one of the kinds of streaming.</param>

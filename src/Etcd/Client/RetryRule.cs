@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Etcd.Client;
 
 /// <summary>When a failed call is retried automatically (etcd clientv3, retry_interceptor.go).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RetryRule
 {
     /// <summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
 namespace Keelson.Etcd.Messages;
 
 /// <summary>Decodes etcdserverpb.LeaseKeepAliveRequest without a message object.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LeaseKeepAliveRequestReader
 {
     /// <summary>False when the message is malformed.</summary>

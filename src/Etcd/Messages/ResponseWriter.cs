@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Codec;
 
 namespace Keelson.Etcd.Messages;
@@ -7,8 +6,7 @@ namespace Keelson.Etcd.Messages;
 /// Encodes the responses of frequent calls without message objects. Each method appends one or more fields, in the
 /// order of the calls. Key-value pairs are stored in encoded form and copied as they are.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ResponseWriter
+internal static class ResponseWriter
 {
     private const int RangeKeyValues = 2;
     private const int RangeMore = 3;

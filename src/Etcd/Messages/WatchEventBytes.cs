@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Codec;
 
 namespace Keelson.Etcd.Messages;
@@ -7,8 +6,7 @@ namespace Keelson.Etcd.Messages;
 /// Encodes an mvccpb.Event as a field of a WatchResponse, including tag and length. Encoded events can therefore be
 /// copied into any response without changes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class WatchEventBytes
+internal static class WatchEventBytes
 {
     public const int EventsField = 11;
     public const int TypeField = 1;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Keelson.Base.Codec;
 
@@ -8,8 +7,7 @@ namespace Keelson.Etcd.Messages;
 /// The fields of an etcdserverpb.WatchResponse without its events. The events are encoded once for all watches, and
 /// follow these fields (<see cref="WatchEventBytes"/>).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct WatchHead(AnswerHeader Header, long WatchId)
+internal readonly record struct WatchHead(AnswerHeader Header, long WatchId)
 {
     private const int WatchIdField = 2;
     private const int CreatedField = 3;

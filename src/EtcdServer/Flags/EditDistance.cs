@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.EtcdServer.Flags;
 
 /// <summary>Finds the flag that a misspelt one was meant to be.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EditDistance
 {
     /// <summary>Levenshtein's distance, with one row of its table at a time.</summary>

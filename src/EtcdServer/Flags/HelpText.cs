@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Text;
 
 namespace Keelson.EtcdServer.Flags;
 
 /// <summary>The text of --help and of usage errors.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HelpText
 {
     /// <summary>The short form, printed after an error.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Input;
 using Keelson.Base.Tasks;
 using Keelson.StoreServer.Options;
@@ -9,7 +8,6 @@ namespace Keelson.EtcdServer.Flags;
 /// Reads options from etcd's command line, environment and configuration file. A flag overrides the environment; with a
 /// configuration file both are ignored (etcd 3.5, etcdmain/config.go).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class OptionsReader
 {
     private const string Prefix = "ETCD_";

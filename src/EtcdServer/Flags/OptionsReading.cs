@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Keelson.StoreServer.Options;
 
@@ -6,7 +5,6 @@ namespace Keelson.EtcdServer.Flags;
 
 /// <summary>The result of parsing a command line.</summary>
 [SuppressMessage("Design", "CA1034", Justification = "The closed set of outcomes reads best in one place.")]
-[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record OptionsReading
 {
     private OptionsReading()

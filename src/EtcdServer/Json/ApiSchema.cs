@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using Google.Protobuf.Reflection;
 using Keelson.Etcd;
 
@@ -10,7 +9,6 @@ namespace Keelson.EtcdServer.Json;
 /// files writes the descriptors. The library's own JSON conversion finds properties by reflection, which a native
 /// program does not have.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ApiSchema
 {
     private const string Resource = "Keelson.Etcd.descriptors";

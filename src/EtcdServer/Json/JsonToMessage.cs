@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -12,8 +11,7 @@ namespace Keelson.EtcdServer.Json;
 /// and unknown fields are ignored. A field that is there twice is refused, and so are two members of a oneof: one of
 /// them would be lost.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class JsonToMessage
+internal static class JsonToMessage
 {
     /// <summary>Used in place of a field number for the oneof: no message of etcd's calls has more than one.</summary>
     private const int OneOf = 0;

@@ -1,10 +1,8 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 
 namespace Keelson.EtcdServer.Json;
 
 /// <summary>The fields of a message type.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageSchema
 {
     private FrozenDictionary<string, MessageField> _byName = FrozenDictionary<string, MessageField>.Empty;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using Keelson.Base;
@@ -11,7 +10,6 @@ namespace Keelson.EtcdServer.Json;
 /// Writes an encoded message as JSON, as etcd's gateway does: names of the .proto file, 64-bit numbers as strings, no
 /// values of zero. The values of a repeated field must follow each other, which all encoders do.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageToJson
 {
     /// <summary>The encoded bytes between two flushes.</summary>

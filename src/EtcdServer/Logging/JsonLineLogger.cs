@@ -1,5 +1,4 @@
 using System.Collections;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
@@ -12,7 +11,6 @@ namespace Keelson.EtcdServer.Logging;
 /// written whole, in order, and at once: a line lost in a crash would be the one that explains it.
 /// </summary>
 [SuppressMessage("Usage", "CA2213", Justification = "The stream belongs to the caller.")]
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JsonLineLogger : ILogger, IDisposable
 {
     private const string TemplateKey = "{OriginalFormat}";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.IO.Compression;
 using Keelson.Store.Host.Disk;
 using Keelson.StoreServer.Logging;
@@ -9,7 +8,6 @@ namespace Keelson.EtcdServer.Logging;
 /// A log file that is rotated when it is full, as etcd's are (gopkg.in/natefinch/lumberjack.v2): the old one gets a
 /// timestamp in its name. Written by one thread at a time.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogFile : IDisposable
 {
     private const string TimeFormat = "yyyy-MM-dd'T'HH-mm-ss.fff";

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.EtcdServer.Logging;
 
 /// <summary>etcd's (zap's) names of levels.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LogLevels
 {
     /// <summary>Case-insensitive; an empty text means info (go.uber.org/zap, zapcore: Level.UnmarshalText).</summary>

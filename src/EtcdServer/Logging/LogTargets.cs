@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Keelson.StoreServer.Logging;
 
 namespace Keelson.EtcdServer.Logging;
 
 /// <summary>--log-outputs: writes every line to each output.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogTargets : Stream
 {
     private readonly List<(Stream Stream, JournalLines? Journal)> _streams = [];

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
@@ -10,8 +9,7 @@ namespace Keelson.EtcdServer.Mirroring;
 /// Makes a target hold the source's keys and leases: copies what exists, then repeats every change. Both can be etcd or
 /// a Keelson store. After an error, a new mirror goes on where this one stopped.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
+internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
     private const int NamedKeysMax = 5;
 

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Keelson.Etcd;
 using Keelson.Rpc;
 
 namespace Keelson.EtcdServer.Mirroring;
 
 /// <summary>A mirror cannot go on: a server refused a call, was not reached, or holds something unexpected.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MirrorException : IOException
 {
     public MirrorException(string message)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Etcd;
 
 namespace Keelson.EtcdServer.Mirroring;
@@ -7,7 +6,6 @@ namespace Keelson.EtcdServer.Mirroring;
 /// The keys that a mirror copies: all that begin with <paramref name="Prefix"/>. At the target they begin with
 /// <paramref name="TargetPrefix"/> instead.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MirrorKeys(ReadOnlyMemory<byte> Prefix, ReadOnlyMemory<byte> TargetPrefix)
 {
     public KeyBounds Source => KeyBounds.Prefix(Prefix);

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.EtcdServer.Mirroring;
 
 /// <summary>What a mirror copies, and how.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MirrorOptions
 {
     public MirrorKeys Keys { get; init; }

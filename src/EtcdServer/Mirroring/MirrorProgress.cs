@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Identity;
 
 namespace Keelson.EtcdServer.Mirroring;
@@ -6,7 +5,6 @@ namespace Keelson.EtcdServer.Mirroring;
 /// <summary>How far a mirror is.</summary>
 /// <param name="Revision">The revision of the source that the target has, or will have after copying.</param>
 /// <param name="Written">Changes that this mirror wrote since it began.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MirrorProgress(Revision Revision, long Written)
 {
     /// <summary>While existing keys are copied: how many of the source's were compared. Null afterwards.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Text;
@@ -18,7 +17,6 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.EtcdServer.Proxies;
 
 /// <summary>Serves etcd's calls by passing them on to the members. It keeps no data.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GrpcProxy : IAsyncDisposable
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(5);

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Keelson.Etcd.Client;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.EtcdServer.Proxies;
 
 /// <summary>The settings of a gRPC proxy. The defaults are etcd's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GrpcProxyOptions
 {
     /// <summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -17,7 +16,6 @@ namespace Keelson.EtcdServer.Proxies;
 /// </summary>
 /// <param name="Domain">--discovery-srv.</param>
 /// <param name="Name">--discovery-srv-name; may be empty.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProxyDiscovery(string Domain, string Name)
 {
     private static readonly TimeSpan VerifyTimeout = TimeSpan.FromSeconds(5);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Keelson.EtcdServer.Proxies;
 
 /// <summary>A member that a proxy forwards to.</summary>
 /// <param name="Url">Where it serves clients.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProxyTarget(Uri Url)
 {
     /// <inheritdoc cref="Discovery.SrvTarget.Priority"/>

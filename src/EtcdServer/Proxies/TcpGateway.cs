@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Net;
@@ -12,7 +11,6 @@ namespace Keelson.EtcdServer.Proxies;
 /// Passes each connection on to one of the members, so that clients need one address only. It does not look at the
 /// bytes: TLS ends at the member.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TcpGateway : IAsyncDisposable
 {
     private const int ConnectionsMax = 10_000;

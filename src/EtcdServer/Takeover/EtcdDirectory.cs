@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Base.Seams;
 using Keelson.Etcd;
@@ -10,7 +9,6 @@ using Keelson.Store.SnapshotFiles;
 namespace Keelson.EtcdServer.Takeover;
 
 /// <summary>The data directory of an etcd that has stopped. It is only read, and etcd cannot start meanwhile.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EtcdDirectory : IDisposable
 {
     /// <summary>etcd keeps everything below this name.</summary>

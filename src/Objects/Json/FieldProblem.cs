@@ -3,4 +3,4 @@ namespace Keelson.Objects.Json;
 /// <summary>A property that the decoder skipped, and where its name begins.</summary>
 /// <param name="IsDuplicate">The name occurs twice in the object; otherwise the field is unknown.</param>
 /// <param name="Offset">Bytes from the beginning of the document.</param>
-public readonly record struct FieldProblem(bool IsDuplicate, long Offset);
+internal readonly record struct FieldProblem(bool IsDuplicate, long Offset);

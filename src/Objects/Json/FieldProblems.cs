@@ -6,7 +6,7 @@ namespace Keelson.Objects.Json;
 /// <summary>
 /// Describes skipped properties with their paths. The decoder only records offsets; paths are computed here, on demand.
 /// </summary>
-public static class FieldProblems
+internal static class FieldProblems
 {
     /// <summary>One message per problem, in Kubernetes' words: <c>unknown field "spec.containers[0].nme"</c>.</summary>
     /// <param name="document">The decoded document.</param>

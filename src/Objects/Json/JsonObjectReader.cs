@@ -7,7 +7,7 @@ namespace Keelson.Objects.Json;
 /// Reads a JSON document into objects. The reader is positioned on a value, and each method for a type consumes exactly
 /// that value. As in Go, null is accepted everywhere and means that the field is not set.
 /// </summary>
-public ref struct JsonObjectReader
+internal ref struct JsonObjectReader
 {
     /// <summary>Limits recursion.</summary>
     public const int DepthMax = 1000;

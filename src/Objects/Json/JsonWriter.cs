@@ -9,7 +9,7 @@ namespace Keelson.Objects.Json;
 /// the escapes that JSON requires (RFC 8259, section 7). The runtime's writer also escapes characters outside the basic
 /// plane.
 /// </summary>
-public sealed class JsonWriter
+internal sealed class JsonWriter
 {
     /// <summary>The longest scalars are doubles and quoted times with microseconds.</summary>
     private const int ScalarBytesMax = 40;

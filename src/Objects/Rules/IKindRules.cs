@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Rules;
 
 /// <summary>Validation rules of a kind, beyond the types of its fields. Defaults were already applied.</summary>
-public interface IKindRules
+internal interface IKindRules
 {
     /// <summary>Validates a new object.</summary>
     void CheckNew(KubernetesObject value, FieldFaults faults);

@@ -4,4 +4,4 @@ namespace Keelson.Objects.Selection;
 /// <param name="Field">"metadata.name", for example; each kind has its own fields.</param>
 /// <param name="Value">The value to compare with.</param>
 /// <param name="IsEqual">False for "!=".</param>
-public sealed record FieldRequirement(string Field, string Value, bool IsEqual);
+internal sealed record FieldRequirement(string Field, string Value, bool IsEqual);

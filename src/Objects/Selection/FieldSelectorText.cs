@@ -6,7 +6,7 @@ namespace Keelson.Objects.Selection;
 /// Parses field selectors: <c>metadata.name=a,status.phase!=Failed</c>. Commas, equals signs and backslashes in values
 /// are escaped by a backslash (apimachinery, fields/selector.go).
 /// </summary>
-public static class FieldSelectorText
+internal static class FieldSelectorText
 {
     /// <summary>All requirements must hold; none for an empty text or a bare operator.</summary>
     /// <exception cref="FormatException">The selector is invalid; the message says why.</exception>

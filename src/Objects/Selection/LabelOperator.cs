@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Selection;
 
 /// <summary>The operator of a label requirement.</summary>
-public enum LabelOperator
+internal enum LabelOperator
 {
     /// <summary>The label has one of the values; also written "=" and "==".</summary>
     In,

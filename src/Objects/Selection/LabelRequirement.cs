@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Selection;
 
 /// <summary>A requirement of a label selector.</summary>
-public sealed record LabelRequirement(string Key, LabelOperator Operator, IReadOnlyList<string> Values)
+internal sealed record LabelRequirement(string Key, LabelOperator Operator, IReadOnlyList<string> Values)
 {
     /// <summary>Nearly all requirements have one value, and each is compared with many objects.</summary>
     private readonly string? _onlyValue = Values.Count == 1 ? Values[0] : null;

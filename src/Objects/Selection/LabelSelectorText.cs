@@ -3,7 +3,7 @@ namespace Keelson.Objects.Selection;
 /// <summary>
 /// Parses label selectors: <c>app=web,tier in (front, back),!old</c> (apimachinery, labels/selector.go).
 /// </summary>
-public static class LabelSelectorText
+internal static class LabelSelectorText
 {
     /// <summary>All requirements must hold; none for an empty text.</summary>
     /// <exception cref="FormatException">The selector is invalid; the message says why.</exception>

@@ -5,7 +5,7 @@ namespace Keelson.Objects.Selection;
 /// <summary>
 /// Label selectors that are fields of objects, as conditions and as text (apimachinery, apis/meta/v1/helpers.go).
 /// </summary>
-public static class LabelSelectors
+internal static class LabelSelectors
 {
     /// <summary>An empty selector matches every object, a missing one none.</summary>
     public static bool Matches(LabelSelector? selector, IReadOnlyDictionary<string, string>? labels) =>

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Selection;
 
 /// <summary>Conditions on a node, all of which must hold. A term without conditions matches no node.</summary>
-public sealed class NodeTerm
+internal sealed class NodeTerm
 {
     private readonly LabelRequirement[] _labels;
     private readonly LabelRequirement[] _names;

@@ -6,7 +6,7 @@ namespace Keelson.Objects.Selection;
 /// The nodes that a pod requires, by its node selector and its node affinity (component-helpers,
 /// scheduling/corev1/nodeaffinity).
 /// </summary>
-public sealed class RequiredNodes
+internal sealed class RequiredNodes
 {
     private readonly Dictionary<string, string> _labels;
     private readonly NodeTerm[]? _terms;

@@ -3,7 +3,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Objects.Selection;
 
 /// <summary>Which taints of a node a pod tolerates (component-helpers, scheduling/corev1/helpers.go).</summary>
-public static class Tolerations
+internal static class Tolerations
 {
     /// <summary>An empty key or effect of the toleration stands for all.</summary>
     public static bool Tolerates(Toleration toleration, Taint taint) =>

@@ -8,7 +8,7 @@ namespace Keelson.Objects.Selection;
 /// Which volume suits which claim, as the binder and the scheduler must both see it (component-helpers,
 /// storage/volume).
 /// </summary>
-public static class VolumeMatching
+internal static class VolumeMatching
 {
     /// <summary>On a claim: the binder has checked that it and its volume name each other.</summary>
     public const string CompletedAnnotation = "pv.kubernetes.io/bind-completed";

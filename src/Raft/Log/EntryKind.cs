@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Log;
 
 /// <summary>What an entry contains; the values are on disk.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum EntryKind
 {
     /// <summary>A batch of requests. A new leader begins its term with an empty one.</summary>

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Log;
 
 /// <summary>
 /// The part of Raft's persistent state that is not the log (Raft paper, figure 2). It is durable before a vote is
 /// answered.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct HardState(Term Term, MemberId Vote);
+internal readonly record struct HardState(Term Term, MemberId Vote);

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Membership;
 
 /// <summary>The kind of change to a member.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ChangeKind
 {
     /// <summary>Adds the member as a voter, or makes it one.</summary>

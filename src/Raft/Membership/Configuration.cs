@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Membership;
 
 /// <summary>
 /// The voters and learners of a cluster. A change of voters goes through a joint configuration, in which both the old
 /// and the new voters must agree (Raft, section 6). Ids are in ascending order.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Configuration
+internal sealed record Configuration
 {
     public static Configuration Empty { get; } = new();
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 
 namespace Keelson.Raft.Membership;
 
@@ -7,8 +6,7 @@ namespace Keelson.Raft.Membership;
 /// Encodes a configuration entry. It has the complete configuration, so the last one in a log is sufficient. It also
 /// has a context of the host, which is returned when the entry is committed.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class ConfigurationCodec
+internal static class ConfigurationCodec
 {
     private const int Sets = 4;
     private const int HeaderBytes = Sets * sizeof(int);

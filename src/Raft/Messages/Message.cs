@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using Keelson.Raft.Log;
 using Keelson.Raft.Membership;
 
 namespace Keelson.Raft.Messages;
 
 /// <summary>A message between two members. Its kind determines which properties are used.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record Message
+internal sealed record Message
 {
     public required MessageKind Kind { get; init; }
 

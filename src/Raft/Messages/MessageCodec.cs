@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using Keelson.Raft.Log;
@@ -11,8 +10,7 @@ namespace Keelson.Raft.Messages;
 /// Encodes messages (docs/formats/raft-message.md). Every message has exactly one encoding. Counts and lengths are
 /// checked against the available bytes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class MessageCodec
+internal static class MessageCodec
 {
     /// <summary>The number of bytes that <see cref="Write"/> needs.</summary>
     public static int Size(Message message)

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Messages;
 
 /// <summary>The kinds of messages between members; the values are on the wire.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MessageKind
 {
     /// <summary>No message.</summary>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Raft.Replication;
 
 /// <summary>How a leader sends appends to one follower.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ProgressState
 {
     /// <summary>The matching index is unknown: one append at a time.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -8,7 +7,6 @@ namespace Keelson.Rpc.Certificates;
 /// A certificate authority. Servers and clients have different ones, so that a client's certificate never passes for a
 /// server's.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Authority : IDisposable
 {
     /// <summary>id-kp-serverAuth (RFC 5280, section 4.2.1.12).</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Keelson.Rpc.Certificates;
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Certificates;
 /// A value parsed from files, such as a certificate and its key. The files are read again for each use, so that renewed
 /// certificates need no restart. While new content is invalid, the previous value stays.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CertificateFile<T>
     where T : class
 {

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -7,7 +6,6 @@ using System.Text;
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Reads certificates and keys in PEM.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificatePem
 {
     /// <summary>A certificate with its key. Intermediate certificates after it in the file are sent with it.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Formats.Asn1;
 
 namespace Keelson.Rpc.Certificates;
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Certificates;
 /// Reads names from a certificate's subject. Go encodes several organizations in one set, which .NET's own parser
 /// rejects.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CertificateSubject
 {
     private const string CommonName = "2.5.4.3";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -11,7 +10,6 @@ namespace Keelson.Rpc.Certificates;
 /// As in Go, every certificate of the CAs can end a chain, an intermediate one too. .NET wants a chain up to a
 /// root, so it is told to accept other ends, and they are checked here.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CertificateTrust(X509Certificate2Collection? authorities)
 {
     /// <summary>The settings with which .NET builds the chain for <see cref="FindFault"/>.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Security.Authentication;
@@ -10,7 +9,6 @@ namespace Keelson.Rpc.Certificates;
 /// <summary>
 /// The TLS settings of a client that keeps them for all its connections. Their files are read again for each one.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientTls
 {
     /// <param name="authorities">

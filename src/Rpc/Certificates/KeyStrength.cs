@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Certificates;
 /// <summary>
 /// Rejects keys that are weak enough to break. OpenSSL itself rejects them only when it also verifies the chain.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class KeyStrength
 {
     /// <summary>NIST SP 800-57, part 1: the smallest size with 112 bits of security.</summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Keelson.Base.Tasks;
 
 namespace Keelson.Rpc.Certificates;
 
 /// <summary>Files that only their owner can read, in a directory that only the owner can enter.</summary>
 /// <remarks>On Windows they inherit the permissions of their parent.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PrivateFiles
 {
     /// <summary>The suffix of a file that is being written.</summary>

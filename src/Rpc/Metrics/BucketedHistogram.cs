@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Diagnostics.Metrics;
 
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>Histograms with etcd's own buckets, which the exporter prints as they are.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BucketedHistogram
 {
     public static Histogram<double> CreateBucketed(

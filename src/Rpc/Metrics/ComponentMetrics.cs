@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using System.Runtime.InteropServices;
 
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Metrics;
 /// <summary>
 /// The page /metrics of a Kubernetes component, with what all of them have (component-base, metrics/prometheus).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ComponentMetrics : IDisposable
 {
     private readonly PrometheusExporter _exporter;

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>
@@ -7,7 +5,6 @@ namespace Keelson.Rpc.Metrics;
 /// treats unsorted labels as equal even if the last one differs (.NET 8 to 10, DiagnosticsHelper.CompareTags). Errors
 /// would then be counted as successes.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Labels
 {
     public static KeyValuePair<string, object?>[] Of(params KeyValuePair<string, object?>[] labels) =>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Metrics;
 
 /// <summary>How many files this process has open, and may have open, as Linux reports it.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessFiles
 {
     private const string OpenFiles = "/proc/self/fd";

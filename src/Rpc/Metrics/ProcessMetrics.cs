@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
@@ -8,7 +7,6 @@ namespace Keelson.Rpc.Metrics;
 /// The process metrics of Prometheus' client libraries, under the same names, and the runtime's under dotnet_…. They
 /// are read only when scraped.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ProcessMetrics
 {
     public static void AddTo(Meter meter)

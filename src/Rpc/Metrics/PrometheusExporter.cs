@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.Metrics;
 using System.Text;
 
@@ -8,7 +7,6 @@ namespace Keelson.Rpc.Metrics;
 /// Keeps the values of one meter's instruments and writes them as Prometheus text (exposition format 0.0.4). Several
 /// instruments of one name, each with its own labels, make one family.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PrometheusExporter : IDisposable
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";

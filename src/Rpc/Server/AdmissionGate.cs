@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>
@@ -11,7 +9,6 @@ namespace Keelson.Rpc.Server;
 /// in order of arrival. Memory that was used without admission counts too (<see cref="Take"/>) and may exceed the
 /// capacity.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AdmissionGate
 {
     private readonly Lock _lock = new();

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>
 /// The process's memory budget for unsent responses: those that are being written, and those that wait for slow
 /// clients.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AnswerMemory
 {
     /// <summary>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>
 /// The share of the response memory that one response uses. It grows with the response, whose size was unknown when it
 /// was admitted.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class GrowingShare(AdmissionGate gate) : IDisposable
 {
     /// <summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Rpc.Health;
 
 namespace Keelson.Rpc.Server;
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Server;
 /// The gRPC health service. The empty service name stands for the whole server. For an unknown name, Check returns
 /// NotFound, while Watch reports it and continues (gRPC health checking protocol).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HealthService
 {
     private static readonly RpcStatus ServerStopped = new(StatusCode.Unavailable, "etcdserver: server stopped");

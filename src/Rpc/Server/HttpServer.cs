@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Headers;
@@ -15,7 +14,6 @@ namespace Keelson.Rpc.Server;
 /// An HTTP server. Kestrel listens and serves HTTP/1.1, without hosting, routing and dependency injection; HTTP/2 is
 /// this project's own (<see cref="Http2Connection"/>).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HttpServer : IAsyncDisposable
 {
     /// <summary>

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Text;
 using Keelson.Rpc.Reservations;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Limits and timeouts of a server. The defaults are those of etcd, where it has one.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public record HttpServerOptions
 {
     public required IReadOnlyList<ListenAddress> Listen { get; init; }

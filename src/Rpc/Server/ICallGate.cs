@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>Decides whether a call may reach its handler. Any thread.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ICallGate
 {
     /// <summary>Checks a call; a status other than success refuses it.</summary>

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>Notified when connections cannot be accepted or kept. Must be quick and never throw.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IConnectionObserver
 {
     /// <summary>The connection limit is reached: new connections wait until one is closed.</summary>

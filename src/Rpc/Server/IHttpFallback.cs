@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Microsoft.AspNetCore.Http;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Handles requests that are not gRPC: health, metrics, the JSON gateway.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IHttpFallback
 {
     Task HandleAsync(HttpContext context);

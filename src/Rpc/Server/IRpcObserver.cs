@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>
 /// Observes every call, for metrics and logs. Called from many threads; must be quick and never throw.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IRpcObserver
 {
     void Started(RpcRoute route);

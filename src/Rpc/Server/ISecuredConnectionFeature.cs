@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>A feature of the connections that this server decrypts, and of no others.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISecuredConnectionFeature
 {
     /// <inheritdoc cref="RpcCall.ClientName"/>

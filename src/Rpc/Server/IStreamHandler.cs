@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>Handles a streaming call, with any number of messages in either direction.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStreamHandler
 {
     /// <summary>Handles the whole call. Its status is sent when the task completes.</summary>

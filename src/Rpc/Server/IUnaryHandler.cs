@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>Handles a unary call on encoded messages, without message objects.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IUnaryHandler
 {
     /// <summary>

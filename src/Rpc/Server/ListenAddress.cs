@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Server;
 /// <summary>
 /// An address to listen on: an IP address and port (0 chooses a free one), or the path of a Unix socket.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ListenAddress
 {
     public IPEndPoint? Address { get; private init; }

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Rpc.Framing;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Handles a server-streaming call with message objects: one request and any number of responses.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageServerStreamHandler<TRequest> : IStreamHandler
     where TRequest : class, IMessage<TRequest>
 {

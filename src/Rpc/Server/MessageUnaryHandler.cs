@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Rpc.Framing;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Handles a unary call with message objects, for calls that need not be fast.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageUnaryHandler<TRequest, TResponse> : IUnaryHandler
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>Formats the address of a client for logs.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerName
 {
     public static string Of(IHttpConnectionFeature? connection) =>

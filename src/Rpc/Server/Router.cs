@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.Rpc.Server;
@@ -7,7 +6,6 @@ namespace Keelson.Rpc.Server;
 /// <summary>
 /// Maps the path of a request to its handler. Filled before the server starts, and read-only afterwards.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Router
 {
     private readonly Dictionary<string, RpcRoute> _routes = new(StringComparer.Ordinal);

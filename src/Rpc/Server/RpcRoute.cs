@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>A method that the server implements; exactly one of the handlers is set.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RpcRoute
 {
     internal RpcRoute(string service, string method)

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Keelson.Rpc.Server;
 
 /// <summary>A server for gRPC and plain HTTP on the same ports.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RpcServer : IAsyncDisposable
 {
     private readonly HttpServer _server;

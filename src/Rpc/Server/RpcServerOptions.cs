@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>The options that a gRPC server adds.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RpcServerOptions : HttpServerOptions
 {
     /// <summary>

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server;
 
 /// <summary>
 /// Counts the running calls that end by themselves. The count is divided into stripes with a cache line each, because a
 /// single counter would move between the cores with every call.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RunningCalls
 {
     private const int Stripes = 16;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Rpc.Server;
@@ -6,7 +5,6 @@ namespace Keelson.Rpc.Server;
 /// <summary>
 /// Runs a server's background loops, which nobody awaits before it stops. One that fails is logged and started again.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ServerLoops(TimeProvider time, ILogger logger, CancellationToken stop)
 {
     /// <summary>Completes when the loop returns, or is stopped.</summary>

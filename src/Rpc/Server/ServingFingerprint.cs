@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -8,7 +7,6 @@ namespace Keelson.Rpc.Server;
 /// How the API server recognises a node whose certificate no shared CA has signed: the node writes the hash of
 /// its certificate into its own object.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServingFingerprint
 {
     /// <summary>An annotation of the node.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -8,7 +7,6 @@ namespace Keelson.Rpc.Server;
 /// <summary>
 /// Passes a request for another protocol (WebSocket, SPDY) on to another server, and then bytes in both directions.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class UpgradeRelay
 {
     private const int BlockBytes = 64 * 1024;

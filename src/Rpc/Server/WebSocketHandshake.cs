@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.WebSockets;
 using System.Security.Cryptography;
@@ -9,7 +8,6 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Keelson.Rpc.Server;
 
 /// <summary>The server's side of a WebSocket's opening and closing handshakes (RFC 6455).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class WebSocketHandshake
 {
     /// <summary>RFC 6455, section 1.3.</summary>

@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Diagnostics;
 using Keelson.Base.Seams;
 
 namespace Keelson.Store.Host;
 
 /// <summary>The machine's clocks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SystemClock : IClock
+internal sealed class SystemClock : IClock
 {
     public long MonotonicMilliseconds => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1000);
 

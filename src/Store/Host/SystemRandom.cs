@@ -1,12 +1,10 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Keelson.Base.Seams;
 
 namespace Keelson.Store.Host;
 
 /// <summary>The machine's random numbers.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SystemRandom : IRandom
+internal sealed class SystemRandom : IRandom
 {
     /// <summary>
     /// A new Guid's bits come from the system's generator. RandomNumberGenerator is equivalent but loads OpenSSL, which

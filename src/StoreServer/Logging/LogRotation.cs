@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 
 namespace Keelson.StoreServer.Logging;
@@ -9,7 +8,6 @@ namespace Keelson.StoreServer.Logging;
 /// <param name="Backups">How many rotated files stay; 0 for all.</param>
 /// <param name="HasLocalTime">Whether their names have the local time.</param>
 /// <param name="IsCompressed">Whether they are compressed.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LogRotation(int Megabytes, int Days, int Backups, bool HasLocalTime, bool IsCompressed)
 {
     /// <summary>etcd's default (3.5, embed/config.go: DefaultLogRotationConfig).</summary>

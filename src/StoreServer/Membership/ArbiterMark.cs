@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Google.Protobuf;
 using Keelson.Base.Codec;
 using Keelson.Etcd;
@@ -9,7 +8,6 @@ namespace Keelson.StoreServer.Membership;
 /// Marks an arbiter in its attributes and in member lists, with a field that etcd's <see cref="Member"/> does not
 /// have. etcd's clients skip that field.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ArbiterMark
 {
     private const int Field = 101;

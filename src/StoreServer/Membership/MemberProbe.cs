@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Etcd;
 using Keelson.Store.Host;
 using Keelson.StoreServer.Certificates;
@@ -13,7 +12,6 @@ namespace Keelson.StoreServer.Membership;
 /// </summary>
 /// <param name="security">A member's certificate files.</param>
 /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MemberProbe(TransportSecurity security)
 {
     private readonly PeerCaller _caller = new(new PeerOptions

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
@@ -18,7 +17,6 @@ namespace Keelson.StoreServer.Membership;
 /// Restores a backup as one member of a new cluster. Each member restores the same file under its own name, so they all
 /// start with the same state (etcdutl snapshot restore).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MemberRestore
 {
     /// <param name="directory">A new or empty directory.</param>

@@ -1,10 +1,8 @@
-using System.ComponentModel;
 using System.Net.Security;
 
 namespace Keelson.StoreServer.Options;
 
 /// <summary>--cipher-suites: the suites that Go has, by name (crypto/tls, cipher_suites.go).</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CipherSuiteNames
 {
     /// <summary>Go always offers these suites with TLS 1.3; they cannot be chosen.</summary>

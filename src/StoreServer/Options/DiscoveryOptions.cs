@@ -1,11 +1,8 @@
-using System.ComponentModel;
-
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
 /// An etcd or store at which the members of a new cluster find each other (etcd 3.6: --discovery-…).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DiscoveryOptions
 {
     /// <summary>The discovery service's endpoints; empty if no such service is used.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Base.Net;
@@ -9,7 +8,6 @@ namespace Keelson.StoreServer.Options;
 /// A URL of etcd's: <c>http</c> and <c>https</c> with host and port; <c>unix</c> and <c>unixs</c> with the path of a
 /// socket (or, as etcd has it, <c>host:port</c> as the name of one).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndpointUrl
 {
     /// <summary>Member IDs are hashes of the URLs as they were typed.</summary>

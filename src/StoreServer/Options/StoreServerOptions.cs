@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Net;
 using System.Net.Security;
 
 namespace Keelson.StoreServer.Options;
 
 /// <summary>All settings of a store server. The defaults are etcd's.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoreServerOptions
 {
     /// <summary>The highest --distributed-tracing-sampling-rate.</summary>

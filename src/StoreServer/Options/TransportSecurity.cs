@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
 /// The certificates of one kind of connection, those of clients or those between members; empty paths mean none. etcd's
 /// TLSInfo (3.5, client/pkg/transport/listener.go).
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransportSecurity
 {
     /// <summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Scrubbing;
 
@@ -7,7 +6,6 @@ namespace Keelson.StoreServer.Repairs;
 /// <summary>
 /// What a member has noted about its disk. It can be read while the member runs, and while it is down.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DiskNotes
 {
     /// <summary>Damage that is not repaired; null if none is known.</summary>

@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Tests.Authentication;
 
 /// <summary>Goal: a service account's token lets its holder in as long as it should, and nobody else.</summary>
 [Category("Long")]
-public sealed class ServiceAccountTokenTests
+internal sealed class ServiceAccountTokenTests
 {
     private const string Accounts = "/api/v1/namespaces/default/serviceaccounts";
     private const string Pods = "/api/v1/namespaces/default/pods";

@@ -7,7 +7,7 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Tests.Authentication;
 
 /// <summary>Goal: while the store does not respond, a token that needs it is neither accepted nor refused.</summary>
-public sealed class TokenOutageTests
+internal sealed class TokenOutageTests
 {
     private const string Reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
 

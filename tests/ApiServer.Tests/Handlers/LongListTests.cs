@@ -15,7 +15,7 @@ namespace Keelson.ApiServer.Tests.Handlers;
 
 /// <summary>Goal: clients can read lists of any length, in every format.</summary>
 [Category("Long")]
-public sealed class LongListTests
+internal sealed class LongListTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
 

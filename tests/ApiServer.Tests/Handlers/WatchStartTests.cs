@@ -7,7 +7,7 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Tests.Handlers;
 
 /// <summary>Goal: a watch without a version begins between its request and the headers of its response.</summary>
-public sealed class WatchStartTests
+internal sealed class WatchStartTests
 {
     private const string Maps = "/api/v1/namespaces/default/configmaps";
     private const string Watch = $"{Maps}?watch=1&timeoutSeconds=20";

@@ -7,7 +7,7 @@ using Keelson.StoreServer;
 namespace Keelson.ApiServer.Tests.Registry;
 
 /// <summary>Goal: a small collection is deleted in the order of its names, however long each deletion takes.</summary>
-public sealed class DeletionOrderTests
+internal sealed class DeletionOrderTests
 {
     private const string Secrets = "/api/v1/namespaces/default/secrets";
 

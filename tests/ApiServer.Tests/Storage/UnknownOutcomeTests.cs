@@ -11,7 +11,7 @@ namespace Keelson.ApiServer.Tests.Storage;
 /// Goal: clients automatically retry errors with a Retry-After header, so errors of requests that may have taken effect
 /// do not have one.
 /// </summary>
-public sealed class UnknownOutcomeTests
+internal sealed class UnknownOutcomeTests
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
     private const string Pods = "/api/v1/namespaces/default/pods";

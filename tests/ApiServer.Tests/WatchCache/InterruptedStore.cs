@@ -6,7 +6,7 @@ using Keelson.Rpc;
 namespace Keelson.ApiServer.Tests.WatchCache;
 
 /// <summary>A store whose first watch is silent and ends on request; everything else works normally.</summary>
-public class InterruptedStore : DispatchProxy
+internal class InterruptedStore : DispatchProxy
 {
     private readonly TaskCompletionSource<RpcStatus> _end = new();
     private IKeyValueStore? _store;

@@ -3,7 +3,7 @@ using Keelson.Base.Seams;
 namespace Keelson.Simulation.Disk;
 
 /// <summary>Operations on open files, executed under the disk's lock, counted and failed like the others.</summary>
-public sealed partial class SimulatedDisk
+internal sealed partial class SimulatedDisk
 {
     /// <summary>
     /// Begins a durable write that other calls may overtake. Readers see its bytes; a power failure can lose or tear

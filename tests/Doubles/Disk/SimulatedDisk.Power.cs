@@ -1,7 +1,7 @@
 namespace Keelson.Simulation.Disk;
 
 /// <summary>Crashes, copies and damage.</summary>
-public sealed partial class SimulatedDisk
+internal sealed partial class SimulatedDisk
 {
     /// <summary>All changes that a power failure could lose now, oldest first.</summary>
     public IReadOnlyList<UnsyncedOperation> Unsynced

@@ -12,7 +12,7 @@ namespace Keelson.Simulation.Disk;
 /// volatile until <see cref="Sync()"/>. A power failure keeps any subset of volatile changes, and of each write any
 /// subset of its 512-byte sectors. Changes covered by a failed sync are never made durable by a later one.
 /// </remarks>
-public sealed partial class SimulatedDisk : IDisk
+internal sealed partial class SimulatedDisk : IDisk
 {
     /// <summary>Calls in the journal.</summary>
     public const int JournalCallsMax = 4096;

@@ -6,7 +6,7 @@ namespace Keelson.Simulation.Model;
 /// Generates random operations on a few keys. They only depend on the random numbers and the model, so a seed
 /// reproduces the sequence.
 /// </summary>
-public sealed class OperationGenerator(IRandom random, GeneratorOptions options)
+internal sealed class OperationGenerator(IRandom random, GeneratorOptions options)
 {
     private const int ProbeTries = 20;
 

@@ -5,7 +5,7 @@ using Keelson.Rpc;
 namespace Keelson.StoreServer.Tests.Mirroring;
 
 /// <summary>Passes all calls to a store; something happens before the first page of keys.</summary>
-public class SlowPages : DispatchProxy
+internal class SlowPages : DispatchProxy
 {
     private IKeyValueStore? _store;
     private Func<Task>? _before;

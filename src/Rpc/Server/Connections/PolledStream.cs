@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
@@ -14,7 +13,6 @@ namespace Keelson.Rpc.Server.Connections;
 /// waits without asking the kernel first. Systems without epoll have no poller: there the runtime waits, and the reader
 /// continues on the thread pool.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PolledStream : NetworkStream, IValueTaskSource<int>
 {
     internal const string ClosedMessage = "the connection was closed";

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Keelson.Rpc.Server.Connections;
 
 /// <summary>
 /// While a group is open on a thread, the gRPC responses that the thread writes stay in their connections' buffers.
 /// Disposing it sends them, with one system call for each connection. The code inside must not block.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct SendGroup
 {
     [ThreadStatic]
