@@ -67,7 +67,7 @@ public sealed partial class ClusterTests
         cluster.Start(leader);
         Assert.That(
             cluster.Etcdctl([leader], "get", "k", "--print-value-only").Output.Trim(), Is.EqualTo("10"));
-        Assert.That(Hashes(cluster).Distinct().Count(), Is.EqualTo(1));
+        Assert.That(cluster.Hashes().Distinct().Count(), Is.EqualTo(1));
     }
 
     [Test]
@@ -157,9 +157,4 @@ public sealed partial class ClusterTests
 
     [GeneratedRegex("\"cluster_id\":[0-9]+")]
     private static partial Regex ClusterId();
-
-    // Each member hashes its own state; at the same revision the hashes must be equal.
-    private static IEnumerable<string> Hashes(ClusterProcesses cluster) =>
-        cluster.Etcdctl("endpoint", "hashkv").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => line.Split(',')[1]);
 }

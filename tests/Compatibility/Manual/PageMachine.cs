@@ -10,6 +10,15 @@ internal sealed class PageMachine : IDisposable
 {
     private const string Home = "/var/home";
 
+    /// <summary>Where .NET is, and how eng/environment.sh tunes it. A native program ignores these.</summary>
+    private static readonly string[] RuntimeSettings =
+    [
+        .. from name in (string[])["ROOT", "TieredPGO", "EnableWriteXorExecute", "TC_CallCountThreshold"]
+           let value = Environment.GetEnvironmentVariable($"DOTNET_{name}")
+           where value is not null
+           select $"DOTNET_{name}={value}",
+    ];
+
     private readonly string _peers = Path.GetDirectoryName(PeerPrograms.Etcdctl)!;
     private readonly string _folder = Directory.CreateTempSubdirectory("keelson-machine-").FullName;
     private readonly List<RunningCommand> _terminals = [];
@@ -26,6 +35,7 @@ internal sealed class PageMachine : IDisposable
         var variables = new Dictionary<string, string>
         {
             ["RUNS_PODS"] = runsPods ? "1" : "",
+            ["SERVICE_VARIABLES"] = string.Join(' ', RuntimeSettings.Select(static setting => $"\"{setting}\"")),
             ["BUILD"] = Path.GetDirectoryName(PeerPrograms.Keelson()[^1])!,
         };
         _boot = () => RunningCommand.Start(
@@ -135,6 +145,7 @@ internal sealed class PageMachine : IDisposable
     [
         "--all", "--target", _supervisor.Output.Trim(), "env", "-i", "--default-signal", $"HOME={Home}",
         $"PATH=/usr/local/bin:{_peers}:{Environment.GetEnvironmentVariable("PATH")}", EtcdctlTimeouts.DialSetting,
+        .. RuntimeSettings,
     ];
 
     private string[] Shell(string start, string[] commands)

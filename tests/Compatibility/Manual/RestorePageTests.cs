@@ -10,6 +10,37 @@ internal sealed class RestorePageTests : PageFixture
     private const string IsUntouched = $"systemctl is-active keelson && test ! -e {Data}/replaced-*";
     private const string VirtualIP = "10.0.0.100";
 
+    /// <summary>The one restore on machines that runs for each change, so it has few machines and commands.</summary>
+    [Test]
+    [Category("System")]
+    public void Restore_OfAnArchive_BringsItsObjectsBackOnBothMasters()
+    {
+        PageMachine[] all = SetUp("", "--master");
+        (PageMachine first, PageMachine second) = (all[0], all[1]);
+        const string Objects = "kubectl get configmaps,secrets -l test "
+            + "-o jsonpath='{range .items[*]}{.metadata.name}={.data.key} {end}'";
+        first.Run(
+            "kubectl create configmap changed --from-literal key=old",
+            "kubectl create secret generic deleted --from-literal key=old",
+            "kubectl label configmap/changed secret/deleted test=",
+            "keelson backup cluster.tar",
+            """kubectl patch configmap changed -p '{"data":{"key":"new"}}'""",
+            "kubectl delete secret deleted",
+            "kubectl create configmap added --from-literal key=new",
+            "kubectl label configmap added test=");
+        Assert.That(second.Run(Objects), Is.EqualTo("added=new changed=new \n"));
+
+        string output = first.Run("keelson setup --restore cluster.tar --yes");
+
+        Assert.That(output, Does.Contain("m2 stops serving").And.Not.Contain("have not rejoined"));
+        first.Await("(keelson status || true) | grep '2 of 2 members running'");
+        second.Await("kubectl create configmap later --from-literal key=new");
+        second.Run("kubectl label configmap later test=");
+        string restored = $"changed=old later=new deleted={Convert.ToBase64String("old"u8)} \n";
+        Assert.That(all.Select(static master => master.Run(Objects)), Has.All.EqualTo(restored));
+        Array.ForEach(all, static master => master.Run($"test -d {Data}/replaced-*/store"));
+    }
+
     [Test]
     [Follows("docs/operations/backups.md", "Restore")]
     public void Restore_BesideOldMastersAndAVirtualIP_LosesNoLaterWrite()

@@ -4,8 +4,9 @@ using Keelson.Compatibility.Processes;
 namespace Keelson.Compatibility.Manual;
 
 /// <summary>
-/// Goal: one command upgrades a cluster of services, and whatever fails, it ends in one version. Each release is a
-/// script around this build, with a version and a fault of its own.
+/// Goal: one command upgrades a cluster of services, and whatever fails, it ends in one version. The tests named
+/// LatestRelease begin with the real release. In the others, each release is a script around this build, with a version
+/// and a fault of its own.
 /// </summary>
 internal sealed class UpgradePageTests : PageFixture
 {
@@ -13,6 +14,30 @@ internal sealed class UpgradePageTests : PageFixture
     private const string Program = "/usr/bin/keelson";
     private const string IsClean = "test ! -e /var/lib/keelson-upgrade/files -a ! -e /etc/systemd/system/*-upgrade.*";
     private const int TimedOut = 124;
+
+    /// <summary>The one upgrade on machines that runs for each change.</summary>
+    [Test]
+    [Category("System")]
+    public void LatestRelease_IsUpgradedToThisBuild_AndKeepsItsDataAndPods()
+    {
+        UpgradeLatestRelease(ReleasePrograms.WriteCurrent, static (all, _, result) =>
+        {
+            Assert.That(result.RequireSuccess(), Does.Contain("The cluster runs").And.Not.Contain("will follow"));
+            Assert.That(all.Select(HashOfService), Has.All.EqualTo(all[0].Run("sha256sum <keelson")));
+        });
+    }
+
+    /// <summary>The node is last, so the release gets back data directories that this build has written to.</summary>
+    [Test]
+    public void LatestRelease_ComesBackWithItsDataAndPods_WhenThisBuildFailsOnTheNode()
+    {
+        string failing = ScriptOf("99.0.0", fault: "[ $(hostname) != m4 ] || exit 1");
+        UpgradeLatestRelease(folder => File.WriteAllText($"{folder}/keelson", failing), static (all, before, result) =>
+        {
+            Assert.That(result.Errors, Does.Contain("m4: the service does not start").And.Contain("previous program"));
+            Assert.That(all.Select(HashOfService), Has.All.EqualTo(before));
+        });
+    }
 
     [Test]
     [Follows(Page, "Upgrade a cluster")]
@@ -118,7 +143,14 @@ internal sealed class UpgradePageTests : PageFixture
         Array.ForEach(machines, static machine => machine.CutPower());
     }
 
+    private static string JoinLine(PageMachine master, string role) =>
+        Regex.Match(master.Run($"keelson token create {role}"), "keelson setup join .*").Value;
+
     private static string VersionOf(PageMachine machine) => machine.Run($"{Program} --version").Trim();
+
+    /// <summary>Versions would not tell the programs apart: this build may still have the release's number.</summary>
+    private static string HashOfService(PageMachine machine) =>
+        machine.Run("sha256sum </proc/$(systemctl show keelson --property MainPID --value)/exe");
 
     /// <summary>A command of a test may take less time than an upgrade, and its repetition goes on.</summary>
     private static ProcessResult Follow(PageMachine master, string command)
@@ -158,6 +190,56 @@ internal sealed class UpgradePageTests : PageFixture
 
         """;
 
+    /// <summary>Upgrades two masters, an arbiter and a node under load, and requires that nothing is lost.</summary>
+    /// <param name="writeProgram">Writes the new program into the given folder.</param>
+    /// <param name="check">Gets the machines, the hash of the release, and what the command has reported.</param>
+    private void UpgradeLatestRelease(Action<string> writeProgram, Action<PageMachine[], string, ProcessResult> check)
+    {
+        const string Pod = "kubectl get pod db -o jsonpath='{..containerID} {..restartCount} {.status.phase}'";
+        const string Secret = "kubectl get secret password -o jsonpath={.data.key} | base64 -d";
+        PageMachine[] all = SetUpLatestRelease("--master", "--arbiter", "");
+        PageMachine first = all[0];
+        first.Await("""kubectl run db --image localhost/shell:1 --overrides '{"spec":{"nodeName":"m4"}}'""");
+        first.Run("kubectl create secret generic password --from-literal key=hidden");
+        writeProgram(first.PathOf(""));
+        first.Run(
+            "tar --create keelson | gzip --fast >next.tar.gz",
+            "kubectl wait pod/db --for condition=Ready --timeout 100s");
+        (string running, string release) = (first.Run(Pod), HashOfService(first));
+        var writer = new ConfigMapWriter(all[1], "10.0.0.1", "10.0.0.2");
+
+        check(all, release, Follow(first, "keelson upgrade next.tar.gz"));
+
+        first.Await("keelson status");
+        writer.RequireAllKept(first);
+        Assert.That(all[..2].Select(static master => master.Run(Secret)), Has.All.EqualTo("hidden\n"));
+        Assert.That(first.Run(Pod), Is.EqualTo(running));
+        first.Await("kubectl exec db -- sh -c true");
+    }
+
+    /// <param name="roles">For each further machine, the flag of its token.</param>
+    private PageMachine[] SetUpLatestRelease(params string[] roles)
+    {
+        string release = ReleasePrograms.ProvideLatest();
+        PageMachine Install()
+        {
+            PageMachine machine = BootForSetup();
+            File.Copy(release, machine.PathOf("release"));
+            machine.Run("mv release /usr/local/bin/keelson");
+            return machine;
+        }
+
+        List<PageMachine> all = [Install()];
+        all[0].Run("keelson setup");
+        foreach (string role in roles)
+        {
+            all.Add(Install());
+            all[^1].Run(JoinLine(all[0], role));
+        }
+
+        return [.. all];
+    }
+
     /// <summary>The first machine has the package, and the others a plain file. All run the release 1.0.0.</summary>
     /// <param name="others">For each further machine, the flag of its token, or else that of its node.</param>
     private PageMachine[] SetUp(params string[] others)
@@ -172,7 +254,7 @@ internal sealed class UpgradePageTests : PageFixture
         foreach (string flag in others)
         {
             string role = flag is "--master" or "--arbiter" ? flag : "";
-            string line = Regex.Match(first.Run($"keelson token create {role}"), "keelson setup join .*").Value;
+            string line = JoinLine(first, role);
             all.Add(BootForSetup());
             all[^1].Write("release", ScriptOf("1.0.0"));
             all[^1].Run($"install release {Program}", role == flag ? line : $"{line} {flag}");

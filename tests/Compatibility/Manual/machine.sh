@@ -5,6 +5,7 @@
 # usage: BUILD=FOLDER unshare --mount machine.sh FOLDER HOST-NAME     prints the host's ID for its process 1
 # BUILD has the program. It is mounted at /opt/keelson, where services of other users reach it too.
 # RUNS_PODS=1: on a host with cgroups of version 1, it gets their controllers too.
+# SERVICE_VARIABLES: what every service gets, as the value of DefaultEnvironment= in systemd-system.conf(5).
 set -eu
 folder=$1 name=$2
 
@@ -88,6 +89,7 @@ write_units() {
         printf '[Unit]\nDefaultDependencies=no\n' >"$units/$target.target"
     done
     printf '[Service]\nStandardOutput=append:/var/log/services\n' >"$units/service.d/log.conf"
+    printf '[Manager]\nDefaultEnvironment=%s\n' "${SERVICE_VARIABLES:-}" >/etc/systemd/system.conf
     printf '[Service]\nType=notify\nExecStart=/usr/bin/containerd\n' >"$units/containerd.service"
 }
 

@@ -54,6 +54,10 @@ internal sealed partial class ClusterProcesses : IDisposable
     public static ClusterProcesses StartKeelson(string[] peers, string[] flags) =>
         Start(peers, peers.Length, () => new ClusterProcesses(PeerPrograms.Keelson(["store", .. flags]), peers));
 
+    /// <param name="program">The words that start another build of Keelson, without a command.</param>
+    public static ClusterProcesses StartProgram(string[] peers, string[] program) =>
+        Start(peers, peers.Length, () => new ClusterProcesses([.. program, "store"], peers));
+
     /// <summary>All connections use TLS, and both sides show a certificate.</summary>
     public static ClusterProcesses StartSecure(string[] peers, CertificateFolder certificates) =>
         Start(peers, peers.Length, () => new ClusterProcesses(PeerPrograms.Keelson("store"), peers, certificates));
@@ -67,23 +71,28 @@ internal sealed partial class ClusterProcesses : IDisposable
     });
 
     /// <summary>Starts a cluster from a backup, which each member restores under its own name.</summary>
-    public static ClusterProcesses StartRestored(string[] peers, string backup) => Start(peers, peers.Length, () =>
-    {
-        var cluster = new ClusterProcesses(PeerPrograms.Keelson("store"), peers);
-        for (int member = 0; member < peers.Length; member++)
+    /// <param name="program">As for <see cref="StartProgram"/>; null for the program under test.</param>
+    public static ClusterProcesses StartRestored(string[] peers, string backup, string[]? program = null) =>
+        Start(peers, peers.Length, () =>
         {
-            KeelsonTool.Run(
-                "store", "snapshot", "restore", backup,
-                "--data-dir", Path.Combine(cluster._directory, $"m{member}"),
-                "--name", $"m{member}",
-                "--initial-advertise-peer-urls", $"http://{peers[member]}",
-                "--initial-cluster", cluster._origins[member][1]).RequireSuccess();
-            // The directory contains the members, so no flags are needed.
-            cluster._origins[member] = [];
-        }
+            var cluster = new ClusterProcesses([.. program ?? PeerPrograms.Keelson(), "store"], peers);
+            for (int member = 0; member < peers.Length; member++)
+            {
+                string[] arguments =
+                [
+                    .. cluster.Program[1..], "snapshot", "restore", backup,
+                    "--data-dir", cluster.DirectoryOf(member),
+                    "--name", $"m{member}",
+                    "--initial-advertise-peer-urls", $"http://{peers[member]}",
+                    "--initial-cluster", cluster._origins[member][1],
+                ];
+                RunningCommand.Run(cluster.Program[0], arguments).RequireSuccess();
+                // The directory contains the members, so no flags are needed.
+                cluster._origins[member] = [];
+            }
 
-        return cluster;
-    });
+            return cluster;
+        });
 
     public static ClusterProcesses StartEtcd(string[] peers) => StartEtcd(peers, []);
 
@@ -184,6 +193,11 @@ internal sealed partial class ClusterProcesses : IDisposable
         Match leader = lines.Single(line => line.Groups[3].Value == "true");
         return Endpoints.ToList().IndexOf(leader.Groups[1].Value);
     }
+
+    /// <summary>Each member hashes its own state; at the same revision the hashes must be equal.</summary>
+    public IEnumerable<string> Hashes() =>
+        Etcdctl("endpoint", "hashkv").Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(static line => line.Split(',')[1]);
 
     public void Dispose()
     {
