@@ -42,6 +42,8 @@ find_missing() {
     fi
     starts_peers || return 0
     need curl curl
+    # The latest release is built from the history.
+    need git git
     need openssl openssl
     need pgrep procps
     need /usr/bin/python3 python3

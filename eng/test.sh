@@ -32,6 +32,10 @@ provide_native_program() {
     [ ! -e out/keelson/keelson.dll ] || fail "out/keelson is no native program: \`make build\` says why"
 }
 
+# The tests would build the release too, but beside other tests, which would then miss their deadlines. If this fails,
+# the tests that need the release say why.
+provide_release() { eng/release.sh >/dev/null || true; }
+
 part_basic() {
     local marked='cat == Long || cat == System || cat == Slow || cat == Native || cat == Simulation || cat == Packages'
     local suites
@@ -47,6 +51,7 @@ part_lint() {
 
 part_system() {
     local suites
+    provide_release
     mapfile -t suites < <(suites_with "$(category 'Long|System')")
     local others='cat == Basic || cat == Slow || cat == Simulation || cat == Arm64'
     run_suites "(cat == Long || cat == System) && !($others)" "${suites[@]}"
@@ -72,6 +77,7 @@ part_native() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson
     local suites
     provide_native_program
+    provide_release
     mapfile -t suites < <(suites_with "$(category Native)|KEELSON_PROGRAM")
     run_suites '(cat == Native || cat == Basic || cat == Long || cat == System) && cat != Arm64' "${suites[@]}"
 }

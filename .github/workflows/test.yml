@@ -59,6 +59,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          # The parts system and native build the latest release from the history.
+          fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v5
         with:
