@@ -110,8 +110,8 @@ public sealed record ApiServerOptions
     public KubernetesVersion? EmulatedVersion { get; init; }
 
     /// <summary>
-    /// Chooses strict or lenient validation for all servers of a cluster that began under Keelson 0.3 or
-    /// kube-apiserver. With null the cluster keeps its last choice. Other clusters are always strict.
+    /// Chooses strict or lenient validation for all servers of a cluster that began without a stored
+    /// version. With null the cluster keeps its last choice. Other clusters are always strict.
     /// </summary>
     public bool? ValidatesStrictly { get; init; }
 

@@ -82,26 +82,6 @@ internal sealed class Feature
         Strict("some invalid values, such as an unknown `mountPropagation`, only get a warning");
     public static readonly Feature StrictResizeAdmission =
         Strict("a resize that the node could never grant only gets a warning");
-    public static readonly Feature StrictMetadataUpdates =
-        Strict("an update's `generateName` is ignored, as is other metadata that the request cannot change");
-    public static readonly Feature StrictStatusAnnotations =
-        Strict("annotations are not validated in an update of a pod's status");
-    public static readonly Feature StrictAppliedNulls =
-        Strict("a `null` that is applied to a custom resource is dropped");
-    public static readonly Feature StrictScaleReplicas =
-        Strict("the Scale of a custom resource without replicas counts as 0 in a write");
-    public static readonly Feature StrictViewDefaults =
-        Strict("incomplete scaling rules in an annotation of `autoscaling/v1` get defaults");
-    public static readonly Feature StrictServiceFamilies =
-        Strict("a headless Service keeps its IP families if it omits them or gets a selector");
-    public static readonly Feature StrictTerminatingNamespaces =
-        Strict("a namespace that is being deleted takes bindings, evictions and token requests");
-    public static readonly Feature StrictEvictionOptions =
-        Strict("an eviction is not refused for the option of an unsafe deletion");
-    public static readonly Feature StrictCollectionNames =
-        Strict("webhooks and policies get each name in a collection delete");
-    public static readonly Feature StrictPolicyMessages =
-        Strict("only the `messageExpression` of a failing validation is evaluated");
 
     private Feature(string name, string summary)
     {

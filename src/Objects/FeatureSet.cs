@@ -15,6 +15,6 @@ internal enum ValidationMode
     /// <summary>Kubernetes' rules apply.</summary>
     Strict,
 
-    /// <summary>What Keelson 0.3 accepted stays accepted, so that an upgrade breaks no manifest or client.</summary>
+    /// <summary>Some rules only warn, because the cluster may hold objects that break them.</summary>
     Lenient,
 }

@@ -58,7 +58,7 @@ public sealed class KindDescription
     internal KubernetesVersion Since { get; init; }
 
     /// <summary>Descriptions of the fields.</summary>
-    public required TypeTable Table { get; init; }
+    internal TypeTable Table { get; init; } = null!;
 
     /// <summary>Only the metadata of objects is read: <see cref="PartialObjectMetadata"/>.</summary>
     public bool IsMetadataOnly { get; internal init; }

@@ -9,7 +9,9 @@ using NUnit.Framework;
 
 namespace Keelson.Compare;
 
-/// <summary>Goal: what Keelson 0.3 accepted is accepted after an upgrade, and only there.</summary>
+/// <summary>
+/// Goal: a cluster that began without a stored version only warns of these errors, and no other does.
+/// </summary>
 [Category("Long")]
 internal sealed class UpgradeTests
 {

@@ -2,7 +2,6 @@ using Keelson.Base.Identity;
 using Keelson.Embedding.Tests.Cluster;
 using Keelson.Remote;
 using Keelson.Store;
-using Keelson.Support;
 using Keelson.Wire;
 using Microsoft.Extensions.Logging;
 

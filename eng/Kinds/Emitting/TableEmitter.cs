@@ -16,7 +16,7 @@ internal static class TableEmitter
         code.Line("};");
         code.Line();
         code.Line("/// <summary>What is known of its fields.</summary>");
-        code.Line("public static TypeTable Table => OwnTable;");
+        code.Line("internal static TypeTable Table => OwnTable;");
         code.Line();
     }
 

@@ -29,7 +29,7 @@ internal sealed class AdmissionAttributes(WriteRequest write, RequestedPath path
     public AdmissionNotes Notes => field ??= Attempt is null ? new() : Attempt.Notes ??= new();
 
     /// <summary>Empty while the name is still to be generated, and in the deletion of a collection.</summary>
-    public string Name => path.IsCollection && write.Features.Has(Feature.StrictCollectionNames) ? "" : ObjectName;
+    public string Name => path.IsCollection ? "" : ObjectName;
 
     public string ObjectName => write.Name.Length > 0 ? write.Name : (Value as KubernetesObject)?.Metadata.Name ?? "";
 

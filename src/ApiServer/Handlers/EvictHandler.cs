@@ -37,8 +37,7 @@ internal sealed class EvictHandler(PodEviction eviction, SubresourceBodies sent)
             options.DryRun = ["All"];
         }
 
-        StatusError? error =
-            (call.Features.Has(Feature.StrictEvictionOptions) ? RefuseUnsafe(options, call.Info.Name) : null)
+        StatusError? error = RefuseUnsafe(options, call.Info.Name)
             ?? await sent.ValidateAsync(body.Value)
             ?? RequestOptions.Check(options)
             ?? await eviction.EvictAsync(options, request.Value.With(options) with { Path = null });

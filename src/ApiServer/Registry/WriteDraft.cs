@@ -36,10 +36,6 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         {
             ObjectLifecycle.Wipe(value.Metadata);
         }
-        else if (!request.Features.Has(Feature.StrictMetadataUpdates))
-        {
-            Leniency.ResetMetadata(value, shown.Metadata, request);
-        }
 
         KubernetesObject recorded = intent.Apply is null ? AsRecorded(value, before) : value;
         if (request.Manager is null)
@@ -92,7 +88,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         if (shown is Objects.AutoscalingV1.Scale scale)
         {
             scale.Metadata.ManagedFields = ScaleManagedFields.ToScale(before, request.Kind.Codec);
-            if (request.Features.Has(Feature.StrictScaleReplicas) && ScaleView.Validate(before) is not null)
+            if (ScaleView.Validate(before) is not null)
             {
                 scale.Spec.Replicas = ScaleView.NoReplicas;
             }
@@ -112,11 +108,7 @@ internal sealed class WriteDraft(WriteIntent intent, WriteRequest request, DateT
         ApiResult<KubernetesObject> converted = view.ToStored(shown, before);
         if (converted.IsOK)
         {
-            if (request.Features.Has(Feature.StrictViewDefaults))
-            {
-                view.PreventDefaults(converted.Value);
-            }
-
+            view.PreventDefaults(converted.Value);
             ObjectDefaults.Apply(converted.Value, request.Features);
             converted.Value.Metadata.ManagedFields = view is ScaleView
                 ? ScaleManagedFields.FromScale(shown, before!, request.Kind.Codec)

@@ -1,5 +1,3 @@
-using Keelson.StoreServer.Options;
-
 namespace Keelson.EtcdServer.Flags;
 
 /// <summary>The node itself: its name, its files, where it listens and what it accepts.</summary>

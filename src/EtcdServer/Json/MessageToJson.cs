@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Text.Json;
-using Keelson.Base;
 using Keelson.Base.Codec;
 using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Types.Type;
 

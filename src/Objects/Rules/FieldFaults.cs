@@ -39,7 +39,7 @@ public sealed class FieldFaults
     internal FeatureSet Features { get; init; } = FeatureSet.Newest;
 
     /// <summary>
-    /// The same collection, for the rules that Keelson 0.3 lacked: errors that are added through it are tolerated
+    /// The same collection, for rules that stored objects may break: errors that are added through it are tolerated
     /// unless validation is strict. `make compare RELEASE=…` finds the rules that have to use it.
     /// </summary>
     internal FieldFaults Strict => Features.Has(Feature.StrictFieldRules) ? this : field ??= new FieldFaults(this);

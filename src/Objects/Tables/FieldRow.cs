@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Tables;
 
 /// <summary>Describes a field.</summary>
-public sealed record FieldRow(string Name, FieldType Type)
+internal sealed record FieldRow(string Name, FieldType Type)
 {
     private readonly Func<TypeTable>? _object;
 

@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Tables;
 
 /// <summary>Whether a field is a single value or a collection.</summary>
-public enum FieldShape
+internal enum FieldShape
 {
     Single,
     List,

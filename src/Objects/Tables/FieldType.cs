@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Tables;
 
 /// <summary>The type of a field; of its elements for lists and maps.</summary>
-public enum FieldType
+internal enum FieldType
 {
     Object,
     Text,

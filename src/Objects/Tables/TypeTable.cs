@@ -4,7 +4,7 @@ namespace Keelson.Objects.Tables;
 /// Describes the fields of a type, for code that works on objects of every kind: patches and OpenAPI. Created on
 /// demand.
 /// </summary>
-public sealed class TypeTable
+internal sealed class TypeTable
 {
     private readonly Lazy<IReadOnlyList<FieldRow>> _fields;
     private readonly Lazy<Dictionary<string, FieldRow>> _byName;

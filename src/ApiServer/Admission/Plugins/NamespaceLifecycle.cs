@@ -23,8 +23,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     public ValueTask<StatusError?> MutateAsync(AdmissionRequest request) =>
         request.IsDelete ? new(CheckDeletion(request.Value))
         : request.IsCreate && request.Write.Namespace.Length > 0 ? EnterAsync(request)
-        : request.Write.Subresource == "binding" && request.Write.Features.Has(Feature.StrictTerminatingNamespaces)
-            ? EnterAsync(request)
+        : request.Write.Subresource == "binding" ? EnterAsync(request)
         : default;
 
     /// <summary>
@@ -33,7 +32,7 @@ internal sealed class NamespaceLifecycle(ObjectStorage storage) : IAdmissionPlug
     /// </summary>
     public async ValueTask<StatusError?> EnterAsync(AdmissionAttributes sent)
     {
-        if (!sent.Write.Features.Has(Feature.StrictTerminatingNamespaces) || sent.Path.Subresource == "binding")
+        if (sent.Path.Subresource == "binding")
         {
             return null;
         }

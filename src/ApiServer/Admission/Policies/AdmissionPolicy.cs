@@ -69,11 +69,8 @@ internal sealed class AdmissionPolicy
 
         Annotate(audit, notes);
         // Upstream composes all messages, and fails every validation if they exceed the budget.
-        bool composesAll = input.Versioned.Attributes.Write.Features.Has(Feature.StrictPolicyMessages);
-        CelValue[]? messages = await input.EvaluateAsync(
-            [.. _messages.Select((message, index) => composesAll || results[index] == CelBool.False ? message : null)],
-            budget);
-        bool failsAll = messages is null && composesAll;
+        CelValue[]? messages = await input.EvaluateAsync(_messages, budget);
+        bool failsAll = messages is null;
         return
         [
             .. results.Index().Where(entry => failsAll || entry.Item != CelBool.True).Select(entry =>

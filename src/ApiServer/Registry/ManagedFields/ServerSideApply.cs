@@ -103,7 +103,7 @@ internal sealed class ServerSideApply(AppliedConfiguration applied, ManagedWrite
     private KubernetesObject Decode(JsonElement merged)
     {
         var value = (KubernetesObject)ObjectJson.Read(write.Kind, JsonValues.BytesOf(merged));
-        if (value is CustomObject custom && write.Features.Has(Feature.StrictAppliedNulls))
+        if (value is CustomObject custom)
         {
             RestoreNulls(custom.Content, merged, write.Kind.Schema);
         }

@@ -45,7 +45,7 @@ internal sealed class ServiceAllocator(
 
         ServiceFields.Align(service.Spec, before ?? new ServiceSpec());
         var errors = new FieldFaults();
-        var families = new ServiceFamilies(known.Value.Families, request.Write.Features);
+        var families = new ServiceFamilies(known.Value.Families);
         families.Decide(service.Spec, before, errors);
         return AllocationErrors.Invalid(service, errors)
             ?? await AssignAddressesAsync(service, before, known.Value, request)

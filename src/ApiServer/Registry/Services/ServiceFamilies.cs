@@ -10,7 +10,7 @@ namespace Keelson.ApiServer.Registry.Services;
 /// initIPFamilyFields). Lists are replaced, never changed: the stored object may share them.
 /// </summary>
 /// <param name="configured">The families of the cluster, the primary one first.</param>
-internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureSet features)
+internal sealed class ServiceFamilies(IReadOnlyList<string> configured)
 {
     private const string Single = "SingleStack";
     private const string Prefer = "PreferDualStack";
@@ -19,9 +19,6 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureS
     private static readonly FieldPath Policy = FieldPath.Of("spec", "ipFamilyPolicy");
     private static readonly FieldPath Families = FieldPath.Of("spec", "ipFamilies");
     private static readonly FieldPath Addresses = FieldPath.Of("spec", "clusterIPs");
-
-    /// <summary>A headless service keeps its families if it omits them or gets a selector, as in 0.3.</summary>
-    private bool KeepsFamilies => !features.Has(Feature.StrictServiceFamilies);
 
     /// <param name="spec">A spec of a type that has addresses.</param>
     /// <param name="before">Null for a new service.</param>
@@ -59,10 +56,10 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureS
         spec is { ClusterIP: "None", Selector: null or { Count: 0 } };
 
     /// <summary>A selector decides the families of a headless service, unless it only prefers two.</summary>
-    private bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
+    private static bool IsUnchanged(ServiceSpec spec, ServiceSpec before) =>
         ServiceFields.HasAddress(before)
         && spec.ClusterIP == before.ClusterIP
-        && (KeepsFamilies || (spec.IpFamilyPolicy == Prefer && spec.Type == before.Type)
+        && ((spec.IpFamilyPolicy == Prefer && spec.Type == before.Type)
             || IsHeadlessSelectorless(spec) == IsHeadlessSelectorless(before))
         && (ServiceFields.AreEqual(spec.ClusterIPs, before.ClusterIPs)
             || (before.ClusterIPs is not { Count: > 0 } && spec.ClusterIPs is [var only] && only == spec.ClusterIP))
@@ -70,8 +67,8 @@ internal sealed class ServiceFamilies(IReadOnlyList<string> configured, FeatureS
         && (spec.IpFamilyPolicy ?? before.IpFamilyPolicy) == before.IpFamilyPolicy;
 
     /// <summary>Without addresses that fix them, omitted families get the default again.</summary>
-    private bool InheritsFamilies(ServiceSpec spec) =>
-        spec.IpFamilies is not { Count: > 0 } && (KeepsFamilies || spec.ClusterIP != "None");
+    private static bool InheritsFamilies(ServiceSpec spec) =>
+        spec.IpFamilies is not { Count: > 0 } && spec.ClusterIP != "None";
 
     private static void CheckForm(ServiceSpec spec, FieldFaults errors)
     {

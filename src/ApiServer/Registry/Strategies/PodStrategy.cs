@@ -110,8 +110,7 @@ internal sealed class PodStrategy : StatusStrategy<Pod>
         {
             EphemeralPart => KindRules.CheckEphemeralContainers((Pod)value, (Pod)before, request.Features),
             PodResize.Subresource => PodResize.Check((Pod)value, (Pod)before, request.Features),
-            "status" when value.Metadata.Annotations is not null
-                && request.Features.Has(Feature.StrictStatusAnnotations) => KindRules.CheckAnnotations((Pod)value),
+            "status" when value.Metadata.Annotations is not null => KindRules.CheckAnnotations((Pod)value),
             _ => [],
         };
 

@@ -17,7 +17,7 @@ internal sealed class ClusterVersion(VersionStore store, ApiServerOptions option
     private readonly TaskCompletionSource _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _refusal = "";
 
-    /// <summary>The cluster began under Keelson 0.3 or kube-apiserver, so its validation can be chosen.</summary>
+    /// <summary>The cluster began without a stored version, so its validation can be chosen.</summary>
     private bool _isUpgraded;
 
     /// <summary>A choice that is not stored yet. Each start stores it once, so servers do not contend.</summary>
