@@ -71,6 +71,18 @@ public sealed partial class DocumentTests
         Errors(static page => page.Spans.Where(static span => Metric().IsMatch(span) && !IsMetric(span))),
         Is.Empty, "no source file has this metric; `prefix_…` stands for several");
 
+    /// <summary>Package.Tests asks idle servers, which lack the metrics of nodes, webhooks and other options.</summary>
+    [Test]
+    public void Metrics_InTheManualOfTheRelease_AreInTheProduct()
+    {
+        string list = Repository.FilesBelow("tests/Package.Tests/Releases", "named-metrics.txt").Single();
+        IEnumerable<string> lost = Repository.ReadText(list).TrimEnd().Split('\n').Where(static name =>
+            name.Contains('.', StringComparison.Ordinal)
+                ? OwnLabels.UnknownIn(new ManualPage("release", $"`{name}`")).Any()
+                : !IsMetric(name));
+        Assert.That(lost, Is.Empty, "users' dashboards and alerts rely on these: keep them");
+    }
+
     [Test]
     public void Paths_InPages_Exist() => Assert.That(
         Errors(static page => PathInCode().Matches(page.Text).Select(static match => match.Value)

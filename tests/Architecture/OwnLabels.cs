@@ -34,7 +34,7 @@ internal static partial class OwnLabels
         : strings.Contains(name) || (name.Split('/') is [var domain, var rest] && strings.Contains(rest)
             && (strings.Contains($"{domain}/") || strings.Contains($"{domain.Split('.', 2)[^1]}/")));
 
-    [GeneratedRegex(@"^(?:(?:[a-z]+\.)*keelson/[a-z\d/-]*…?|keelson\.store\.[a-z.]+)")]
+    [GeneratedRegex(@"^(?:(?:[a-z]+\.)*keelson/[a-z\d/-]*…?|keelson\.(?:store|operator)\.[a-z.]+)")]
     private static partial Regex Label();
 
     [GeneratedRegex("\"([^\"\\n]*)\"")]

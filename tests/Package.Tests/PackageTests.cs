@@ -11,22 +11,16 @@ namespace Keelson.Package.Tests;
 [Category("Packages")]
 public sealed class PackageTests
 {
-    // No other build has it, so that none of its packages is mistaken for one of these.
-    private static readonly string Version = $"0.1.0-test.{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
-
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;
 
-    private string Feed => Path.Combine(_directory, "feed");
+    private static string Version => PackageFeed.Version;
+
+    private PackageFeed Packages => new(_directory);
+
+    private string Feed => Packages.Folder;
 
     [OneTimeSetUp]
-    public async Task PackAsync()
-    {
-        var built = new DirectoryInfo(TestContext.CurrentContext.TestDirectory);
-        await Shell.RunAsync(
-            Shell.Repository,
-            "dotnet", "pack", "eng/package/packages.slnf", "--no-build", "-c", built.Name,
-            "--artifacts-path", built.Parent!.Parent!.Parent!.FullName, $"-p:PackageVersion={Version}", "-o", Feed);
-    }
+    public Task PackAsync() => Packages.PackAllAsync();
 
     [OneTimeTearDown]
     public void Delete() => Directory.Delete(_directory, recursive: true);
@@ -137,7 +131,7 @@ public sealed class PackageTests
     public async Task Package_FromAFolderOfPackages_RunsTheReadme(string name, string readme, string output)
     {
         string program = Write($"run-{name}", "PackageReference", $"Include='{name}' Version='{Version}'", readme);
-        await BuildFromFeedAsync(program);
+        await Packages.BuildAsync(program);
         Assert.That(await Shell.RunAsync(program, "dotnet", "out/Program.dll"), Is.EqualTo(output));
     }
 
@@ -157,8 +151,8 @@ public sealed class PackageTests
             from reference in XDocument.Load($"{sample}/Keelson.Samples.Orders.csproj").Descendants("ProjectReference")
             let name = Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value)
             select $"<PackageReference Include='{name}' Version='{Version}' />";
-        WriteProject(program, "Microsoft.NET.Sdk.Web", string.Concat(packages));
-        await BuildFromFeedAsync(program);
+        PackageFeed.WriteProject(program, "Microsoft.NET.Sdk.Web", string.Concat(packages));
+        await Packages.BuildAsync(program);
 
         using var running = new ChildProcess(
             new("dotnet", ["out/Program.dll", "--urls=http://127.0.0.1:0"]) { WorkingDirectory = program });
@@ -251,32 +245,7 @@ public sealed class PackageTests
         string folder = Directory.CreateDirectory(Path.Combine(_directory, name)).FullName;
         string readme = File.ReadAllText(Path.Combine(Shell.Repository, $"src/{project}/README.md"));
         File.WriteAllText(Path.Combine(folder, "Program.cs"), readme.Split("```csharp")[1].Split("```")[0]);
-        WriteProject(folder, "Microsoft.NET.Sdk", $"<{kind} {reference} />");
+        PackageFeed.WriteProject(folder, "Microsoft.NET.Sdk", $"<{kind} {reference} />");
         return folder;
     }
-
-    private Task<string> BuildFromFeedAsync(string program)
-    {
-        string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        return Shell.RunAsync(
-            program,
-            "dotnet", "build", "-o", "out", $"-p:RestoreAdditionalProjectSources={Feed}",
-            $"-p:RestorePackagesPath={_directory}/cache", $"-p:RestoreFallbackFolders={home}/.nuget/packages");
-    }
-
-    private static void WriteProject(string folder, string sdk, string items) =>
-        File.WriteAllText(Path.Combine(folder, "Program.csproj"), $"""
-            <Project Sdk="{sdk}">
-              <PropertyGroup>
-                <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
-                <ImplicitUsings>enable</ImplicitUsings>
-                <Nullable>enable</Nullable>
-                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
-                <!-- A mirror of the registry may have a later version of what a package needs. -->
-                <NoWarn>NU1603</NoWarn>
-              </PropertyGroup>
-              <ItemGroup>{items}</ItemGroup>
-            </Project>
-            """);
 }

@@ -9,7 +9,13 @@ namespace Keelson.Package.Tests.Releases;
 internal static class ApiRoutes
 {
     private static readonly string[] Pages =
-        ["/", "/api", "/apis", "/healthz", "/livez", "/readyz", "/metrics", "/openapi/v2", "/openapi/v3", "/version"];
+    [
+        "/", "/api", "/apis", "/healthz", "/livez", "/readyz", "/metrics", "/metrics/slis", "/openapi/v2",
+        "/openapi/v3", "/version", "/flagz", "/statusz", "/keelson/status", "/api/v1/watch/namespaces",
+        "/apis/history.keelson/v1/changes", "/apis/history.keelson/v1/namespaces/default/changes",
+        "/debug/api_priority_and_fairness/dump_priority_levels", "/debug/api_priority_and_fairness/dump_queues",
+        "/debug/api_priority_and_fairness/dump_requests",
+    ];
 
     public static HttpClient Connect(string kubeconfig)
     {

@@ -1,27 +1,19 @@
 namespace Keelson.Package.Tests.Releases;
 
-/// <summary>The program and the libraries of one commit.</summary>
-/// <param name="folder">Has all their files; null for what was built beside the tests.</param>
-internal sealed class Build(string? folder)
+/// <summary>The words that start the programs that were built beside the tests.</summary>
+internal static class Build
 {
-    private static readonly string[] Projects =
-        ["Cli", "Cluster", "Extensions", "Operators", "Testing", "Caching", "SignalR"];
+    /// <summary>As in other suites, KEELSON_PROGRAM may name a native program instead.</summary>
+    public static string[] Keelson { get; } =
+        Environment.GetEnvironmentVariable("KEELSON_PROGRAM") is { Length: > 0 } native
+            ? [native]
+            : Find("Cli", "keelson");
 
-    private readonly string[] _folders = folder is null ? [.. Projects.Select(OutputOf)] : [folder];
+    public static string[] Verify { get; } = Find("Chaos", "Keelson.Chaos");
 
-    public string Program => Find("keelson") ?? throw new FileNotFoundException($"no keelson.dll in {_folders[0]}");
-
-    /// <summary>All libraries, with those of other makers.</summary>
-    public IEnumerable<string> Libraries =>
-        _folders.SelectMany(static each => Directory.GetFiles(each, "*.dll")).DistinctBy(Path.GetFileName);
-
-    /// <summary>The file of an assembly; null if the build has none.</summary>
-    public string? Find(string assembly) =>
-        _folders.Select(each => Path.Combine(each, $"{assembly}.dll")).FirstOrDefault(File.Exists);
-
-    private static string OutputOf(string project)
+    private static string[] Find(string project, string assembly)
     {
         var own = new DirectoryInfo(AppContext.BaseDirectory);
-        return Path.Combine(own.Parent!.Parent!.FullName, $"Keelson.{project}", own.Name);
+        return ["dotnet", $"{own.Parent!.Parent!.FullName}/Keelson.{project}/{own.Name}/{assembly}.dll"];
     }
 }

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Keelson.Package.Tests.Releases;
 
-/// <summary>The program's commands and their flags, a line each, as its help has them.</summary>
+/// <summary>A program's commands and their flags, a line each, as its help has them.</summary>
 internal static partial class HelpPages
 {
-    public static async Task<List<string>> ReadAsync(Build build, params string[] command)
+    /// <param name="command">The words that start the command with that name.</param>
+    public static async Task<List<string>> ReadAsync(string name, string[] command)
     {
-        string help = await Shell.RunAsync(Path.GetTempPath(), "dotnet", [build.Program, .. command, "--help"]);
-        string name = string.Join(' ', ["keelson", .. command]);
+        string help = await Shell.RunAsync(Path.GetTempPath(), command[0], [.. command[1..], "--help"]);
         List<string> lines = [name];
         lines.AddRange(Flags().Matches(help)
             .Where(static line => !line.Groups["refused"].Success)
@@ -18,7 +18,7 @@ internal static partial class HelpPages
         {
             foreach (Capture word in below.Groups["command"].Captures)
             {
-                lines.AddRange(await ReadAsync(build, [.. command, word.Value]));
+                lines.AddRange(await ReadAsync($"{name} {word.Value}", [.. command, word.Value]));
             }
         }
 
@@ -26,7 +26,8 @@ internal static partial class HelpPages
     }
 
     /// <summary>The store lists those of etcd's flags that it refuses, too; they promise nothing.</summary>
-    [GeneratedRegex(@"^  (?:(?<flag>--?[\w?-]+)(?:, )?)+(?<refused>.*' !$)?", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        @"^  (?:keelson store )?(?:(?<flag>--?[\w?-]+)(?:, )?)+(?<refused>.*' !$)?", RegexOptions.Multiline)]
     private static partial Regex Flags();
 
     [GeneratedRegex(

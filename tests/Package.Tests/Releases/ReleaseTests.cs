@@ -1,57 +1,115 @@
 namespace Keelson.Package.Tests.Releases;
 
-/// <summary>Goal: whatever a release offered to programs and scripts is still there.</summary>
+/// <summary>Goal: a program or script that follows the user docs of the last release keeps working.</summary>
+[Category("Long")]
 public sealed class ReleaseTests
 {
-    private static readonly string Recordings = Path.Combine(Shell.Repository, "tests/Package.Tests/Releases/testdata");
-
-    private static readonly Build Today = new(Environment.GetEnvironmentVariable("KEELSON_RELEASE_FILES"));
-
-    [Test]
-    [Category("Long")]
-    public async Task Flags_OfEachRelease_AreThere() => Compare("flags.txt", await HelpPages.ReadAsync(Today));
-
-    [Test]
-    [Category("Long")]
-    public async Task RoutesAndMetrics_OfEachRelease_AreServed()
+    /// <summary>Replaces the recording by what these sources show, as docs/tests.md describes.</summary>
+    [OneTimeSetUp]
+    public async Task RecordIfAskedAsync()
     {
-        IEnumerable<string> known = ReadLines("routes.txt").Select(static each => each.Line);
-        (List<string> routes, List<string> metrics) = await ServedSurface.ReadAsync(Today, known);
-        Assert.Multiple(() =>
+        if (Environment.GetEnvironmentVariable("KEELSON_RECORD_RELEASE") is not { Length: > 0 } release)
         {
-            Compare("routes.txt", routes);
-            Compare("metrics.txt", metrics);
-        });
-    }
-
-    private static IEnumerable<(string Release, string Line)> ReadLines(string file) =>
-        from folder in Directory.GetDirectories(Recordings)
-        where File.Exists(Path.Combine(folder, file))
-        from line in File.ReadLines(Path.Combine(folder, file))
-        select (Path.GetFileName(folder), line);
-
-    private static void Compare(string file, IEnumerable<string> found)
-    {
-        HashSet<string> lines = [.. found];
-        if (Environment.GetEnvironmentVariable("KEELSON_RECORD_RELEASE") is { Length: > 0 } release)
-        {
-            Record(release, file, lines);
+            return;
         }
 
-        List<(string Release, string Line)> promised = [.. ReadLines(file)];
-        Assert.That(promised, Is.Not.Empty, $"no release has a {file}");
-        IEnumerable<string> lost = promised.Where(each => !lines.Contains(each.Line))
-            .Select(static each => $"release {each.Release}: {each.Line}");
-        Assert.That(
-            string.Join('\n', lost), Is.Empty, $"lines of {file} that no longer hold: keep the old form too");
+        Assert.That(Recording.Release, Is.EqualTo(release), "rename the folder in testdata first");
+        (List<string> routes, List<string> metrics) = await ServedSurface.ReadAsync(known: []);
+        Recording.WriteList("routes.txt", routes);
+        Recording.WriteList("metrics.txt", metrics);
+        Recording.WriteList("flags.txt", await ReadFlagsAsync());
+        Recording.WriteList("named-metrics.txt", UserManual.ReadMetrics());
+        Recording.WriteList("names.txt", UserManual.ReadNames());
+        Recording.WriteSections("examples.txt", UserManual.ReadExamples());
     }
 
-    private static void Record(string release, string file, HashSet<string> lines)
+    [Test]
+    public async Task Examples_WithTodaysPackages_CompileAndPrintWhatTheyDid()
     {
-        IEnumerable<string> earlier =
-            ReadLines(file).Where(each => each.Release != release).Select(static each => each.Line);
-        string[] added = [.. lines.Except(earlier).Order(StringComparer.Ordinal)];
-        string folder = Directory.CreateDirectory(Path.Combine(Recordings, release)).FullName;
-        File.WriteAllLines(Path.Combine(folder, file), added);
+        var programs = new ExamplePrograms();
+        Assert.That(programs.Unused, Is.Empty, "give these examples their surroundings in programs.txt");
+        string directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;
+        try
+        {
+            string project = Directory.CreateDirectory(Path.Combine(directory, "examples")).FullName;
+            programs.WriteSources(project);
+            await BuildAsync(project, new PackageFeed(directory));
+
+            Dictionary<string, string[]> printed = await programs.RunAsync(project);
+
+            IEnumerable<string> failures =
+                from name in programs.Names
+                let missing = FindMissing(programs.ExpectedOf(name), printed[name])
+                where missing is not null
+                select $"{name}: expected the line '{missing}', found:\n{string.Join('\n', printed[name])}";
+            RequireNone(failures, "these examples no longer work");
+        }
+        finally
+        {
+            Directory.Delete(directory, recursive: true);
+        }
+    }
+
+    [Test]
+    public async Task CommandsAndFlags_OfTheRelease_AreThere() =>
+        RequireNone(FindLost("flags.txt", await ReadFlagsAsync()), "these commands and flags are gone");
+
+    [Test]
+    public async Task RoutesAndMetrics_OfTheRelease_AreServed()
+    {
+        (List<string> routes, List<string> metrics) = await ServedSurface.ReadAsync(Recording.ReadLines("routes.txt"));
+        RequireNone(
+            FindLost("routes.txt", routes).Concat(FindLost("metrics.txt", metrics)),
+            "these routes and metrics are gone");
+    }
+
+    /// <summary>The names that the pages mention are compiled too, so that none of them can be hidden.</summary>
+    private static async Task BuildAsync(string project, PackageFeed feed)
+    {
+        IEnumerable<string> names = Recording.ReadLines("names.txt").Select(static name => $"nameof({name}),\n");
+        await File.WriteAllTextAsync(
+            Path.Combine(project, "Names.cs"),
+            $"static class NamesInPages {{ public static string[] All => [{string.Concat(names)}]; }}");
+        IEnumerable<string> references = PackageFeed.Libraries
+            .Select(static name => $"<PackageReference Include='{name}' Version='{PackageFeed.Version}' />")
+            .Append($"<Reference Include='{typeof(TestAttribute).Assembly.Location}' />");
+        PackageFeed.WriteProject(project, "Microsoft.NET.Sdk.Web", string.Concat(references));
+        await feed.PackLibrariesAsync();
+        await feed.BuildAsync(project);
+    }
+
+    private static async Task<IEnumerable<string>> ReadFlagsAsync() =>
+        (await HelpPages.ReadAsync("keelson", Build.Keelson))
+        .Concat(await HelpPages.ReadAsync("keelson-verify", Build.Verify));
+
+    /// <summary>The first expected line that does not follow the ones before it; null if all do.</summary>
+    private static string? FindMissing(IEnumerable<string> expected, string[] printed)
+    {
+        int next = 0;
+        foreach (string line in expected)
+        {
+            next = Array.IndexOf(printed, line, next) + 1;
+            if (next == 0)
+            {
+                return line;
+            }
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<string> FindLost(string file, IEnumerable<string> found)
+    {
+        string[] promised = Recording.ReadLines(file);
+        Assert.That(promised, Is.Not.Empty, file);
+        return promised.Except(found);
+    }
+
+    private static void RequireNone(IEnumerable<string> broken, string what)
+    {
+        if (string.Join('\n', broken) is { Length: > 0 } text)
+        {
+            Assert.Fail($"{what}, although users of release {Recording.Release} rely on them:\n{text}");
+        }
     }
 }

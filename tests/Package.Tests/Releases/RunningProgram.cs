@@ -4,16 +4,16 @@ using Keelson.Processes;
 
 namespace Keelson.Package.Tests.Releases;
 
-/// <summary>A server of a build in a directory of its own; killed when disposed.</summary>
+/// <summary>A server in a directory of its own; killed when disposed.</summary>
 internal sealed class RunningProgram : IDisposable
 {
     private readonly ChildProcess _process;
 
     /// <param name="line">Its arguments, in which @ stands for the directory.</param>
-    public RunningProgram(Build build, string line)
+    public RunningProgram(string line)
     {
         string[] arguments = line.Replace("@", Folder, StringComparison.Ordinal).Split(' ');
-        _process = new ChildProcess(new ProcessStartInfo("dotnet", [build.Program, .. arguments]));
+        _process = new ChildProcess(new ProcessStartInfo(Build.Keelson[0], [.. Build.Keelson[1..], .. arguments]));
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("keelson-test-").FullName;

@@ -2,18 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Keelson.Package.Tests.Releases;
 
-/// <summary>The routes and metrics of a build's servers, a line each, found by asking them.</summary>
+/// <summary>The routes and metrics of the servers, a line each, found by asking them.</summary>
 internal static partial class ServedSurface
 {
-    /// <param name="known">Lines of earlier releases, whose routes are asked for in any case.</param>
-    public static async Task<(List<string> Routes, List<string> Metrics)> ReadAsync(
-        Build build, IEnumerable<string> known)
+    /// <param name="known">The lines of a release, whose routes are asked for in any case.</param>
+    public static async Task<(List<string> Routes, List<string> Metrics)> ReadAsync(IEnumerable<string> known)
     {
         using var store = new RunningProgram(
-            build,
             "store --data-dir @/data --listen-client-urls unix://@/socket --advertise-client-urls unix://@/socket "
-            + "--enable-pprof");
-        using var cluster = new RunningProgram(build, "up --data-dir @ --api-port 0");
+            + "--enable-pprof --enable-v2");
+        using var cluster = new RunningProgram("up --data-dir @ --api-port 0");
         await store.WaitUntilReadyAsync();
         await cluster.WaitUntilReadyAsync();
         using HttpClient etcd = store.Connect("socket");

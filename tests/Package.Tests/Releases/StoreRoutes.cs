@@ -15,7 +15,9 @@ internal static partial class StoreRoutes
     private static readonly string[] Pages =
     [
         "/health", "/livez", "/readyz", "/metrics", "/version", "/debug/vars", "/debug/pprof/",
-        "/config/local/log", "/config/local/quota",
+        "/config/local/log", "/config/local/quota", "/debug/pprof/profile?seconds=1",
+        "/v2/keys", "/v2/members", "/v2/machines", "/v2/stats/self", "/v2/stats/store", "/v2/stats/leader",
+        "/v2/auth/enable", "/v2/auth/users", "/v2/auth/roles",
     ];
 
     public static async Task<List<string>> ReadAsync(HttpClient client, IEnumerable<string> known)
@@ -40,7 +42,8 @@ internal static partial class StoreRoutes
 
     private static IEnumerable<string> FindCandidates()
     {
-        string table = File.ReadAllText(Path.Combine(Shell.Repository, "src/EtcdServer/Gateway/GatewayRoutes.cs"));
+        string table = File.ReadAllText(
+            Directory.GetFiles($"{Shell.Repository}/src", "GatewayRoutes.cs", SearchOption.AllDirectories).Single());
         return Pages.Select(static page => $"store GET {page}")
             .Append("store gRPC /grpc.health.v1.Health/Check")
             .Concat(GatewayRoute().Matches(table).SelectMany(static route => new[]

@@ -4,12 +4,12 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Keelson.Cli.Tests.Backups;
+namespace Keelson.Support;
 
 /// <summary>
 /// The bucket "backups" of an S3 service on loopback. As one with Object Lock, it takes no data without a checksum.
 /// </summary>
-internal sealed class TestBucket : IDisposable
+public sealed class TestBucket : IDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly List<byte> _parts = [];
