@@ -10,7 +10,6 @@ using Keelson.Etcd;
 using Keelson.EtcdServer.Flags;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer;
-using Keelson.StoreServer.Options;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -1,6 +1,5 @@
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Routes;
-using Keelson.Objects;
 
 namespace Keelson.NodeAgent.Tests.Network;
 

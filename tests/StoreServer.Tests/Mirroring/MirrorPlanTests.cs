@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
