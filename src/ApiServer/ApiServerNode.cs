@@ -67,9 +67,6 @@ internal sealed class ApiServerNode : IAsyncDisposable
     /// <summary>The newest version of Kubernetes that can be served, as /version has it.</summary>
     public static string Version => KubernetesVersion.Newest.ToGitVersion();
 
-    /// <summary>The cluster's version, which can rise while the server runs.</summary>
-    public KubernetesVersion EffectiveVersion => _core!.Version;
-
     /// <inheritdoc cref="ServerKeys.Issuer"/>
     public CertificateFiles? Issuer => _keys.Issuer;
 

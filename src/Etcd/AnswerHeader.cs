@@ -17,9 +17,6 @@ internal readonly record struct AnswerHeader(ClusterId Cluster, MemberId Member,
 
     private const int HeaderField = 1;
 
-    /// <summary>The header of a response inside a transaction, which contains only the revision.</summary>
-    public AnswerHeader RevisionOnly => new(default, default, Revision, default);
-
     /// <summary>The encoded size of the field in bytes, including its tag and length.</summary>
     public int FieldBytes => ProtoSize.Message(HeaderField, MessageBytes);
 

@@ -58,8 +58,6 @@ internal sealed partial class SchedulerCore(
     /// <summary>Selects the pods that belong together with a pod; null if there are none.</summary>
     public Func<Pod, LabelSelector?> SiblingsOf { get; init; } = static _ => null;
 
-    public int Waiting => _queue.Count;
-
     private Reservations Reservations => field ??= new(storage ?? new StorageLookup(), PutVolume);
 
     public void PutNode(Node node)

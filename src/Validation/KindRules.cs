@@ -184,11 +184,6 @@ internal static class KindRules
     public static IReadOnlyList<FieldFault> CheckEphemeralContainers(CoreV1.Pod value, CoreV1.Pod before) =>
         CheckEphemeralContainers(value, before, FeatureSet.Newest);
 
-    /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
-    /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
-    public static IReadOnlyList<FieldFault> CheckResources(CoreV1.Pod value, CoreV1.Pod before) =>
-        CheckResources(value, before, FeatureSet.Newest);
-
     internal static IReadOnlyList<FieldFault> CheckEphemeralContainers(
         CoreV1.Pod value, CoreV1.Pod before, FeatureSet features)
     {
@@ -198,6 +193,8 @@ internal static class KindRules
         return errors.All;
     }
 
+    /// <summary>Validates an update of the resize subresource. Which fields may change is checked elsewhere.</summary>
+    /// <param name="value">The pod with its new resources and otherwise unchanged.</param>
     internal static IReadOnlyList<FieldFault> CheckResources(
         CoreV1.Pod value, CoreV1.Pod before, FeatureSet features)
     {

@@ -272,7 +272,7 @@ public sealed class EtcdClientTests
         {
             bool isRead = LeaseKeepAliveRequestReader.TryRead(message.Span, out LeaseId lease);
             Assert.That(isRead, Is.True);
-            ResponseWriter.LeaseKeepAlive(responses.Begin(), default, lease.Value, 60);
+            new LeaseKeepAliveResponse { Header = new(), ID = lease.Value, TTL = 60 }.WriteTo(responses.Begin());
             await responses.SendAsync();
         }
 

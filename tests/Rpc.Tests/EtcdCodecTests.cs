@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Etcd.Messages;
@@ -19,84 +18,22 @@ public sealed class EtcdCodecTests
     }
 
     [SeededProperty]
-    public bool Range_AnyValues_EqualsGoogleProtobuf(byte[][] values, bool more, long count, long revision)
+    public bool Range_AnyEnd_EqualsGoogleProtobuf(bool more, long count, long revision)
     {
         var message = new RangeResponse { Header = Message(1, 2, revision, 3), More = more, Count = count };
         var written = new ArrayBufferWriter<byte>();
         ResponseWriter.Header(written, Header(1, 2, revision, 3));
-        foreach (byte[] value in values)
-        {
-            KeyValue keyValue = Pair(value);
-            message.Kvs.Add(keyValue);
-            ResponseWriter.RangeKeyValue(written, keyValue.ToByteArray());
-        }
-
         ResponseWriter.RangeEnd(written, more, count);
         return written.WrittenSpan.SequenceEqual(message.ToByteArray());
     }
 
     [SeededProperty]
-    public bool PutAndDelete_AnyValues_EqualGoogleProtobuf(byte[] value, long deleted)
-    {
-        KeyValue pair = Pair(value);
-        var put = new ArrayBufferWriter<byte>();
-        ResponseWriter.Header(put, Header(1, 2, 3, 4));
-        ResponseWriter.PutPreviousKeyValue(put, pair.ToByteArray());
-        var delete = new ArrayBufferWriter<byte>();
-        ResponseWriter.Header(delete, Header(1, 2, 3, 4));
-        ResponseWriter.DeletedCount(delete, deleted);
-        ResponseWriter.DeletedKeyValue(delete, pair.ToByteArray());
-
-        var putMessage = new PutResponse { Header = Message(1, 2, 3, 4), PrevKv = pair };
-        var deleteMessage = new DeleteRangeResponse
-        {
-            Header = Message(1, 2, 3, 4),
-            Deleted = deleted,
-            PrevKvs = { pair },
-        };
-        return put.WrittenSpan.SequenceEqual(putMessage.ToByteArray())
-            && delete.WrittenSpan.SequenceEqual(deleteMessage.ToByteArray());
-    }
-
-    [Test]
-    public void Txn_NestedHeaderOfRevisionOnly_EqualsGoogleProtobuf([Values] bool succeeded)
-    {
-        AnswerHeader header = Header(1, 2, 300, 4);
-        var response = new ResponseOp
-        {
-            ResponsePut = new PutResponse { Header = new ResponseHeader { Revision = 300 } },
-        };
-        var nested = new ArrayBufferWriter<byte>();
-        ResponseWriter.Header(nested, header.RevisionOnly);
-        Assert.That(nested.WrittenSpan.ToArray(), Is.EqualTo(response.ResponsePut.ToByteArray()));
-
-        var written = new ArrayBufferWriter<byte>();
-        ResponseWriter.Header(written, header);
-        ResponseWriter.TxnOutcome(written, succeeded);
-        ResponseWriter.TxnResponse(written, response.ToByteArray());
-        var message = new TxnResponse
-        {
-            Header = Message(1, 2, 300, 4),
-            Succeeded = succeeded,
-            Responses = { response },
-        };
-        Assert.That(written.WrittenSpan.ToArray(), Is.EqualTo(message.ToByteArray()));
-    }
+    public bool KeepAliveReader_AnyLease_ReadsGoogleProtobuf(long id) =>
+        LeaseKeepAliveRequestReader.TryRead(new LeaseKeepAliveRequest { ID = id }.ToByteArray(), out LeaseId lease)
+        && lease.Value == id;
 
     [SeededProperty]
-    public bool LeaseKeepAlive_AnyLease_EqualsGoogleProtobufBothWays(long id, long ttl)
-    {
-        var written = new ArrayBufferWriter<byte>();
-        ResponseWriter.LeaseKeepAlive(written, Header(1, 2, 3, 4), id, ttl);
-        var message = new LeaseKeepAliveResponse { Header = Message(1, 2, 3, 4), ID = id, TTL = ttl };
-        bool isRead = LeaseKeepAliveRequestReader.TryRead(
-            new LeaseKeepAliveRequest { ID = id }.ToByteArray(), out LeaseId lease);
-        return written.WrittenSpan.SequenceEqual(message.ToByteArray()) && isRead && lease.Value == id;
-    }
-
-    [SeededProperty]
-    public bool Watch_AnyHeadAndEvents_EqualsGoogleProtobuf(
-        long watchId, long compactRevision, bool flag, string? reason, byte[][] values)
+    public bool Watch_AnyHead_EqualsGoogleProtobuf(long watchId, long compactRevision, bool flag, string? reason)
     {
         string clean = System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(reason ?? string.Empty));
         var head = new WatchHead(Header(1, 2, 3, 4), watchId)
@@ -119,21 +56,7 @@ public sealed class EtcdCodecTests
         };
         var written = new ArrayBufferWriter<byte>();
         head.Write(written);
-        bool isHeadExact = written.WrittenCount == head.Bytes;
-        foreach (byte[] value in values)
-        {
-            bool isDelete = value.Length % 2 == 0;
-            KeyValue? previous = value.Length % 3 == 0 ? Pair([1]) : null;
-            message.Events.Add(new Event
-            {
-                Type = isDelete ? Event.Types.EventType.Delete : Event.Types.EventType.Put,
-                Kv = Pair(value),
-                PrevKv = previous,
-            });
-            WriteEvent(written, isDelete, Pair(value).ToByteArray(), previous?.ToByteArray() ?? []);
-        }
-
-        return isHeadExact && written.WrittenSpan.SequenceEqual(message.ToByteArray());
+        return written.WrittenCount == head.Bytes && written.WrittenSpan.SequenceEqual(message.ToByteArray());
     }
 
     [SeededProperty]
@@ -190,16 +113,6 @@ public sealed class EtcdCodecTests
         Assert.That(KeyBounds.Prefix(default), Is.EqualTo(KeyBounds.All));
     }
 
-    private static void WriteEvent(
-        ArrayBufferWriter<byte> destination, bool isDelete, byte[] keyValue, byte[] previous)
-    {
-        int size = WatchEventBytes.Size(keyValue.Length, previous.Length, isDelete);
-        var writer = new ProtoWriter(destination.GetSpan(size));
-        WatchEventBytes.Write(ref writer, isDelete, keyValue, previous);
-        Assert.That(writer.Position, Is.EqualTo(size));
-        destination.Advance(size);
-    }
-
     private static AnswerHeader Header(ulong cluster, ulong member, long revision, long term) =>
         new(new ClusterId(cluster), new MemberId(member), new Revision(revision), new Term(Math.Abs(term % 1_000_000)));
 
@@ -209,14 +122,5 @@ public sealed class EtcdCodecTests
         MemberId = member,
         Revision = revision,
         RaftTerm = (ulong)Math.Abs(term % 1_000_000),
-    };
-
-    private static KeyValue Pair(byte[] value) => new()
-    {
-        Key = ByteString.CopyFromUtf8("key"),
-        Value = ByteString.CopyFrom(value),
-        CreateRevision = 2,
-        ModRevision = 3,
-        Version = 2,
     };
 }

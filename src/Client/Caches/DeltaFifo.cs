@@ -14,17 +14,6 @@ internal sealed class DeltaFifo<T>
     private readonly Dictionary<ObjectKey, Deltas<T>> _deltas = [];
     private Waiter<bool>? _taker;
 
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _keys.Count;
-            }
-        }
-    }
-
     public void Add(ObjectKey key, Delta<T> delta)
     {
         lock (_lock)

@@ -67,8 +67,8 @@ internal static class NeighbourFrames
     }
 
     /// <summary>
-    /// Null unless the frame says who has an address. A plain reply counts as a heartbeat: it is what a node of an
-    /// earlier version gives to a query.
+    /// Null unless the frame says who has an address. A plain reply counts as a heartbeat: it is what any other
+    /// holder of the address gives to a query.
     /// </summary>
     public static (ClaimMessage Message, IPAddress Address)? ReadClaim(ReadOnlySpan<byte> frame)
     {

@@ -228,14 +228,6 @@ internal ref struct JsonObjectReader
         _ => throw Mismatch("a string"),
     };
 
-    /// <summary>The bytes of a string, if it has no escapes.</summary>
-    internal readonly bool TryGetPlainText(out ReadOnlySpan<byte> text)
-    {
-        bool isPlain = IsText && !_json.ValueIsEscaped;
-        text = isPlain ? _json.ValueSpan : default;
-        return isPlain;
-    }
-
     public bool Bool() => _json.TokenType switch
     {
         JsonTokenType.True => true,

@@ -24,11 +24,6 @@ public sealed class MemberProbe(TransportSecurity security)
     });
 
     /// <summary>
-    /// The ids and peer URLs of the peers that a member knew last, read from its directory. It need not be running.
-    /// </summary>
-    public static IReadOnlyList<Member> ReadKnown(string directory) => ReadKnown(directory, copy: null);
-
-    /// <summary>
     /// The peers that a member knew last, with <see cref="StoreServerOptions.PeersCopy"/> for a directory that is lost.
     /// </summary>
     public static IReadOnlyList<Member> ReadKnown(string directory, string? copy) =>

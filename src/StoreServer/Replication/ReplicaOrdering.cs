@@ -13,9 +13,6 @@ internal sealed class ReplicaOrdering(ReplicaOptions options) : IOrdering
     /// <summary>The order of the store that was opened.</summary>
     public ReplicaOrder Order { get; private set; } = null!;
 
-    /// <summary>The member that owns the store.</summary>
-    public Replica Replica => Order.Replica;
-
     /// <summary>
     /// A single voter has committed everything that is durable, so it may replay the log; other members must ask the
     /// leader. A configuration entry may end that.

@@ -14,8 +14,6 @@ internal sealed class ManagedWrite(WriteRequest request, DateTimeOffset now)
 
     public DateTimeOffset Now => now;
 
-    public FeatureSet Features => request.Features;
-
     public KindDescription Kind => request.BodyKind;
 
     public string ApiVersion { get; } = request.BodyKind.ApiVersion;
