@@ -50,6 +50,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _events = new EventRecorder(options.Client, source, options.Time, options.Logger);
         var logins = new ProviderLogins(options.Settings.CredentialProviders, options.Time, options.Logger);
         var registries = new RegistryHosts(options.Settings.Registries);
+        ISlices? slices = support.UsesSystemd ? options.Slices : null;
+        Invariant.Require(slices is not null || !support.UsesSystemd);
         _agent = new AgentContext
         {
             NodeName = options.NodeName,
@@ -63,8 +65,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Clock = new SteadyClock(options.Time),
             Machine = options.Node.Support,
             RuntimeSupport = support,
-            Cgroups = new PodCgroups(
-                options.Settings.CgroupRoot, options.Node.Support, support.UsesSystemd ? new(options.Time) : null)
+            Cgroups = new PodCgroups(options.Settings.CgroupRoot, options.Node.Support, slices)
             {
                 PodProcessesMax = options.Settings.PodProcessesMax,
             },

@@ -1,5 +1,6 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
+using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -57,4 +58,7 @@ public sealed record NodeAgentOptions
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>May be null only if the runtime does not have the cgroup driver systemd.</summary>
+    public ISlices? Slices { get; init; }
 }

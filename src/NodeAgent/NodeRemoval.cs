@@ -53,13 +53,13 @@ internal sealed class NodeRemoval(NodeSettings settings, TimeProvider time)
     /// Removes the mounts, logs and control groups of pods that have ended. Volumes on the disk stay.
     /// </summary>
     /// <exception cref="IOException">Something of a pod is still in use.</exception>
-    public async Task ReleaseAsync()
+    public async Task ReleaseAsync(ISlices slices)
     {
         MountPoints.UnmountVolumes(settings.DataDirectory);
         PodUids.ToList().ForEach(new LogFiles(settings).Remove);
         MachineSupport machine = MachineDescription.Read([]).Support;
         await new PodCgroups(settings.CgroupRoot, machine, systemd: null).RemoveRootAsync();
-        await new PodCgroups(settings.CgroupRoot, machine, new SystemdSlices(time)).RemoveRootAsync();
+        await new PodCgroups(settings.CgroupRoot, machine, slices).RemoveRootAsync();
     }
 
     private static async Task EndAsync(IContainerRuntime runtime, RuntimeSandbox sandbox)

@@ -1,4 +1,5 @@
 using Keelson.Hosting.Nodes;
+using Keelson.Machines.Installation;
 
 namespace Keelson.Cli.Flags;
 
@@ -80,6 +81,7 @@ internal sealed class NodePodFlags
         HostsDirectory = flags.GetValue(_hosts),
         ShutdownGrace = flags.ReadDuration(_shutdown),
         TakesOverRuntime = flags.GetValue(_takesOver),
+        Slices = new SystemdSlices(TimeProvider.System),
         Settings = options.Settings with
         {
             AllowedUnsafeSysctls = flags.GetRequiredValue(_sysctls).Split(',', StringSplitOptions.RemoveEmptyEntries),

@@ -97,6 +97,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Network = node._network,
                 Runtime = node._runtime,
                 Prober = node._prober,
+                Slices = options.Slices,
                 Node = node.DescriptionOf(options, address),
                 Settings = SettingsOf(options, node._network?.NameServer) with { KeptImages = imported },
                 ReadManifest = static text => ManifestReader.ReadValidPod(text),

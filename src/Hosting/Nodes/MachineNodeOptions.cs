@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.NodeAgent;
+using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Network;
 using Keelson.Objects.CoreV1;
 
@@ -9,6 +10,9 @@ namespace Keelson.Hosting.Nodes;
 /// <param name="RuntimeEndpoint">The socket of its container runtime.</param>
 internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 {
+    /// <inheritdoc cref="NodeAgentOptions.Slices"/>
+    public ISlices? Slices { get; init; }
+
     public NetworkFeatures Network { get; init; } = new();
 
     /// <summary>Whether to start even if the runtime has another node's pods, and remove them.</summary>

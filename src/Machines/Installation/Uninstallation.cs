@@ -50,7 +50,7 @@ internal sealed class Uninstallation(string directory, HostContext context)
 
         await _systemd.StopAsync(OwnContainerd.Unit);
         await context.Output.WriteLineAsync("removing mounts, control groups, rules and links");
-        await pods.ReleaseAsync();
+        await pods.ReleaseAsync(new SystemdSlices(context.Time));
         await new NetworkRemoval(_node.NodeDirectory, context.Time, context.LoggerOf("Node")).RunAsync(plugins);
         MountPoints.RemoveTree(RunFolder);
     }

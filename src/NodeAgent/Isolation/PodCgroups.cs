@@ -15,7 +15,7 @@ namespace Keelson.NodeAgent.Isolation;
 /// </param>
 /// <param name="mount">Where the kernel shows them.</param>
 internal sealed class PodCgroups(
-    string root, MachineSupport machine, SystemdSlices? systemd, string mount = PodCgroups.DefaultMount)
+    string root, MachineSupport machine, ISlices? systemd, string mount = PodCgroups.DefaultMount)
 {
     public const string DefaultMount = "/sys/fs/cgroup";
 

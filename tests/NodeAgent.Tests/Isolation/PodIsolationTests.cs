@@ -1,3 +1,4 @@
+using Keelson.Machines.Installation;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Isolation;
@@ -73,8 +74,8 @@ public sealed class PodIsolationTests
     public async Task Slices_OfAPodAndOfAllPods_GetTheirLimitsOfProcesses()
     {
         await using var systemd = new TestSystemd(_folder);
-        var groups = new PodCgroups(
-            "/kubepods", new() { HasUnifiedCgroups = true }, new(TimeProvider.System, systemd.Path), _folder)
+        var slices = new SystemdSlices(TimeProvider.System, systemd.Path);
+        var groups = new PodCgroups("/kubepods", new() { HasUnifiedCgroups = true }, slices, _folder)
         {
             PodProcessesMax = 50,
         };
@@ -129,8 +130,8 @@ public sealed class PodIsolationTests
         Assert.That(Take("c"), Is.EqualTo(65536));
     }
 
-    private PodCgroups GroupsOf(TestSystemd systemd) =>
-        new("/kubepods", new() { HasUnifiedCgroups = true }, new(TimeProvider.System, systemd.Path), _folder);
+    private PodCgroups GroupsOf(TestSystemd systemd) => new(
+        "/kubepods", new() { HasUnifiedCgroups = true }, new SystemdSlices(TimeProvider.System, systemd.Path), _folder);
 
     private static Pod Burstable()
     {

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
-using Keelson.NodeAgent.Isolation;
+using Keelson.Machines.Installation;
 
 namespace Keelson.NodeAgent.Tests.Isolation;
 

@@ -1,4 +1,4 @@
-namespace Keelson.NodeAgent.Isolation;
+namespace Keelson.Machines.Installation;
 
 /// <summary>
 /// Takes the default dependencies from the slices of pods. With them, a shutdown stops all containers at once, while

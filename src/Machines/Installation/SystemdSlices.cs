@@ -1,14 +1,15 @@
 using System.Buffers.Binary;
 using System.Net.Sockets;
 using System.Text;
+using Keelson.NodeAgent.Isolation;
 
-namespace Keelson.NodeAgent.Isolation;
+namespace Keelson.Machines.Installation;
 
 /// <summary>
 /// Starts, changes and stops slices through systemd's D-Bus API (org.freedesktop.systemd1(5)), on the socket that needs
 /// no bus daemon. systemctl cannot make transient slices, and would leave files behind for every pod.
 /// </summary>
-internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/systemd/private")
+internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/systemd/private") : ISlices
 {
     private const string Service = "org.freedesktop.systemd1";
     private const byte MethodCall = 1;
@@ -21,8 +22,6 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
 
     private readonly SliceDropIns _dropIns = new(Path.Combine(Path.GetDirectoryName(socket)!, "system"));
 
-    /// <summary>Starts the slice if it is new. The properties last until it stops.</summary>
-    /// <exception cref="IOException">systemd refuses, or does not respond.</exception>
     public async Task SetAsync(string slice, Dictionary<string, ulong> properties, CancellationToken cancellation)
     {
         Action<DBusWriter>[] values =
@@ -40,7 +39,6 @@ internal sealed class SystemdSlices(TimeProvider time, string socket = "/run/sys
         }
     }
 
-    /// <exception cref="IOException">systemd refuses, or does not respond.</exception>
     public async Task StopAsync(string slice, CancellationToken cancellation)
     {
         await CallAsync("StopUnit", "ss", new DBusWriter().String(slice).String("replace"), "NoSuchUnit", cancellation);

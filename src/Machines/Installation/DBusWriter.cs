@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 
-namespace Keelson.NodeAgent.Isolation;
+namespace Keelson.Machines.Installation;
 
 /// <summary>Values in D-Bus' little-endian wire format, each aligned to its size.</summary>
 internal sealed class DBusWriter
