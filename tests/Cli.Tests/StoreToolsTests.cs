@@ -215,6 +215,8 @@ internal sealed class StoreToolsTests
 
         await RunAsync(0, "store", "rejoin", Data);
         Assert.That(await File.ReadAllLinesAsync(Path.Combine(Data, "rejoin")), Has.Length.EqualTo(1));
+        await RunAsync(0, "store", "rejoin", Data, "--peer-url", "http://m2:2380");
+        Assert.That(await File.ReadAllTextAsync(Path.Combine(Data, "rejoin")), Does.EndWith("Z\nhttp://m2:2380\n"));
     }
 
     /// <summary>The server and every tool that reads a directory say the same, and end with the same code.</summary>

@@ -14,9 +14,10 @@ internal static class RejoinRequest
     {
         // This creates no lock file. One of root's would keep out a member that runs as another user.
         using IOwnedDisk held = OverlayDisk.Open(directory);
-        DurableFiles.Replace(Path.Combine(directory, FileName), static path =>
+        DurableFiles.Replace(Path.Combine(directory, FileName), path =>
         {
-            File.WriteAllText(path, $"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n");
+            string told = $"it was told to rejoin at {TimeProvider.System.GetUtcNow():s}Z\n";
+            File.WriteAllText(path, peerUrl is null ? told : $"{told}{peerUrl}\n");
             if (!OperatingSystem.IsWindows())
             {
                 File.SetUnixFileMode(

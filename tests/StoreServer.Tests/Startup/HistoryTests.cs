@@ -39,6 +39,22 @@ internal sealed class HistoryTests
     }
 
     [Test]
+    public async Task Member_ToldToRejoinAtAPeerUrl_JoinsThatCluster_AndKeepsItsWrites()
+    {
+        await using DiskCluster own = await DiskCluster.StartAsync(size: 1);
+        await using DiskCluster other = await DiskCluster.StartAsync(size: 1);
+        await PutAsync(own[0], "its own");
+        await PutAsync(other[0], "the other's");
+        own[0].Options = own[0].Options with { Name = "moved" };
+
+        await own[0].RestartAsync(
+            () => RejoinRequest.Write(own[0].Folder, $"{other[0].Options.InitialAdvertisePeerUrls[0]}"));
+
+        await own[0].ExpectAsync("the other's", "yes");
+        AssertKeeps(own[0], "its own");
+    }
+
+    [Test]
     public async Task Drill_OnAMembersMachine_StopsNobody_AndRaisesAnAlarm()
     {
         await using DiskCluster cluster = await DiskCluster.StartAsync();
