@@ -46,7 +46,7 @@ internal sealed class StoreService(
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Compacts && Retention is { } retention
-            ? new RetentionLoop(store, retention, time ?? TimeProvider.System, new StoreLogger(logger))
+            ? new RetentionLoop(store, retention, time ?? TimeProvider.System, logger)
                 .RunAsync(stoppingToken)
             : Task.CompletedTask;
 }

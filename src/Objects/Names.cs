@@ -7,7 +7,7 @@ namespace Keelson.Objects;
 /// Kubernetes' rules for names. Each method returns all errors, in Kubernetes' words (apimachinery,
 /// util/validation/validation.go).
 /// </summary>
-public static partial class Names
+internal static partial class Names
 {
     private const int LabelLengthMax = 63;
     private const int SubdomainLengthMax = 253;

@@ -1,4 +1,5 @@
 using Keelson.Base.Seams;
+using Keelson.Store.Host.Diagnostics;
 using Keelson.Store.Host.Engine;
 using Keelson.Store.Mvcc;
 

@@ -10,6 +10,7 @@ using Keelson.Store.Host.Threads;
 using Keelson.Store.Log;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store;
 
@@ -50,7 +51,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
 {
     private readonly string _directory;
     private readonly StoreOptions _options;
-    private readonly StoreLogger? _logger;
+    private readonly ILogger? _logger;
     private readonly Func<StoreEngine> _current;
     private readonly IStoreMember? _member;
     private readonly StoreEngine? _owned;
@@ -78,7 +79,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         IsReadOnly = isReadOnly;
         _directory = directory;
         _options = options;
-        _logger = StoreLogger.Of(options.UntypedLoggerFactory);
+        _logger = options.LoggerFactory?.CreateLogger(StoreLog.Category);
         if (options.ContinuousBackup is not null)
         {
             options.Check();
@@ -112,7 +113,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         _member = member;
         _options = options;
         _directory = directory;
-        _logger = StoreLogger.Of(options.UntypedLoggerFactory);
+        _logger = options.LoggerFactory?.CreateLogger(StoreLog.Category);
         _current = () => member.Engine;
         _meter = new StoreMeter(_current, directory, MetricsUse.AreUsed, () => BackupStatus);
         _requestBytesMax = options.OwnRequestBytesMax;

@@ -5,8 +5,8 @@ using Keelson.Store.Host.Threads;
 namespace Keelson.Store;
 
 /// <summary>
-/// Linearizable reads for the helpers, from any implementation of <see cref="IKeelsonStore"/>, also one that was
-/// written before the interface had asynchronous reads.
+/// Linearizable reads for the helpers, from any implementation of <see cref="IKeelsonStore"/>, also a program's
+/// own that has only the synchronous reads.
 /// </summary>
 /// <remarks>
 /// A program's own store gets the one synchronous read and no other call. If it passes that on to a replica, the

@@ -1,13 +1,14 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
 using Keelson.Store.Host.Diagnostics;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Store;
 
 /// <summary>Compacts the revisions of a store that are old enough.</summary>
 /// <param name="retention">How long revisions stay readable at least.</param>
 /// <param name="logger">Logs a failed compaction, whose revisions stay until the next check; optional.</param>
-internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, StoreLogger? logger)
+internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, TimeProvider time, ILogger? logger)
 {
     /// <summary>Retention is accurate to an eighth of its length, or to a day if that is less.</summary>
     private const int ChecksPerPeriod = 8;
@@ -22,7 +23,7 @@ internal sealed class RetentionLoop(IKeelsonStore store, TimeSpan retention, Tim
 
     /// <summary>Starts on a pool thread, so that nothing of the caller's context is captured.</summary>
     /// <returns>Cancelled when the store is closed.</returns>
-    public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, StoreLogger? logger)
+    public static CancellationTokenSource Start(IKeelsonStore store, TimeSpan retention, ILogger? logger)
     {
         var stopping = new CancellationTokenSource();
         var loop = new RetentionLoop(store, retention, TimeProvider.System, logger);

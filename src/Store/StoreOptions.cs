@@ -16,8 +16,6 @@ public sealed record StoreOptions
 
     private const int RequestBytesDefault = 1_572_864;
 
-    private const string ContinueSwitch = "Keelson.Store.ContinueAfterFailure";
-
     private readonly int? _requestBytesMax;
     private readonly int? _logSegmentBytes;
     private readonly Action<Exception>? _failed;
@@ -157,11 +155,7 @@ public sealed record StoreOptions
     internal IStoreObserver? Observer { get; init; }
 
     /// <summary>Creates the logger for the opening, closing and failure of the store; null for no logs.</summary>
-    public ILoggerFactory? LoggerFactory
-    {
-        get => (ILoggerFactory?)UntypedLoggerFactory;
-        init => UntypedLoggerFactory = value;
-    }
+    public ILoggerFactory? LoggerFactory { get; init; }
 
     /// <summary>
     /// Called once with the cause when the store stops: a failed write or sync, damage, or a bug. The default ends the
@@ -178,11 +172,6 @@ public sealed record StoreOptions
 
     /// <summary>These options for an owner that reports a failure itself, unless there is a handler.</summary>
     internal StoreOptions SurvivingFailure() => _failed is null ? this with { Failed = static _ => { } } : this;
-
-    /// <summary>
-    /// Untyped, so that options can be copied and read without loading the logging library, which a program may lack.
-    /// </summary>
-    internal object? UntypedLoggerFactory { get; private init; }
 
     /// <summary>
     /// These options for a process with limited memory. Below 2 GiB the caches are smaller, checkpoints are more
@@ -273,13 +262,8 @@ public sealed record StoreOptions
         Tuning.Check();
     }
 
-    private static void EndProcess(Exception exception)
-    {
-        if (!AppContext.TryGetSwitch(ContinueSwitch, out bool continues) || !continues)
-        {
-            Environment.FailFast($"keelson: the store stopped: {exception.Message}", exception);
-        }
-    }
+    private static void EndProcess(Exception exception) =>
+        Environment.FailFast($"keelson: the store stopped: {exception.Message}", exception);
 
     private int ChooseLogSegmentBytes()
     {

@@ -115,7 +115,7 @@ export function storeProblems(store) {
  */
 export const statusProblems = (status) =>
   status.findings
-    .filter(({ severity, text }) => severity !== 'ok' && !text.startsWith('not ready: '))
+    .filter(({ severity, topic }) => severity !== 'ok' && !(topic === 'nodes' && severity === 'fault'))
     .map(({ severity, topic, text, advice }, index) => ({
       key: `status ${index}`,
       title: `${topic.charAt(0).toUpperCase()}${topic.slice(1)}`,

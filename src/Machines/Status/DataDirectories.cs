@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.Machines.Status;
 
 /// <summary>Finds this machine's data directory, which advice printed on another machine cannot name.</summary>
@@ -37,7 +39,7 @@ internal static class DataDirectories
         if (directory != OfServers)
         {
             Directory.CreateDirectory(Path.GetDirectoryName(Record)!);
-            File.WriteAllLines(Record, [directory]);
+            DurableFiles.Replace(Record, path => File.WriteAllLines(path, [directory]));
         }
     }
 

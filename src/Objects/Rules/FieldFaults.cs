@@ -3,7 +3,7 @@ namespace Keelson.Objects.Rules;
 /// <summary>
 /// Collects the validation errors of an object, in Kubernetes' words (apimachinery, util/validation/field/errors.go).
 /// </summary>
-public sealed class FieldFaults
+internal sealed class FieldFaults
 {
     /// <summary>Limit of all messages together. A large object can have tens of thousands of errors.</summary>
     private const int LengthMax = 256 * 1024;

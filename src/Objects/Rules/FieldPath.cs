@@ -1,7 +1,7 @@
 namespace Keelson.Objects.Rules;
 
 /// <summary>The path of a field: <c>spec.containers[0].image</c>. Formatted only for an error.</summary>
-public sealed class FieldPath
+internal sealed class FieldPath
 {
     private readonly FieldPath? _parent;
     private readonly string _name;

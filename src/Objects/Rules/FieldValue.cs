@@ -7,7 +7,7 @@ namespace Keelson.Objects.Rules;
 /// Formats a value for error messages: strings in quotes, numbers as they are, everything else as JSON (apimachinery,
 /// util/validation/field/errors.go).
 /// </summary>
-public readonly record struct FieldValue
+internal readonly record struct FieldValue
 {
     /// <summary>The value is not set.</summary>
     public static readonly FieldValue Null = new("null");

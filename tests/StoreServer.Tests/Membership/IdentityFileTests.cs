@@ -28,7 +28,7 @@ internal sealed class IdentityFileTests
         AssertIsOrigin(IdentityFile.TryRead(_disk));
     }
 
-    /// <summary>These are files of release 0.5.0. They must stay as they are, so that it can open them again.</summary>
+    /// <summary>These are files of release 0.5.0. A cluster keeps that form until it begins a generation.</summary>
     [TestCase("4b4c4944fc902eea0100000001000000328c3a4e1918f8cd4d696421c5059e8e4d696421c5059e8e", false)]
     [TestCase("4b4c49446a3163910300000001000000328c3a4e1918f8cd4d696421c5059e8e4d696421c5059e8e", true)]
     public void Identity_WithoutAGeneration_IsReadAndWrittenUnchanged(string sample, bool hasSeparateLog)

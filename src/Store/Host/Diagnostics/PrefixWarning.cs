@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Keelson.Store.Host.Diagnostics;
 
 /// <summary>
@@ -6,7 +8,7 @@ namespace Keelson.Store.Host.Diagnostics;
 /// </summary>
 /// <param name="logger">Null for standard error: a beginner's program has no logger yet.</param>
 /// <param name="exists">Whether a key exists.</param>
-internal sealed class PrefixWarning(StoreLogger? logger, Func<Bytes, bool> exists)
+internal sealed class PrefixWarning(ILogger? logger, Func<Bytes, bool> exists)
 {
     private int _isLogged;
 

@@ -4,14 +4,15 @@ using Keelson.Processes;
 using Keelson.Store;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Embedding.Tests;
 
 /// <summary>
-/// Goal: a program of the first release runs with nothing but Keelson's own files beside it, and ends when its disk
-/// fails. Method: it forbids itself to write files, and logs refusals as a worker does.
+/// Goal: a program ends when its disk fails, unless it handles that. Method: it forbids itself to write files, and logs
+/// refusals as a worker does.
 /// </summary>
-public sealed class EarlierBinaryTests
+public sealed class FailedDiskProcessTests
 {
     private const string Worker = """
         using System;
@@ -19,8 +20,7 @@ public sealed class EarlierBinaryTests
         using Keelson.Store;
 
         const int FileSizeLimit = 1, FileTooLarge = 25, Ignore = 1, CoreLimit = 4;
-        AppContext.SetSwitch("Keelson.Store.ContinueAfterFailure", args[1] == "switch");
-        var options = args[1] == "handler" ? new StoreOptions { Failed = _ => { } } : new StoreOptions() with { };
+        var options = args[1] == "handler" ? new StoreOptions { Failed = _ => { } } : new StoreOptions();
         await using var store = KeyValueStore.Open(args[0], options);
         Console.WriteLine((await store.PutAsync("a", "1")).Revision);
         signal(FileTooLarge, Ignore);
@@ -43,12 +43,14 @@ public sealed class EarlierBinaryTests
         {"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "10.0.0"}}}
         """;
 
+    private static readonly Type[] Libraries = [typeof(KeyValueStore), typeof(Revision), typeof(ILogger)];
+
     private readonly string _directory = Directory.CreateTempSubdirectory("keelson-test-").FullName;
 
     [OneTimeSetUp]
     public void Compile()
     {
-        string[] own = [typeof(KeyValueStore).Assembly.Location, typeof(Revision).Assembly.Location];
+        string[] own = [.. Libraries.Select(static type => type.Assembly.Location)];
         string[] runtime = Directory.GetFiles(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "System.*.dll");
         var program = CSharpCompilation.Create(
             "Worker",
@@ -70,10 +72,9 @@ public sealed class EarlierBinaryTests
         Assert.That(printed, Does.StartWith("2\n").And.Contain("keelson: the store stopped: "));
     }
 
-    [TestCase("handler")]
-    [TestCase("switch")]
-    public async Task FailedDisk_InAProgramThatSaysSo_EndsOnlyTheCalls(string how) =>
-        Assert.That(await RunAsync(how), Is.EqualTo((0, "2\nStopped\n")));
+    [Test]
+    public async Task FailedDisk_InAProgramWithAHandler_EndsOnlyTheCalls() =>
+        Assert.That(await RunAsync("handler"), Is.EqualTo((0, "2\nStopped\n")));
 
     private async Task<(int ExitCode, string Printed)> RunAsync(string how)
     {
