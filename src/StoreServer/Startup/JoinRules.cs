@@ -69,9 +69,8 @@ internal static class JoinRules
             let place = facts.FindPlace(newest.Report, survey)
             let hasLeader = replies.Any(static reply => reply.Report.HasLeader)
             let isNamed = replies.Any(static reply => reply.IsNamed)
-            where facts.WantsRejoin
-                ? replies.Any(reply => MayRejoin(facts, reply))
-                : isNamed || IsCalledHome(facts, newest.Report, place)
+            where isNamed || IsCalledHome(facts, newest.Report, place)
+            where !facts.WantsRejoin || replies.Any(reply => MayRejoin(facts, reply))
             where hasLeader || !survey.Replies.Any(other => HasTakenOver(other, newest.Report))
             orderby facts.WantsRejoin && newest.Report.SharesGeneration(facts.Own) descending,
                 hasLeader && (place is not null || facts.WantsRejoin) descending,
@@ -99,7 +98,7 @@ internal static class JoinRules
     /// <summary>A member adds itself only to its own cluster, or to one that a person has named.</summary>
     private static bool MayRejoin(MemberFacts facts, PeerReply reply) => facts.RejoinsAt is { } named
         ? reply.Url == named
-        : facts.BelongsTo(reply.Report) || (reply.IsNamed && facts.Options.Replicas is not null);
+        : facts.BelongsTo(reply.Report) || facts.Options.Replicas is not null;
 
     /// <summary>
     /// Whether a cluster that only calls is this process's own. It may mean another machine, which had the address

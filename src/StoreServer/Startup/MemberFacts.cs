@@ -64,12 +64,18 @@ internal sealed record MemberFacts(StoreServerOptions Options)
     ];
 
     /// <summary>
-    /// Whether a cluster has recorded that this process belongs to it. An address in common shows nothing, because
-    /// machines move between clusters.
+    /// Whether a member's cluster is this one's own: its generation, that generation's successor, or one that has a
+    /// place for it. Addresses, flags and the cluster's ID alone show nothing, because machines take the first two to
+    /// other clusters, and a restore drill may have the third.
     /// </summary>
-    public bool BelongsTo(MemberReport cluster) => (Origin is not null && cluster.Cluster == Own.Cluster)
-        || cluster.HasFlagsOf(NodeIdentity.Of(Options).Cluster)
-        || (cluster.FindAt(AdvertisedUrls) is { } added && !cluster.HasRun(added.ID));
+    public bool BelongsTo(MemberReport other)
+    {
+        bool hasOwnId = other.Cluster == (Origin is null ? NodeIdentity.Of(Options).Cluster : Own.Cluster);
+        // A cluster that this machine has left may still list it as a member that has run.
+        bool hasPlace = other.FindAt(AdvertisedUrls) is { } place
+            && (!other.HasRun(place.ID) || hasOwnId || Origin is null);
+        return (Origin is not null && other.SharesGeneration(Own)) || (hasOwnId && other.IsSuccessor) || hasPlace;
+    }
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>
     public Member? FindPlace(MemberReport report, Survey survey)

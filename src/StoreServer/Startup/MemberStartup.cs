@@ -82,10 +82,11 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         // While a cluster of replicas shrinks, only those beyond the count may have its data.
         IReadOnlyList<EndpointUrl> surplus = options.Replicas?[0] == options.Name ? options.SurplusUrls : [];
         EndpointUrl[] unnamed = [.. surplus, .. FormerPeers.Read(platform.Notes)];
+        HashSet<EndpointUrl> named = [];
         while (true)
         {
-            Survey survey =
-                await surveyor.RunAsync(_facts.Contacts, [.. self.Callers.Urls, .. unnamed], IsEnough, stopping);
+            Survey survey = await surveyor.RunAsync(
+                _facts.Contacts.Union(named), [.. self.Callers.Urls, .. unnamed], IsEnough, stopping);
             StartDecision decision = StartRules.Decide(_facts, survey);
             Remember(decision);
             if (IsFinal(decision))
@@ -96,6 +97,8 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
             string obstacle = decision.Step == StartStep.Wait ? decision.Reason : "";
             if (decision.Place is not null || decision.Case == StartCase.Applicant)
             {
+                // A cluster that has only called no longer knows this member's flags once it has replaced it.
+                named.Add(decision.Witness!.Url);
                 obstacle = StartAdvice.Refused(_facts, await ApplyAsync(decision, surveyor, self.Id, stopping));
             }
 

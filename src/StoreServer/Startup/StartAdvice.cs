@@ -101,7 +101,7 @@ internal static class StartAdvice
             return $"{found}: {JoinAnew(facts)}";
         }
 
-        string doubt = facts.BelongsTo(cluster)
+        string doubt = cluster.HasFlagsOf(expected)
             ? ""
             : $" If {home.Url} has only moved to another cluster, start the members of this member's own cluster.";
         return $"{found}.{doubt} To add this member to the cluster that was found, {options.Names.Addition} comes "

@@ -223,7 +223,12 @@ internal sealed class StartRulesTests
         yield return Case("a named neighbour", StartCase.Applicant, told with { RejoinsAt = Url(2) }, Hears(stranger));
         yield return Case("not the named one", StartCase.NoMajority, told with { RejoinsAt = Url(3) }, Hears(Without));
         yield return Case(
-            "restored with a token", StartCase.Applicant, told, Hears(stranger with { Foundable = [Leader.Cluster] }));
+            "a neighbour with a machine that kept its flags", StartCase.NoMajority, told,
+            Hears(stranger with { Foundable = [Leader.Cluster] }));
+        MemberReport drill = Without with { Generation = Restore, Lineage = [First.Id] };
+        yield return Case("a drill with its ID", StartCase.NoMajority, told, Hears(drill));
+        yield return Case("its successor", StartCase.Applicant, told, Hears(drill with { IsSuccessor = true }));
+        yield return Case("emptied, its own", StartCase.Applicant, emptied, Hears(Leader));
         yield return Case("added by hand", StartCase.Added, told, Hears(stranger with { Members = Expecting.Members }));
     }
 
