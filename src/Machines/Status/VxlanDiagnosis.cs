@@ -44,7 +44,9 @@ internal static class VxlanDiagnosis
     public static Finding? FindFault(MachineFacts facts) =>
         FindPairs(facts, static report => report.Cut) is [_, ..] pairs
             ? Finding.Error(
-                Topic, $"these nodes reach each other, but their pods cannot talk: {Finding.List(pairs)}", Advice)
+                Topic,
+                $"these nodes answer each other's pings, but not through VXLAN, which pods need: {Finding.List(pairs)}",
+                $"{Advice}. If a firewall on them drops pings from the pod range, allow those")
             : null;
 
     /// <summary>Whether a node is still checking a path, or has yet to confirm what another one has found.</summary>

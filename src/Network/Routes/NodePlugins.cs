@@ -37,6 +37,18 @@ internal sealed record NodePlugins(string Used, string Unused = "")
             || nodes.Any(node => node.Metadata.Name != nodeName && MayLackOther(node));
     }
 
+    /// <summary>Whether a master that lacks the other plugin's configuration must wait for it.</summary>
+    /// <remarks>
+    /// All nodes would follow it back to Keelson's plugin, so a file that is missing on one machine changes nothing.
+    /// </remarks>
+    public static bool AwaitsOther(string nodeName, IReadOnlyList<Node> nodes)
+    {
+        ILookup<bool, Node> isOwn = nodes.ToLookup(node => node.Metadata.Name == nodeName);
+        return isOwn[true].Any(IsMaster)
+            && !isOwn[false].Any(static node => IsMaster(node) && Of(node).UsesOwn)
+            && isOwn[false].Any(static node => Of(node) is { Used: not "", UsesOwn: false });
+    }
+
     /// <summary>A node of an earlier release names no plugin until it is upgraded. A kubelet never does.</summary>
     private static bool MayLackOther(Node node) => Of(node) switch
     {

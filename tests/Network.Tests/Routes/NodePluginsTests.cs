@@ -29,6 +29,17 @@ public sealed class NodePluginsTests
     public void Node_WithAnotherPlugin_FollowsTheCluster(string cluster, string own, bool keepsOwn) =>
         Assert.That(NodePlugins.KeepsOwn(own, [.. cluster.Split(' ').Select(NodeOf)]), Is.EqualTo(keepsOwn));
 
+    /// <param name="cluster">The nodes, written as above.</param>
+    /// <param name="own">The node that has no other plugin's file.</param>
+    [TestCase("m1:: n1:calico:", "m1", true, Description = "the only master has lost the file")]
+    [TestCase("m1:calico: m2::", "m2", true, Description = "a master joins Calico")]
+    [TestCase("m1:: n1::", "m1", false, Description = "the file is gone everywhere")]
+    [TestCase("m1:: n1:keelson:", "m1", false, Description = "no node uses another plugin")]
+    [TestCase("m1:keelson: m2:: n1:bridge:", "m2", false, Description = "another master uses Keelson's")]
+    [TestCase("m1:calico: n1::", "n1", false, Description = "the others do not follow a node")]
+    public void Master_WithoutTheOtherPlugin_WaitsWhileItIsUsed(string cluster, string own, bool waits) =>
+        Assert.That(NodePlugins.AwaitsOther(own, [.. cluster.Split(' ').Select(NodeOf)]), Is.EqualTo(waits));
+
     private static Node NodeOf(string text)
     {
         string[] parts = text.Split(':');

@@ -291,9 +291,11 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         CniFile? successor = FindSuccessor(found, nodes);
         _isSucceeded = _hasLeft && successor is not null;
         _otherGoneAt = found is null ? _otherGoneAt ?? _clock.Now : null;
-        _hasLeft = _hasLeft && (found is null ? !MayReturn() : successor is not null);
+        bool awaitsOther = found is null && !(_isOurs && _files.IsInstalled)
+            && NodePlugins.AwaitsOther(_options.NodeName, nodes);
+        _hasLeft = _hasLeft && (found is null ? awaitsOther || !MayReturn() : successor is not null);
         SetPlugins(
-            isOurs: _options.Mode != PodNetworkMode.None && successor is null && !_hasLeft,
+            isOurs: _options.Mode != PodNetworkMode.None && successor is null && !_hasLeft && !awaitsOther,
             found,
             knowsCluster: nodes.Count > 0);
         if (_hasLeft)
@@ -363,8 +365,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
 
     private void SetPlugins(bool isOurs, CniFile? other, bool knowsCluster)
     {
-        // A master that named another plugin too early would change the whole cluster's.
-        NodePlugins? plugins = other is not null && !knowsCluster ? null
+        // A master that named a new plugin too early would change the whole cluster's.
+        NodePlugins? plugins = !knowsCluster && (other is not null || !_files.IsInstalled) ? null
             : isOurs ? new(CniSettings.Type, other?.Type ?? "")
             : new(other?.Type ?? "");
         if ((_isOurs, _plugins) != (isOurs, plugins))
