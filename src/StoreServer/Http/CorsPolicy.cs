@@ -14,9 +14,9 @@ internal sealed class CorsPolicy
 {
     /// <summary>
     /// Nobody can register a name below these: localhost (RFC 6761), local (RFC 6762), internal (reserved by ICANN),
-    /// and the short form of a Kubernetes Service's name.
+    /// home.arpa (RFC 8375), and the short form of a Kubernetes Service's name.
     /// </summary>
-    private static readonly string[] PrivateSuffixes = [".localhost", ".local", ".internal", ".svc"];
+    private static readonly string[] PrivateSuffixes = [".localhost", ".local", ".internal", ".home.arpa", ".svc"];
 
     private readonly FrozenSet<string> _origins;
     private readonly FrozenSet<string> _hosts;
