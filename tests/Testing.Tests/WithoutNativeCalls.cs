@@ -4,7 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace Keelson.Testing.Tests;
 
-/// <summary>Goal: a test cluster needs only what .NET has on every system. Here any native call fails.</summary>
+/// <summary>Goal: a test cluster needs nothing that only Linux has. Here all native calls but one fail.</summary>
+/// <remarks>
+/// To flush a directory, DurableFiles must open it. On Windows .NET does that, and on Linux and macOS only open(2).
+/// </remarks>
 [SetUpFixture]
 public sealed class WithoutNativeCalls
 {
@@ -17,7 +20,13 @@ public sealed class WithoutNativeCalls
         {
             NativeLibrary.SetDllImportResolver(Assembly.Load(AssemblyName.GetAssemblyName(file)), (library, _, _) =>
             {
-                Attempts.Enqueue(Environment.StackTrace);
+                string stack = Environment.StackTrace;
+                if (stack.Contains("DurableFiles.Open(", StringComparison.Ordinal))
+                {
+                    return IntPtr.Zero;
+                }
+
+                Attempts.Enqueue(stack);
                 throw new DllNotFoundException(library);
             });
         }
