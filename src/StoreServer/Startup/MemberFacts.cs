@@ -74,7 +74,11 @@ internal sealed record MemberFacts(StoreServerOptions Options)
         // A cluster that this machine has left may still list it as a member that has run.
         bool hasPlace = other.FindAt(AdvertisedUrls) is { } place
             && (!other.HasRun(place.ID) || hasOwnId || Origin is null);
-        return (Origin is not null && other.SharesGeneration(Own)) || (hasOwnId && other.IsSuccessor) || hasPlace;
+        // Without an identity, as after etcd's files, only the peers' IDs are recorded. A forced peer keeps its ID.
+        bool isForcedPeer = Origin is null && other.Generation.Kind == GenerationKind.Forced
+            && Peers.Any(peer => peer.Id == other.Self);
+        bool isSuccessor = other.IsSuccessor && (hasOwnId || isForcedPeer);
+        return (Origin is not null && other.SharesGeneration(Own)) || isSuccessor || hasPlace;
     }
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>

@@ -229,6 +229,11 @@ internal sealed class StartRulesTests
         yield return Case("a drill with its ID", StartCase.NoMajority, told, Hears(drill));
         yield return Case("its successor", StartCase.Applicant, told, Hears(drill with { IsSuccessor = true }));
         yield return Case("emptied, its own", StartCase.Applicant, emptied, Hears(Leader));
+        MemberReport forced = stranger with { Generation = Force, IsSuccessor = true };
+        yield return Case("emptied, a forced neighbour", StartCase.NoMajority, emptied, Hears(forced));
+        yield return Case(
+            "emptied, a forced peer", StartCase.Applicant, emptied with { Peers = [new(Id(2), [Url(2)])] },
+            Hears(forced));
         yield return Case("added by hand", StartCase.Added, told, Hears(stranger with { Members = Expecting.Members }));
     }
 
