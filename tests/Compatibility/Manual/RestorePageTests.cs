@@ -64,7 +64,9 @@ internal sealed class RestorePageTests : PageFixture
         Array.ForEach(all, static machine => machine.Await("keelson status"));
 
         // The setup after one that was killed goes on, and the masters have not served in between.
-        second.Try($"{Restore} --at {revision} & until [ -e {Data}/restore-pending ]; do sleep 0.05; done; kill -9 $!");
+        // A kill before the end of the exchange would undo the restore instead.
+        string isExchanged = $"[ -e {Data}/restore-pending ] && [ ! -e {Data}/replacing ]";
+        second.Try($"{Restore} --at {revision} & until {isExchanged}; do sleep 0.05; done; kill -9 $!");
         Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
         string rejoin = RejoinLineIn(second.Run("keelson setup"));
         first.Await("kubectl label --overwrite configmap kept after=restore");
