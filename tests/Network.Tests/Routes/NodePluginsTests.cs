@@ -40,6 +40,27 @@ public sealed class NodePluginsTests
     public void Master_WithoutTheOtherPlugin_WaitsWhileItIsUsed(string cluster, string own, bool waits) =>
         Assert.That(NodePlugins.AwaitsOther(own, [.. cluster.Split(' ').Select(NodeOf)]), Is.EqualTo(waits));
 
+    [Test]
+    public void Choice_OfANodeWhoseOtherPluginComesAndGoes_ReturnsOnlyAfterItHasWaited()
+    {
+        var facts = new PluginFacts(PodNetworkMode.Auto, "n1", [NodeOf("m1:calico:"), NodeOf("n1:keelson:")]);
+        PluginChoice left = new PluginChoice().After(facts with { Other = "calico" }) with { HasLeft = true };
+        PluginChoice waiting = left.After(facts);
+        PluginChoice back = waiting.After(facts with { MayReturn = true });
+
+        Assert.That((left.IsOurs, left.Plugins), Is.EqualTo((false, new NodePlugins("calico"))));
+        Assert.That((waiting.IsOurs, waiting.HasLeft), Is.EqualTo((false, true)));
+        Assert.That((back.IsOurs, back.HasLeft, back.Plugins), Is.EqualTo((true, false, new NodePlugins("keelson"))));
+    }
+
+    [Test]
+    public void Choice_BeforeTheClusterIsKnown_KeepsTheInstalledPlugin_AndNamesNone()
+    {
+        var facts = new PluginFacts(PodNetworkMode.Auto, "m1", []) { Other = "calico", IsInstalled = true };
+        PluginChoice choice = new PluginChoice().After(facts);
+        Assert.That((choice.IsOurs, choice.Plugins), Is.EqualTo((true, (NodePlugins?)null)));
+    }
+
     private static Node NodeOf(string text)
     {
         string[] parts = text.Split(':');

@@ -38,18 +38,14 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private RoutePlan? _written;
 
     private volatile bool _needsFullSync;
-    private volatile bool _isOurs;
+    private volatile PluginChoice _choice = new();
     private volatile bool _hasOther;
     private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
     private bool _mayLackGateways = true;
-    private bool _hasLeft;
 
     /// <summary>The node has withdrawn its routes, and another plugin is there to connect the pods.</summary>
     private volatile bool _isSucceeded;
-
-    /// <summary>Null until the node knows which plugin it uses.</summary>
-    private volatile NodePlugins? _plugins;
 
     private volatile bool _hasEnded;
     private DateTimeOffset? _otherGoneAt;
@@ -65,8 +61,8 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _signal = new WakeSignal(options.Time, _clock);
         try
         {
-            _isOurs = options.Mode != PodNetworkMode.None && FindSuccessor(_files.FindOther(), []) is null;
-            _vxlan = (_isOurs || options.Mode == PodNetworkMode.Vxlan) && ReadSettings([]) is { MayUseVxlan: true } used
+            _choice = _choice.After(ReadFacts(FindOther(), []));
+            _vxlan = (IsOurs || options.Mode == PodNetworkMode.Vxlan) && ReadSettings([]) is { MayUseVxlan: true } used
                 ? used
                 : null;
         }
@@ -77,7 +73,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     }
 
     /// <summary>Whether pods get their interfaces from our plugin. It is known before the node has a range.</summary>
-    public bool IsOurs => _isOurs;
+    public bool IsOurs => _choice.IsOurs;
 
     /// <summary>The settings of the VXLAN links that the node has or may get; null if it makes none.</summary>
     public RouteSettings? Vxlan => _vxlan;
@@ -85,10 +81,10 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     /// <summary>The plugins that the node's annotations should name; null if that is not known.</summary>
     public NodePlugins? FindPlugins() => _options.Mode == PodNetworkMode.None
         ? TryRead(() => new NodePlugins(_files.FindOther()?.Type ?? ""))
-        : _plugins;
+        : _choice.Plugins;
 
     /// <summary>Why a new pod would get another network than the cluster's; null if it would not.</summary>
-    public string? FindObstacle() => _isOurs && TryRead(_files.FindPreferred) is { } path
+    public string? FindObstacle() => IsOurs && TryRead(_files.FindPreferred) is { } path
         ? $"the cluster uses Keelson's pod network, but the runtime would use {path}; if this lasts, remove that file"
         : null;
 
@@ -155,7 +151,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             }
 
             _log.Set(problems);
-            return !_hasEnded && !_hasLeft;
+            return !_hasEnded && !_choice.HasLeft;
         }
     }
 
@@ -286,36 +282,35 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             return;
         }
 
-        CniFile? found = _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
+        CniFile? found = FindOther();
         _hasOther = found is not null;
-        CniFile? successor = FindSuccessor(found, nodes);
-        _isSucceeded = _hasLeft && successor is not null;
         _otherGoneAt = found is null ? _otherGoneAt ?? _clock.Now : null;
-        bool awaitsOther = found is null && !(_isOurs && _files.IsInstalled)
-            && NodePlugins.AwaitsOther(_options.NodeName, nodes);
-        _hasLeft = _hasLeft && (found is null ? awaitsOther || !MayReturn() : successor is not null);
-        SetPlugins(
-            isOurs: _options.Mode != PodNetworkMode.None && successor is null && !_hasLeft && !awaitsOther,
-            found,
-            knowsCluster: nodes.Count > 0);
-        if (_hasLeft)
+        PluginChoice before = _choice;
+        _choice = before.After(ReadFacts(found, nodes));
+        _isSucceeded = before.HasLeft && _choice.HasSuccessor;
+        if (_choice != before)
+        {
+            _options.Changed?.Invoke();
+        }
+
+        if (_choice.HasLeft)
         {
             return;
         }
 
-        if (!_isOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
+        if (!IsOurs && _options.Mode is PodNetworkMode.Auto or PodNetworkMode.None)
         {
-            Leave(successor?.Path);
+            Leave(_choice.HasSuccessor ? found?.Path : null);
             return;
         }
 
-        _files.KeepOrder(_isOurs);
+        _files.KeepOrder(IsOurs);
         using var kernel = new KernelNetwork();
         var writer = new RouteWriter(kernel, problems) { MayAddTunnels = _options.WhenGuarded().IsCompleted };
         RouteSettings settings = ReadSettings(problems);
         SetVxlan(settings.MayUseVxlan ? settings : null);
         List<MachineAddress> machine = writer.ReadMachine();
-        if (RoutePlan.Of(_options.NodeName, nodes, machine, settings.Mode, _isOurs) is not { } plan)
+        if (RoutePlan.Of(_options.NodeName, nodes, machine, settings.Mode, IsOurs) is not { } plan)
         {
             writer.Reject(_options.Mode == PodNetworkMode.WireGuard ? _encrypted.Read() : []);
             return;
@@ -347,34 +342,16 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         _encrypted.Write(plan.EncryptedRanges);
     }
 
-    /// <summary>The other plugin's configuration, if that plugin is to connect the pods.</summary>
-    /// <param name="nodes">Empty while the cluster is not known. The node then goes on as before its start.</param>
-    private CniFile? FindSuccessor(CniFile? other, IReadOnlyList<Node> nodes)
-    {
-        if (other is null)
-        {
-            return null;
-        }
+    private CniFile? FindOther() => _options.Mode == PodNetworkMode.None ? null : _files.FindOther();
 
-        // Only in the mode Auto does a node remove its own file when it gives way.
-        bool keepsOwn = nodes.Count > 0
-            ? NodePlugins.KeepsOwn(_options.NodeName, nodes)
-            : _files.IsInstalled && (_options.Mode == PodNetworkMode.Auto || _files.IsPutFirst);
-        return keepsOwn ? null : other;
-    }
-
-    private void SetPlugins(bool isOurs, CniFile? other, bool knowsCluster)
-    {
-        // A master that named a new plugin too early would change the whole cluster's.
-        NodePlugins? plugins = !knowsCluster && (other is not null || !_files.IsInstalled) ? null
-            : isOurs ? new(CniSettings.Type, other?.Type ?? "")
-            : new(other?.Type ?? "");
-        if ((_isOurs, _plugins) != (isOurs, plugins))
+    private PluginFacts ReadFacts(CniFile? other, IReadOnlyList<Node> nodes) =>
+        new(_options.Mode, _options.NodeName, nodes)
         {
-            (_isOurs, _plugins) = (isOurs, plugins);
-            _options.Changed?.Invoke();
-        }
-    }
+            Other = other?.Type,
+            IsInstalled = _files.IsInstalled,
+            IsPutFirst = _files.IsPutFirst,
+            MayReturn = _choice.HasLeft && MayReturn(),
+        };
 
     private void SetVxlan(RouteSettings? settings)
     {
@@ -392,7 +369,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             NetworkSysctls.TurnOnForwarding(range.BaseAddress.Family);
         }
 
-        if (_isOurs && _files.Install(_options.Program, plan.OwnRanges, plan.PodMtu))
+        if (IsOurs && _files.Install(_options.Program, plan.OwnRanges, plan.PodMtu))
         {
             _options.Logger.PodNetworkReady(string.Join(',', plan.OwnRanges), plan.PodMtu);
         }
@@ -428,7 +405,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
             _isSucceeded = true;
         }
 
-        (_vxlan, _hasLeft) = (null, true);
+        (_vxlan, _choice) = (null, _choice with { HasLeft = true });
         _options.Changed?.Invoke();
         _hasEnded = _options.Mode == PodNetworkMode.None;
         if (other is not null)
