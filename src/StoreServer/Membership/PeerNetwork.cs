@@ -133,15 +133,12 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             foreach (Peer other in others.Where(other => !_roster.IsGone(other.Id)))
             {
                 _unknownPeers[other.Id] = other;
-                // After a crash the state may be older than the member's move. The first URL is the newest.
-                if (_options.IsUnattended)
-                {
-                    _suggested.TryAdd(other.Id, [.. other.Urls.Take(SuggestedUrlsMax)]);
-                }
-                else if (other.Urls is [var newest, ..] && !IsRecorded(other.Id, newest))
-                {
-                    _suggested.TryAdd(other.Id, [newest]);
-                }
+            }
+
+            // After a crash the state may be older than a member's move.
+            foreach (Peer known in _start.Known.Where(known => !_roster.IsGone(known.Id)))
+            {
+                _suggested.TryAdd(known.Id, [.. known.Urls.Take(SuggestedUrlsMax)]);
             }
 
             Connect();
@@ -231,13 +228,17 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
 
     /// <summary>
     /// Also looks for a known member at these URLs. A wrong one does no harm: a working connection stays, and members
-    /// refuse connections that are meant for another.
+    /// refuse connections that are meant for another. A member that is at its recorded URLs is looked for only there.
     /// </summary>
     public void Suggest(Peer peer)
     {
         lock (_lock)
         {
-            if (FindUrls(peer.Id) is { Count: > 0 } known && peer.Urls.Except(known).Any())
+            if (peer.Urls.All(url => IsRecorded(peer.Id, url)) && _suggested.Remove(peer.Id))
+            {
+                Connect();
+            }
+            else if (FindUrls(peer.Id) is { Count: > 0 } known && peer.Urls.Except(known).Any())
             {
                 _suggested[peer.Id] = [.. peer.Urls.Union(SuggestedFor(peer.Id)).Take(SuggestedUrlsMax)];
                 Connect();
@@ -254,7 +255,10 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
             IEnumerable<MemberId> known =
                 _unknownPeers.Keys.Where(id => roster.Find(id) is not null || roster.IsGone(id));
             known.ToList().ForEach(id => _unknownPeers.Remove(id));
-            _suggested.Keys.Where(IsSettled).ToList().ForEach(id => _suggested.Remove(id));
+            foreach ((MemberId id, EndpointUrl[] urls) in _suggested.ToList())
+            {
+                _suggested[id] = [.. urls.Where(url => !roster.IsGone(id) && !IsRecorded(id, url))];
+            }
 
             try
             {
@@ -386,9 +390,6 @@ internal sealed class PeerNetwork : IPeerEvents, IAsyncDisposable
     }
 
     private EndpointUrl[] SuggestedFor(MemberId member) => _suggested.GetValueOrDefault(member, []);
-
-    /// <summary>Whether the state has caught up with the newest suggestion, or the member is gone.</summary>
-    private bool IsSettled(MemberId member) => _roster.IsGone(member) || IsRecorded(member, _suggested[member][0]);
 
     private bool IsRecorded(MemberId member, EndpointUrl url) =>
         _roster.Find(member)?.PeerURLs.Contains($"{url}") == true;

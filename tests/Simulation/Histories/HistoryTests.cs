@@ -38,11 +38,11 @@ public sealed class HistoryTests
     /// A machine that changes clusters while the new one has no name; a replaced member that starts from a state with
     /// its predecessor; false starts after a restore with a new token, and after a move; survivors of a false
     /// start that listen before they open their store; a rejoin whose flags name only a machine that has moved; a drill
-    /// on a machine that was just switched off.
+    /// on a machine that was just switched off; a crash after a peer has responded at the URL that it was leaving.
     /// </summary>
     [Test]
     public void Run_SeedsThatOnceFailed_KeepAllPromises(
-        [Values(954311125, 954311246, 954311260, 954311281, 954312250, 954312257, 954312720, 954312811)]
+        [Values(954311125, 954311246, 954311260, 954311281, 954312250, 954312257, 954312720, 954312811, 954313167)]
         int seed) => RequireKept(new HistoryRun((ulong)seed));
 
     [Test]
