@@ -119,12 +119,17 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
     /// </summary>
     private void Pass(EtcdDirectory etcd, TakeoverMark mark)
     {
-        if (!PeersFile.Exists(directory) && etcd.ReadLog(options.LogDirectory))
+        if (etcd.ReadLog(options.LogDirectory))
         {
-            ulong self = etcd.Log.Identity!.Member.Value;
-            IEnumerable<Member> members = new EtcdMembers(etcd.Database, etcd.Log.Tail).All;
-            new PeersFile(new FolderNotes(directory), [], logger)
-                .Keep([.. members.Where(member => member.ID != self).Select(PeerUrls.ToPeer)]);
+            var notes = new FolderNotes(directory);
+            NodeIdentity identity = etcd.Log.Identity!;
+            ClusterNote.Write(notes, identity.Cluster);
+            if (!PeersFile.Exists(directory))
+            {
+                IEnumerable<Member> others =
+                    new EtcdMembers(etcd.Database, etcd.Log.Tail).All.Where(each => each.ID != identity.Member.Value);
+                new PeersFile(notes, [], logger).Keep([.. others.Select(PeerUrls.ToPeer)]);
+            }
         }
 
         mark.Write(disk);

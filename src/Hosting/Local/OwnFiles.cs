@@ -114,7 +114,7 @@ internal static partial class OwnFiles
 
     [GeneratedRegex(
         @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found|timeline|verdict|committed)(\.new)?"
-        + @"|(succession|foundable|former-peers)(\.new)?|lock|directories|repairs|lost-log|rejoin)\z")]
+        + @"|(succession|foundable|former-peers|cluster)(\.new)?|lock|directories|repairs|lost-log|rejoin)\z")]
     private static partial Regex MemberFile();
 
     /// <summary>

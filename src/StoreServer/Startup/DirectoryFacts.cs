@@ -39,6 +39,7 @@ internal static class DirectoryFacts
                 Committed = noted?.Terms ?? CommittedTerms.None,
                 HasEntries = content.HasEntries,
             },
+            NotedCluster = ClusterNote.Read(notes),
             Content = content,
             Directory =
                 origin is null || !content.HasFiles ? null : DirectoryIds.ReadOwn(notes, origin.Identity.Member),

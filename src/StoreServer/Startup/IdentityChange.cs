@@ -134,6 +134,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
         Notes.Delete(CommitNote.FileName);
         Notes.Delete(FoundableNote.FileName);
         directory.Use(disk => IdentityFile.Write(disk, origin));
+        Notes.Delete(ClusterNote.FileName);
         Notes.Delete(LostLog.FileName);
         Notes.Delete(StartVerdict.FileName);
         Notes.Delete(RejoinRequest.FileName);

@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -16,6 +17,9 @@ internal sealed record MemberFacts(StoreServerOptions Options)
 
     /// <summary>What the member of <see cref="Origin"/> would tell others.</summary>
     public MemberReport Own { get; init; } = new();
+
+    /// <inheritdoc cref="ClusterNote"/>
+    public ClusterId? NotedCluster { get; init; }
 
     public StoreContent Content { get; init; }
 
@@ -50,6 +54,9 @@ internal sealed record MemberFacts(StoreServerOptions Options)
     /// <summary>Whether a peer has refused the running member, because it knows it with another directory.</summary>
     public bool IsDistrusted { get; init; }
 
+    /// <summary>Null if the directory records none.</summary>
+    public ClusterId? Cluster => Origin?.Identity.Cluster ?? NotedCluster;
+
     public IEnumerable<string> AdvertisedUrls => Options.InitialAdvertisePeerUrls.Select(static url => $"{url}");
 
     /// <summary>Where other members may be.</summary>
@@ -70,15 +77,13 @@ internal sealed record MemberFacts(StoreServerOptions Options)
     /// </summary>
     public bool BelongsTo(MemberReport other)
     {
-        bool hasOwnId = other.Cluster == (Origin is null ? NodeIdentity.Of(Options).Cluster : Own.Cluster);
-        // A cluster that this machine has left may still list it as a member that has run.
+        ClusterId ofFlags = NodeIdentity.Of(Options).Cluster;
+        bool hasOwnId = other.Cluster == (Cluster ?? ofFlags);
+        // A cluster that this machine has left may still list it as a member that has run. An emptied directory has
+        // only its flags, so the cluster must have recorded those.
         bool hasPlace = other.FindAt(AdvertisedUrls) is { } place
-            && (!other.HasRun(place.ID) || hasOwnId || Origin is null);
-        // Without an identity, as after etcd's files, only the peers' IDs are recorded. A forced peer keeps its ID.
-        bool isForcedPeer = Origin is null && other.Generation.Kind == GenerationKind.Forced
-            && Peers.Any(peer => peer.Id == other.Self);
-        bool isSuccessor = other.IsSuccessor && (hasOwnId || isForcedPeer);
-        return (Origin is not null && other.SharesGeneration(Own)) || isSuccessor || hasPlace;
+            && (!other.HasRun(place.ID) || hasOwnId || (Cluster is null && other.HasFlagsOf(ofFlags)));
+        return (Origin is not null && other.SharesGeneration(Own)) || (other.IsSuccessor && hasOwnId) || hasPlace;
     }
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>

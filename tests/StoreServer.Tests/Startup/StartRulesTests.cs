@@ -232,8 +232,13 @@ internal sealed class StartRulesTests
         MemberReport forced = stranger with { Generation = Force, IsSuccessor = true };
         yield return Case("emptied, a forced neighbour", StartCase.NoMajority, emptied, Hears(forced));
         yield return Case(
-            "emptied, a forced peer", StartCase.Applicant, emptied with { Peers = [new(Id(2), [Url(2)])] },
+            "after etcd, its forced peer", StartCase.Applicant, emptied with { NotedCluster = forced.Cluster },
             Hears(forced));
+        MemberReport listing = stranger with { Members = Leader.Members };
+        yield return Case("emptied, the cluster that it has left", StartCase.NoMajority, emptied, Hears(listing));
+        yield return Case(
+            "emptied, the cluster in which it ran with these flags", StartCase.Applicant, emptied,
+            Hears(listing with { Foundable = [Leader.Cluster] }));
         yield return Case("added by hand", StartCase.Added, told, Hears(stranger with { Members = Expecting.Members }));
     }
 
