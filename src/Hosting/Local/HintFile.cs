@@ -55,6 +55,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The machine for whose restore this master or arbiter has stopped serving.</summary>
     public static HintFile Held { get; } = new("held");
 
+    /// <summary>This machine's name, and the peer URLs of the masters that it has stopped for a restore.</summary>
+    public static HintFile Stopped { get; } = new("stopped-masters");
+
     /// <summary>The entries that <see cref="ReplacedState"/> is exchanging.</summary>
     public static HintFile Replacing { get; } = new("replacing");
 
@@ -87,14 +90,14 @@ internal sealed record HintFile(string Name)
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
     public static IEnumerable<HintFile> OfMembership =>
-        [Masters, Detour, Contacts, Command, Held, Generation, Rejoining];
+        [Masters, Detour, Contacts, Command, Held, Stopped, Generation, Rejoining];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
             KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation, BeginsEncrypted,
-            Replacing, Rejoining, BackupKey, StaleSecrets,
+            Replacing, Rejoining, BackupKey, StaleSecrets, Stopped,
         ],
         static file => file.Name);
 

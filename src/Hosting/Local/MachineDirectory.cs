@@ -10,6 +10,9 @@ internal static class MachineDirectory
 {
     public const string LockFile = "machine.lock";
 
+    /// <summary>A restore locks it before it stops other masters, while the service may still run.</summary>
+    public const string RestoreLockFile = "restore.lock";
+
     /// <summary>Null for a single-machine cluster.</summary>
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
     public static MachineFile? Read(string directory)

@@ -60,8 +60,8 @@ internal sealed class DataRemoval(string directory)
             hints.Remove(HintFile.LaterBackups.Name);
         }
 
-        OwnFiles.Delete(
-            directory, ["machine.json", "ingress.yaml", "spare", "store.sock", .. hints, MachineDirectory.LockFile]);
+        string[] locks = [MachineDirectory.RestoreLockFile, MachineDirectory.LockFile];
+        OwnFiles.Delete(directory, ["machine.json", "ingress.yaml", "spare", "store.sock", .. hints, .. locks]);
         FileSystemInfo[] rest = new DirectoryInfo(directory).GetFileSystemInfos();
         OwnFiles.DeleteIfEmpty(directory);
         return [.. rest.Select(static entry => entry.Name).Order(StringComparer.Ordinal)];

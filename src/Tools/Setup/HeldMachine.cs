@@ -26,10 +26,12 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
     private readonly Systemctl _systemd = new(TimeProvider.System);
     private volatile bool _hasBegunRejoin;
 
+    /// <summary>Every start of a master or arbiter calls this first.</summary>
     /// <param name="listen">The member's address and port.</param>
     /// <returns>The exit code; null if the machine is not held.</returns>
     public static async Task<int?> TryRunAsync(string directory, IPEndPoint listen)
     {
+        _ = StoppedMasters.ReleaseAbandonedAsync(directory);
         if (RestoreHold.Find(directory) is not { } restorer || MachineFile.Find(directory) is not { } machine)
         {
             return null;

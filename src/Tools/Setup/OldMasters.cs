@@ -7,7 +7,8 @@ using Keelson.Tools.Settings;
 namespace Keelson.Tools.Setup;
 
 /// <summary>Finds, stops and brings back the masters and arbiters of the cluster that a restore replaces.</summary>
-internal sealed class OldMasters(FormerCluster cluster)
+/// <param name="ask">Sends a request with a path to the machine at a peer URL.</param>
+internal sealed class OldMasters(Func<string, string, CancellationToken, Task<byte[]?>> ask)
 {
     private const int MastersMax = 64;
 
@@ -57,7 +58,7 @@ internal sealed class OldMasters(FormerCluster cluster)
         }
     }
 
-    /// <summary>Returns once none of them serves.</summary>
+    /// <summary>Returns once none of them serves, and all wait for this machine.</summary>
     /// <exception cref="IOException">One does not stop.</exception>
     public Task HoldAsync(IEnumerable<OldMaster> masters, CancellationToken stop) =>
         Task.WhenAll(masters.Select(master => HoldAsync(master, stop)));
@@ -127,17 +128,17 @@ internal sealed class OldMasters(FormerCluster cluster)
         }
     }
 
-    private async Task<OldMaster> AskAsync(string url) => new(
-        url,
-        await MachineResponse.AskAsync(RequestTimeout, Time, end => cluster.AskAsync(url, MachineReport.Path, end)));
+    public async Task<OldMaster> AskAsync(string url) =>
+        new(url, await MachineResponse.AskAsync(RequestTimeout, Time, end => ask(url, MachineReport.Path, end)));
 
     /// <summary>The response to the request may be lost as the master stops, so only its report counts.</summary>
     private async Task HoldAsync(OldMaster master, CancellationToken stop)
     {
-        string path = $"{RestoreHold.Path}/{RestoreHold.Begin}/{MachineSettings.HostName}";
+        string restorer = Finding.Printable(MachineSettings.HostName);
+        string path = $"{RestoreHold.Path}/{RestoreHold.Begin}/{restorer}";
         long started = Time.GetTimestamp();
         string? error = await TellAsync(master, path);
-        while (await AskAsync(master.Url).WaitAsync(stop) is { IsHeld: false } now)
+        while (await AskAsync(master.Url).WaitAsync(stop) is var now && now.Report?.HeldBy != restorer)
         {
             if (Time.GetElapsedTime(started) > StopTimeout)
             {
@@ -175,7 +176,7 @@ internal sealed class OldMasters(FormerCluster cluster)
     private async Task<string?> TellAsync(OldMaster master, string path)
     {
         (byte[]? response, QueryFailure? error) =
-            await TimedQuery.RunAsync(RequestTimeout, Time, end => cluster.AskAsync(master.Url, path, end));
+            await TimedQuery.RunAsync(RequestTimeout, Time, end => ask(master.Url, path, end));
         return response is null ? Finding.Printable(error?.Text ?? "it is not waiting for a restore") : null;
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
     /// <param name="line">Joins a master.</param>
     public async Task RunAsync(string line)
     {
-        var masters = new OldMasters(_former);
+        var masters = new OldMasters(_former.AskAsync);
         OldMaster[] all = await masters.FindAsync(_former.ListMembers(master.Time.GetUtcNow()));
         List<OldMaster> left = [];
         List<string> reports = [];

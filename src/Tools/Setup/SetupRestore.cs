@@ -43,7 +43,9 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         flags.RequireFiles();
         var cluster = new FormerCluster(backup.Folder);
         cluster.Create(HasOwnAuthority(present) ? _directory : backup.Folder, Time.GetUtcNow());
-        var masters = new OldMasters(cluster);
+        var masters = new OldMasters(cluster.AskAsync);
+        // A machine outside the cluster has no service that could let the masters serve again.
+        using StoppedMasters? stopped = present is null ? null : await StoppedMasters.OpenAsync(_directory, stop);
         // Those that have missed an earlier restore may still serve.
         string[] own = present is null
             ? []
@@ -68,8 +70,13 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
         await ConfirmAsync(replacesOthers && !isCopy, backup.Manifest, stop);
+        OldMaster[] held = isCopy ? [] : Array.FindAll(all, static master => master.IsHeld);
+        OldMaster[] stoppedHere = [.. serving, .. held.Where(master => stopped?.Has(master) == true)];
         try
         {
+            stopped?.Record(stoppedHere);
+            // A machine whose own restore was killed must not release those that now wait for this one.
+            await masters.HoldAsync(held, stop);
             if (serving.Length > 0)
             {
                 await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
@@ -92,7 +99,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         }
         catch when (!_restore.IsDone)
         {
-            await masters.ReleaseAsync(serving);
+            await masters.ReleaseAsync(stoppedHere);
             throw;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -64,7 +64,6 @@ internal sealed class RestorePageTests : PageFixture
         Array.ForEach(all, static machine => machine.Await("keelson status"));
 
         // The setup after one that was killed goes on, and the masters have not served in between.
-        // A kill before the end of the exchange would undo the restore instead.
         string isExchanged = $"[ -e {Data}/restore-pending ] && [ ! -e {Data}/replacing ]";
         second.Try($"{Restore} --at {revision} & until {isExchanged}; do sleep 0.05; done; kill -9 $!");
         Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
@@ -73,6 +72,28 @@ internal sealed class RestorePageTests : PageFixture
         Assert.That(second.Run(rejoin), Does.Contain("already runs"));
         string needless = $"{LineIn(second.Run("keelson token create --master"))} --rejoin";
         Assert.That(all[..2].Select(each => each.Try(needless).Errors), Has.All.Contain("nothing was changed"));
+    }
+
+    /// <param name="moment">A shell condition that holds when the restore is to be killed.</param>
+    [TestCase($"[ -e {Data}/replacing ]")]
+    [TestCase($"[ -e {Data}/.partial ]")]
+    public void Restore_KilledBeforeItHasRestored_LetsTheMastersServeAgain_AndCanBeRepeated(string moment)
+    {
+        PageMachine[] all = SetUp("", "--master", "--arbiter");
+        (PageMachine first, PageMachine second) = (all[0], all[1]);
+        const string Command = "keelson setup --restore cluster.tar --yes";
+        string killed = $"{Command} & until {moment} || ! kill -0 $!; do :; done; kill -9 $!";
+        second.Run("keelson backup cluster.tar", "kubectl create configmap later");
+
+        second.Try(killed);
+        Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
+        second.Run("keelson setup");
+        first.Await("kubectl label --overwrite configmap later after=kill");
+        second.Await($"test ! -e {Data}/stopped-masters");
+
+        second.Try(killed);
+        Assert.That(second.Run(Command), Does.Not.Contain("have not rejoined"));
+        first.Await("kubectl create configmap later");
     }
 
     [TestCase($"--api-virtual-ip {VirtualIP}")]
