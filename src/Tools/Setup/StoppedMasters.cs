@@ -42,8 +42,11 @@ internal sealed class StoppedMasters(string directory, FileStream held) : IDispo
             try
             {
                 using StoppedMasters? stopped = TryOpen(directory);
-                var requests = new MachineRequests(ArbiterFiles.PeerSecurityOf(directory, machine.IsArbiter));
-                await (stopped?.ReleaseAsync(new OldMasters(requests.CallAsync)) ?? Task.CompletedTask);
+                if (stopped is not null)
+                {
+                    var requests = new MachineRequests(ArbiterFiles.PeerSecurityOf(directory, machine.IsArbiter));
+                    await stopped.ReleaseAsync(new OldMasters(requests.CallAsync));
+                }
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

@@ -87,7 +87,7 @@ internal sealed class RestorePageTests : PageFixture
 
         second.Try(killed);
         Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
-        second.Run("keelson setup");
+        second.Run("keelson setup join");
         first.Await("kubectl label --overwrite configmap later after=kill");
         second.Await($"test ! -e {Data}/stopped-masters");
 
