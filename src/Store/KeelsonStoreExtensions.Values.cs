@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Base.Identity;
 using Keelson.Store.Collections;
+using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using Keelson.Base.Identity;
+using Keelson.Store.Host.Proposals;
+using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store;
@@ -61,9 +63,8 @@ public static partial class KeelsonStoreExtensions
     /// <param name="store">The store.</param>
     /// <param name="query">What to read; <see cref="RangeQuery.Limit"/> is the size of a page.</param>
     /// <param name="continuationToken">
-    /// The <see cref="RangePage.ContinuationToken"/> of the page before; null for the first. It may come from a client:
-    /// it never leads to keys outside the query. It is not secret, and whoever alters it can read the same keys at
-    /// another revision.
+    /// The <see cref="RangePage.ContinuationToken"/> of the page before; null or empty for the first. It is signed, so
+    /// it may come from a client.
     /// </param>
     /// <exception cref="StoreException">
     /// Malformed: the token is not one of this query. Compacted: the revision of the first page can no longer be read;
@@ -71,16 +72,17 @@ public static partial class KeelsonStoreExtensions
     /// </exception>
     public static RangePage GetPage(this IKeelsonStore store, RangeQuery query, string? continuationToken = null)
     {
-        RangeQuery rest = Continue(query, continuationToken);
+        RangeQuery rest = CallerThread.Wait(() => ContinueAsync(store, query, continuationToken, StoreCaller.Waiting));
         // The page before may have come from another member of a cluster, which was ahead of this one.
-        bool isBehind = continuationToken is not null && store is not IServerStore && rest.Revision > store.Revision;
-        return PageOf(rest, isBehind ? LatestReads.Range(store, rest) : store.Range(rest));
+        bool isBehind = continuationToken is [_, ..] && store is not IServerStore && rest.Revision > store.Revision;
+        RangeResult result = isBehind ? LatestReads.Range(store, rest) : store.Range(rest);
+        return CallerThread.Wait(() => PageOfAsync(store, rest, result, StoreCaller.Waiting));
     }
 
     /// <summary>Like <see cref="GetPage"/>, with a first page that is linearizable.</summary>
     /// <param name="store">The store.</param>
     /// <param name="query">What to read; <see cref="RangeQuery.Limit"/> is the size of a page.</param>
-    /// <param name="continuationToken">The token of the page before; null for the first.</param>
+    /// <param name="continuationToken">The token of the page before; null or empty for the first.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     public static async ValueTask<RangePage> GetPageAsync(
         this IKeelsonStore store,
@@ -89,8 +91,9 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        RangeQuery rest = Continue(query, continuationToken);
-        return PageOf(rest, await store.RangeAsync(rest, cancellationToken));
+        var caller = new StoreCaller(cancellationToken);
+        RangeQuery rest = await ContinueAsync(store, query, continuationToken, caller);
+        return await PageOfAsync(store, rest, await store.RangeAsync(rest, cancellationToken), caller);
     }
 
     /// <summary><see cref="IKeelsonStore.WatchAsync"/> with the token's conventional parameter name.</summary>
@@ -107,23 +110,28 @@ public static partial class KeelsonStoreExtensions
         CancellationToken cancellationToken = default) =>
         store.WatchAsync(keys, from, options, cancellation: cancellationToken);
 
-    private static RangeQuery Continue(RangeQuery query, string? continuationToken)
+    private static async ValueTask<RangeQuery> ContinueAsync(
+        IKeelsonStore store, RangeQuery query, string? text, StoreCaller caller)
     {
         ArgumentNullException.ThrowIfNull(query);
-        RangeQuery rest = query;
-        if (continuationToken is not null && !PageToken.TryContinue(query, continuationToken, out rest))
+        if (string.IsNullOrEmpty(text))
         {
-            throw QueryPlace.Refuse();
+            return query;
         }
 
-        return rest;
+        (Bytes token, bool isSigned) = await PageSigner.Of(store).OpenAsync(text, items: null, caller);
+        return PageToken.TryContinue(query, token.Span, isSigned, out RangeQuery rest)
+            ? rest
+            : throw QueryPlace.Refuse();
     }
 
-    private static RangePage PageOf(RangeQuery query, RangeResult result)
+    private static async ValueTask<RangePage> PageOfAsync(
+        IKeelsonStore store, RangeQuery query, RangeResult result, StoreCaller caller)
     {
         RangePages.RequireOrder(query, result);
         Revision revision = query.Revision ?? result.Revision;
-        string? next = result.More ? PageToken.Create(query, revision, result.KeyValues[^1].Key) : null;
-        return new RangePage(revision, result.KeyValues, next);
+        Bytes? token = result.More ? PageToken.Create(query, revision, result.KeyValues[^1].Key) : default(Bytes?);
+        string? next = token is null ? null : await PageSigner.Of(store).SignAsync(token.Value, items: null, caller);
+        return new RangePage(revision, [.. result.KeyValues.Where(static found => found.Key != PageSigner.Key)], next);
     }
 }

@@ -8,8 +8,9 @@ namespace Keelson.Store;
 public sealed partial class KeyValueStore
 {
     /// <summary>Null for each key that did not exist at the revision.</summary>
+    /// <param name="keysOnly">So many of the first keys are read without their values.</param>
     /// <exception cref="StoreException">Compacted, FutureRevision.</exception>
-    internal KeyValue?[] ReadKeys(Bytes[] keys, Revision revision, bool keysOnly)
+    internal KeyValue?[] ReadKeys(Bytes[] keys, Revision revision, int keysOnly)
     {
         _meter.CountRange();
         try

@@ -1,43 +1,37 @@
 using System.Buffers.Binary;
-using System.Buffers.Text;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store;
 
-/// <summary>A continuation token: the direction, the revision of the list and the last key, in base64url.</summary>
+/// <summary>A continuation token: the direction, the revision of the list and the last key.</summary>
 internal static class PageToken
 {
-    private const byte Ascending = 1;
-    private const byte Descending = 2;
+    private const byte Ascending = 5;
+    private const byte Descending = 6;
     private const int KeyOffset = 1 + sizeof(long);
 
-    public static string Create(RangeQuery query, Revision revision, Bytes lastKey)
+    public static Bytes Create(RangeQuery query, Revision revision, Bytes lastKey)
     {
         byte[] token = new byte[KeyOffset + lastKey.Length];
         token[0] = DirectionOf(query);
         BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1), revision.Value);
         lastKey.Span.CopyTo(token.AsSpan(KeyOffset));
-        return Base64Url.EncodeToString(token);
+        return token;
     }
 
-    /// <returns>False if the text is not a token, or points outside the query's keys.</returns>
-    public static bool TryContinue(RangeQuery query, string text, out RangeQuery rest)
+    /// <param name="isSigned">Only then is the token believed about its revision.</param>
+    /// <returns>False if the bytes are not a token, or points outside the query's keys.</returns>
+    public static bool TryContinue(RangeQuery query, ReadOnlySpan<byte> token, bool isSigned, out RangeQuery rest)
     {
         rest = query;
-        if (!Base64Url.IsValid(text))
-        {
-            return false;
-        }
-
-        byte[] token = Base64Url.DecodeFromChars(text);
         if (token.Length <= KeyOffset || token[0] != DirectionOf(query))
         {
             return false;
         }
 
-        Bytes lastKey = token[KeyOffset..];
-        long revision = BinaryPrimitives.ReadInt64BigEndian(token.AsSpan(1));
-        rest = query with { Keys = RangePages.After(query, lastKey), Revision = revision };
+        Bytes lastKey = token[KeyOffset..].ToArray();
+        long revision = BinaryPrimitives.ReadInt64BigEndian(token[1..]);
+        rest = query with { Keys = RangePages.After(query, lastKey), Revision = isSigned ? revision : query.Revision };
         // Nothing precedes the first key, and as the end of a range a zero byte would mean all keys.
         return revision > 0 && Holds(query.Keys, lastKey) && !(query.IsDescending && lastKey == query.Keys.Start);
     }

@@ -25,6 +25,9 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
     private int _size = FirstSize;
     private int _sizeMax = int.MaxValue;
 
+    /// <summary>Whether each page shows the newest revision instead.</summary>
+    public bool ReadsNewest { get; init; }
+
     private RangeQuery Next => _rest! with { Limit = _rest.Limit == 0 ? _size : Math.Min(_rest.Limit, _size) };
 
     /// <summary>A local read; null after the last page.</summary>
@@ -105,13 +108,13 @@ internal sealed class RangePages(IKeelsonStore store, RangeQuery query)
     }
 
     /// <summary>What is left to read after a page; null if nothing is.</summary>
-    private static RangeQuery? Rest(RangeQuery query, RangeResult page)
+    private RangeQuery? Rest(RangeQuery query, RangeResult page)
     {
         bool isEnough = query.Limit != 0 && query.Limit == page.KeyValues.Count;
         return !page.More || isEnough ? null : query with
         {
             Keys = After(query, page.KeyValues[^1].Key),
-            Revision = query.Revision ?? page.Revision,
+            Revision = ReadsNewest ? query.Revision : query.Revision ?? page.Revision,
             Limit = query.Limit == 0 ? 0 : query.Limit - page.KeyValues.Count,
         };
     }

@@ -54,10 +54,10 @@ internal sealed class SourceFile
     /// </summary>
     private bool IsEmbeddingApi => Project == "Keelson.Store" && Folder switch
     {
-        "Collections" or "Indexes" or "Locks" => true,
+        "Collections" or "Collections/Queries" or "Collections/Writes" or "Indexes" or "Locks" => true,
         "" => Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "RenewedLease"
             or "StoreSection" or "CallerContext" or "KeyImport" or "RetentionLoop" or "LatestReads" or "RangePages"
-            or "IServerStore",
+            or "IServerStore" or "PageSigner",
         _ => false,
     };
 

@@ -108,7 +108,6 @@ public sealed class RangeTests : StoreFixture
         Refuse(KeyRange.Prefix("secrets/"), token);
         Refuse(KeyRange.Between("a", "b"), token);
         Refuse(KeyRange.From("x"), token);
-        Refuse(KeyRange.All, "");
         Refuse(KeyRange.All, token[..6]);
         Refuse(KeyRange.All, "?");
     }

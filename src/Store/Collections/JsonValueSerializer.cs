@@ -8,6 +8,10 @@ namespace Keelson.Store.Collections;
 /// <summary>Serializes JSON with compile-time type information.</summary>
 internal sealed class JsonValueSerializer<T>(JsonTypeInfo<T> typeInfo) : IValueSerializer<T>
 {
+    public JsonTypeInfo<T> TypeInfo => typeInfo;
+
+    public Bytes KeepUnknown(Bytes stored, Bytes written) => typeInfo is null ? stored : written;
+
     /// <exception cref="ArgumentException">A string in the value has a lone surrogate.</exception>
     public Bytes Serialize(T value)
     {

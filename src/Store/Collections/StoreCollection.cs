@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Store.Collections;
+using Keelson.Store.Collections.Queries;
+using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Proposals;
+using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 using Keelson.Store.Locks;
 
@@ -11,7 +14,7 @@ namespace Keelson.Store;
 
 /// <summary>
 /// The keys below a prefix, with values of one type. Keys are given and returned without the prefix. Any number of
-/// collections may be made for the same keys, also of other stores. One that has indexes should be made once, and kept.
+/// collections may be made for the same keys. Those of one store share their indexes and versions.
 /// </summary>
 /// <example><code>
 /// StoreCollection&lt;Ship&gt; ships = store.GetCollection("ships/", FleetJson.Default.Ship);
@@ -21,12 +24,21 @@ namespace Keelson.Store;
 public sealed partial class StoreCollection<T>
 {
     private readonly IValueSerializer<T> _serializer;
+    private readonly StoreDeclarations _declarations;
+
+    /// <summary>Null for a serializer of the program's own.</summary>
+    private readonly JsonValueSerializer<T>? _json;
+
+    private PrefixDeclarations? _own;
 
     internal StoreCollection(IKeelsonStore store, Bytes prefix, IValueSerializer<T> serializer)
     {
         Store = store;
         Prefix = prefix;
         _serializer = serializer;
+        _json = serializer as JsonValueSerializer<T>;
+        _declarations = StoreDeclarations.Of(store);
+        _declarations.Claim(prefix);
     }
 
     /// <summary>The range of the collection's full keys, for a watch or a deletion.</summary>
@@ -35,13 +47,18 @@ public sealed partial class StoreCollection<T>
     /// <summary>
     /// All items in the order of their keys, for ranges, pages and counts. A count includes the keys of locks.
     /// </summary>
-    public CollectionQuery<T, Bytes> ByKey => new(new CollectionReader<T>(Store, this, Prefix), All);
+    public CollectionQuery<T, Bytes> ByKey =>
+        new(new QueryPlan<T>(new CollectionReader<T>(this), QueryRange.OfPrefix(Prefix)));
 
     internal IKeelsonStore Store { get; }
 
     internal Bytes Prefix { get; }
 
-    private QueryRange All => QueryRange.OfPrefix(Prefix);
+    /// <summary>Null until any collection of the prefix declares something.</summary>
+    private PrefixDeclarations? Declarations => _own ??= _declarations.Find(Prefix);
+
+    /// <summary>Whether a write needs to know nothing of the item that it replaces.</summary>
+    private bool WritesBlindly => _json is null && Indexes is null;
 
     /// <summary>The full key with the prefix, for conditions and operations of a transaction.</summary>
     /// <param name="key">At least one byte.</param>
@@ -56,7 +73,7 @@ public sealed partial class StoreCollection<T>
         : throw new ArgumentException($"expected a key below {Prefix}, found {found.Key}", nameof(found));
 
     /// <summary>The serialized value, for operations of a transaction; <see cref="Read"/> is the inverse.</summary>
-    public Bytes ValueOf(T value) => _serializer.Serialize(value);
+    public Bytes ValueOf(T value) => Replace(before: null, Serialize(value));
 
     /// <summary>
     /// Reads a value linearizably; null, or the default of a value type, if the key does not exist.
@@ -93,11 +110,12 @@ public sealed partial class StoreCollection<T>
 
     /// <summary>The value of a key of this collection that was read or watched through the store.</summary>
     /// <exception cref="JsonException">The value is not JSON of this type; the message names the key.</exception>
+    /// <exception cref="ItemVersionException">A newer version of the program has written it.</exception>
     public T Read(KeyValue found)
     {
         try
         {
-            return _serializer.Deserialize(found.Value);
+            return _serializer.Deserialize(_json is null ? found.Value : Versions.Read(found));
         }
         catch (JsonException cause)
         {
@@ -106,7 +124,7 @@ public sealed partial class StoreCollection<T>
         }
     }
 
-    /// <summary>Sets a value.</summary>
+    /// <summary>Sets a value. Members of the stored one that its type does not know are kept.</summary>
     /// <param name="key">At least one byte.</param>
     /// <param name="value">The value.</param>
     /// <param name="options">Null for a put without a lease.</param>
@@ -114,8 +132,9 @@ public sealed partial class StoreCollection<T>
     /// <exception cref="UniqueIndexException">Another item has its key in a unique index.</exception>
     public ValueTask<PutResult> PutAsync(
         Bytes key, T value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
-        _indexed?.PutAsync(key, value, options, cancellationToken)
-        ?? Store.PutAsync(KeyOf(key), ValueOf(value), options, cancellationToken);
+        WritesBlindly
+            ? Store.PutAsync(KeyOf(key), ValueOf(value), options, cancellationToken)
+            : PutAnyAsync(key, value, options, cancellationToken);
 
     /// <summary>Sets a value only if the key does not exist.</summary>
     /// <param name="key">At least one byte.</param>
@@ -125,8 +144,7 @@ public sealed partial class StoreCollection<T>
     /// <exception cref="UniqueIndexException">Another item has its key in a unique index.</exception>
     public ValueTask<ConditionalPutResult> CreateAsync(
         Bytes key, T value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
-        _indexed?.PutWhenAsync(key, value, default(Revision), options, cancellationToken)
-        ?? Store.CreateAsync(KeyOf(key), ValueOf(value), options, cancellationToken);
+        PutWhenAsync(key, value, default(Revision), options, cancellationToken);
 
     /// <summary>Sets a value only if nobody has changed the item since it was read.</summary>
     /// <param name="key">At least one byte.</param>
@@ -141,8 +159,7 @@ public sealed partial class StoreCollection<T>
         Revision expectedRevision,
         PutOptions? options = null,
         CancellationToken cancellationToken = default) =>
-        _indexed?.PutWhenAsync(key, value, expectedRevision, options, cancellationToken)
-        ?? Store.UpdateAsync(KeyOf(key), ValueOf(value), expectedRevision, options, cancellationToken);
+        PutWhenAsync(key, value, expectedRevision, options, cancellationToken);
 
     /// <summary>
     /// Reads a value, and creates it if the key does not exist. All callers get the one that was stored.
@@ -176,7 +193,8 @@ public sealed partial class StoreCollection<T>
     /// </summary>
     /// <param name="key">At least one byte.</param>
     /// <param name="change">
-    /// Gets the value; null, or the default of a value type, if the key does not exist. It may run several times.
+    /// Gets the value; null, or the default of a value type, if the key does not exist. Returns the new value, or null
+    /// to delete the item. It may run several times.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait; the change may still take place.</param>
     /// <returns>The new value.</returns>
@@ -184,20 +202,16 @@ public sealed partial class StoreCollection<T>
         Bytes key, Func<T?, T> change, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        if (_indexed is { } indexed)
+        ArgumentNullException.ThrowIfNull(change);
+        T next = default!;
+        ItemStep? Decide(KeyValue? before)
         {
-            return await indexed.ChangeAsync(key, change, cancellationToken);
+            next = change(before is null ? default : Read(before));
+            // A put without a lease would detach the key from the one that it has.
+            return next is null ? Deleting(before) : new(Replace(before, Serialize(next)), before?.Lease ?? default);
         }
 
-        T next = default!;
-        await Store.ChangeAsync(
-            KeyOf(key),
-            found =>
-            {
-                next = change(found is null ? default : Read(found));
-                return _serializer.Serialize(next);
-            },
-            cancellationToken);
+        await ItemWriter.QueueAsync(Store, WriteOf(KeyOf(key), Decide), cancellationToken);
         return next;
     }
 
@@ -208,9 +222,61 @@ public sealed partial class StoreCollection<T>
     public async ValueTask<bool> DeleteAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        return _indexed is { } indexed
-            ? await indexed.DeleteAsync(key, cancellationToken)
-            : (await Store.DeleteAsync(KeyRange.Single(KeyOf(key)), cancellationToken)).Deleted > 0;
+        Bytes full = KeyOf(key);
+        try
+        {
+            if (!WritesBlindly)
+            {
+                return (await ItemWriter.QueueAsync(Store, WriteOf(full, Deleting), cancellationToken)).IsWritten;
+            }
+        }
+        catch (StoreException refusal) when (refusal.Error == StoreError.NoSpace)
+        {
+            // A full store takes no transaction, and deleting is the way out. The next query notices the write.
+            Deleting(await Store.GetAsync(full, cancellationToken));
+        }
+
+        return (await Store.DeleteAsync(KeyRange.Single(full), cancellationToken)).Deleted > 0;
+    }
+
+    /// <summary>Deletes an item only if nobody has changed it since it was read.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="expectedRevision">The <see cref="CollectionItem{T}.ModRevision"/> that was read.</param>
+    /// <param name="cancellationToken">Cancels the wait; the deletion may still take place.</param>
+    /// <returns>Whether this call has deleted it.</returns>
+    public async ValueTask<bool> DeleteAsync(
+        Bytes key, Revision expectedRevision, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        ItemWrite write =
+            WriteOf(KeyOf(key), before => before?.ModRevision == expectedRevision ? Deleting(before) : null);
+        return (await ItemWriter.QueueAsync(Store, write, cancellationToken)).IsWritten;
+    }
+
+    /// <summary>
+    /// Puts many items with their indexes, much faster than one by one. They are written in many transactions, so a
+    /// failure leaves some of them stored. Of several with one key, the last stays.
+    /// </summary>
+    /// <param name="items">They are read as they are needed, so they may be more than fit into memory.</param>
+    /// <param name="keyOf">Returns an item's key.</param>
+    /// <param name="progress">Receives the number of items that are stored so far.</param>
+    /// <param name="cancellationToken">Ends the work; what was done stays.</param>
+    /// <returns>The number of items.</returns>
+    /// <exception cref="UniqueIndexException">Another item has the key of one in a unique index.</exception>
+    public async Task<long> LoadAsync(
+        IEnumerable<T> items,
+        Func<T, Bytes> keyOf,
+        IProgress<long>? progress = null,
+        CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        ArgumentNullException.ThrowIfNull(items);
+        ArgumentNullException.ThrowIfNull(keyOf);
+        IEnumerable<(ItemWrite, int)> writes =
+            from item in items
+            let value = Serialize(item)
+            select (WriteOf(KeyOf(keyOf(item)), before => new ItemStep(Replace(before, value))), value.Length);
+        return await new ItemBatches(Store, progress).RunAsync(writes.ToAsyncEnumerable(), cancellationToken);
     }
 
     /// <summary>All keys and values in ascending order, at one revision.</summary>
@@ -221,7 +287,7 @@ public sealed partial class StoreCollection<T>
     {
         await foreach (KeyValue found in Store.EnumerateAsync(KeyRange.Prefix(Prefix), cancellationToken))
         {
-            if (!IsLock(found))
+            if (!IsNoItem(found))
             {
                 yield return new(NameOf(found), Read(found));
             }
@@ -235,7 +301,7 @@ public sealed partial class StoreCollection<T>
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <exception cref="StoreException">Stopped: the store was closed or has failed. PermissionDenied.</exception>
     public IAsyncEnumerable<CollectionState<T>> WatchAsync(CancellationToken cancellationToken = default) =>
-        CollectionFollower<T>.FollowAsync(Store, this, All, cancellationToken);
+        ByKey.WatchAsync(cancellationToken);
 
     /// <summary>Reads the collection into memory, and keeps that copy current until it is disposed.</summary>
     /// <param name="cancellationToken">Cancels the wait for the first list.</param>
@@ -245,10 +311,41 @@ public sealed partial class StoreCollection<T>
     internal CollectionItem<T> ItemOf(KeyValue found) => new(NameOf(found), Read(found), found.ModRevision);
 
     /// <summary>
-    /// Whether a key belongs to a lock whose name lies in this collection. Programs also name items after their leases,
-    /// to register their instances, so the value decides.
+    /// Whether a key is the secret of page tokens, or belongs to a lock whose name lies in this collection. Programs
+    /// also name items after their leases, to register their instances, so the value decides.
     /// </summary>
-    internal bool IsLock(KeyValue found) => LockQueue.IsCandidate(found) && !IsItem(found);
+    internal bool IsNoItem(KeyValue found) =>
+        found.Key == PageSigner.Key || (LockQueue.IsCandidate(found) && !IsItem(found));
+
+    /// <summary>The value alone, for <see cref="Replace"/>.</summary>
+    internal Bytes Serialize(T value) => _serializer.Serialize(value);
+
+    /// <param name="key">With the prefix.</param>
+    internal ItemWrite WriteOf(Bytes key, Func<KeyValue?, ItemStep?> decide) =>
+        new(Prefix, key, Indexes, typeof(T), decide);
+
+    private async ValueTask<PutResult> PutAnyAsync(
+        Bytes key, T value, PutOptions? options, CancellationToken cancellation)
+    {
+        await CallerThread.LeaveAsync();
+        ConditionalPutResult result = await PutWhenAsync(key, value, expected: null, options, cancellation);
+        return new PutResult(result.Revision, result.Existing);
+    }
+
+    /// <param name="expected">The item's last change; 0 if it must not exist, and null for any.</param>
+    private async ValueTask<ConditionalPutResult> PutWhenAsync(
+        Bytes key, T value, Revision? expected, PutOptions? options, CancellationToken cancellation)
+    {
+        await CallerThread.LeaveAsync();
+        (Bytes full, Bytes serialized) = (KeyOf(key), Serialize(value));
+        ItemStep? Decide(KeyValue? before) => expected is null || expected == (before?.ModRevision ?? default)
+            ? new ItemStep(Replace(before, serialized), options?.Lease ?? default)
+            : null;
+        ItemWrite write = WriteOf(full, Decide) with { IsCreation = expected is { Value: 0 } };
+        (bool isWritten, Revision revision, KeyValue? found) = await ItemWriter.QueueAsync(Store, write, cancellation);
+        return new ConditionalPutResult(
+            isWritten, revision, !isWritten || options?.ReturnPrevious == true ? found : null);
+    }
 
     private bool IsItem(KeyValue found)
     {
@@ -259,7 +356,7 @@ public sealed partial class StoreCollection<T>
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            return false;
+            return exception is ItemVersionException;
         }
     }
 }

@@ -1,40 +1,58 @@
+using Keelson.Store.Collections;
+using Keelson.Store.Collections.Queries;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Indexes;
 
-/// <summary>An index as a program has declared it.</summary>
-internal sealed class DeclaredIndex<T>
+/// <summary>An index as a program has declared it. All its collections of one store and prefix share it.</summary>
+internal sealed class DeclaredIndex
 {
     /// <summary>The entries of an old and a new value must fit into one transaction.</summary>
     private const int KeysMax = 500;
 
     private const int KeyBytesMax = 64 << 10;
 
-    private readonly Func<T, Bytes[]> _select;
+    private readonly Func<StoredItem, Bytes[]> _select;
+    private volatile bool _isUnique;
 
-    /// <param name="select">The encoded keys of a value, each once.</param>
-    public DeclaredIndex(StoreCollection<T> collection, string name, Type keyType, Func<T, Bytes[]> select)
+    /// <param name="select">The encoded keys of an item, each once.</param>
+    public DeclaredIndex(IndexSet set, IndexDefinition definition, Type valueType, Func<StoredItem, Bytes[]> select)
     {
-        (Collection, _select) = (collection, select);
-        Layout = new IndexLayout(collection.Prefix, name);
-        Monitor = new IndexMonitor(
-            new IndexRepair(Store, Layout, KeysOfStored), new IndexSeal(Store, Layout, IndexKeys.Describe(keyType)));
+        (Set, Definition, ValueType, _select) = (set, definition, valueType, select);
+        Binding = new IndexBinding(this);
+        Repair = new IndexRepair(this);
+        Monitor = new IndexMonitor(this);
+        Feed = new ChangeFeed(Store, KeyRange.Prefix(Layout.Items), ListEntries);
     }
 
-    public StoreCollection<T> Collection { get; }
+    public IndexSet Set { get; }
 
-    public IKeelsonStore Store => Collection.Store;
+    public IKeelsonStore Store => Set.Store;
 
-    public IndexLayout Layout { get; }
+    public IndexLayout Layout => Set.Layout;
+
+    public IndexDefinition Definition { get; }
+
+    /// <summary>The type as which it reads items.</summary>
+    public Type ValueType { get; }
+
+    public IndexBinding Binding { get; }
+
+    public IndexRepair Repair { get; }
 
     public IndexMonitor Monitor { get; }
 
-    public bool IsUnique { get; init; }
+    public ChangeFeed Feed { get; }
+
+    /// <summary>Whether any of its declarations says so.</summary>
+    public bool IsUnique => _isUnique;
+
+    public void MakeUnique() => _isUnique = true;
 
     /// <exception cref="ArgumentException">They are too many, or too long.</exception>
-    public Bytes[] KeysOf(T value)
+    public Bytes[] KeysOf(StoredItem item)
     {
-        Bytes[] keys = _select(value);
+        Bytes[] keys = _select(item);
         int bytes = 0;
         foreach (Bytes key in keys)
         {
@@ -44,21 +62,54 @@ internal sealed class DeclaredIndex<T>
         return keys.Length <= KeysMax && bytes <= KeyBytesMax
             ? keys
             : throw new ArgumentException(
-                $"expected at most {KeysMax} keys of {KeyBytesMax} bytes in all for {Layout}, found {keys.Length} of "
-                + $"{bytes} bytes",
-                nameof(value));
+                $"expected at most {KeysMax} keys of {KeyBytesMax} bytes in all for {this}, found {keys.Length} of "
+                + $"{bytes} bytes");
     }
 
-    private Bytes[] KeysOfStored(KeyValue item)
+    /// <summary>For an item that anybody may have written. One bad value must not stop every query.</summary>
+    public Bytes[] FindKeys(StoredItem item)
     {
         try
         {
-            return Collection.IsLock(item) ? [] : KeysOf(Collection.Read(item));
+            return KeysOf(item);
+        }
+        catch (ItemVersionException)
+        {
+            return [IndexKeys.Newer];
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // One bad value must not stop every query. ListUnreadableAsync names it.
             return [IndexKeys.Unreadable];
         }
+    }
+
+    /// <summary>
+    /// Like <see cref="FindKeys(StoredItem)"/>. An item that is too new has the place that the newer program has given
+    /// it with the same selector, so that only the queries that return it fail.
+    /// </summary>
+    public Bytes[] FindKeys(StoredItem item, Receipt receipt, IndexCatalog catalog)
+    {
+        Bytes[] keys = FindKeys(item);
+        if (!keys.Contains(IndexKeys.Newer))
+        {
+            return keys;
+        }
+
+        IEnumerable<Bytes[]> places =
+            from listed in catalog.Indexes
+            where listed.Definition with { Version = Definition.Version } == Definition
+            let part = receipt.Of(listed.Number)
+            where part.IsCurrent && !IndexKeys.AreUnknown(part.Keys)
+            select part.Keys;
+        return places.LastOrDefault(keys);
+    }
+
+    public override string ToString() => Layout.Describe(Definition.Name);
+
+    private Bytes[]? ListEntries(KeyValue item)
+    {
+        Bytes[] keys = FindKeys(new StoredItem(item));
+        var name = new Bytes(item.Key.Memory[Layout.Items.Length..]);
+        return IndexKeys.AreUnknown(keys) ? null : Array.ConvertAll(keys, key => IndexLayout.Concat(key, name));
     }
 }

@@ -8,8 +8,9 @@ namespace Keelson.Store.Indexes;
 /// <summary>
 /// Makes sure of an index before it is used (decision 43). Anybody may write an item without it, so each change since
 /// the last check is compared with its receipt. Building an index is the same, with all items as changes.
+/// <see cref="CheckRules"/> chooses what to check.
 /// </summary>
-internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
+internal sealed class IndexMonitor(DeclaredIndex index)
 {
     /// <summary>A query corrects this many stale items in memory. More are repaired first.</summary>
     private const int StaleMax = 256;
@@ -20,78 +21,79 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     /// <summary>A check gives up after this many compactions in a row that have cost it all its work.</summary>
     private const int SetbacksMax = 10;
 
-    /// <summary>The store learns how far the index is checked once it is this far behind, for the next start.</summary>
-    private const int RevisionsUnmarked = 1024;
+    /// <summary>A read of an earlier revision begins at one of this many checks.</summary>
+    private const int RecentMax = 32;
 
-    private readonly IKeelsonStore _store = repair.Store;
-    private readonly KeyRange _items = KeyRange.Prefix(repair.Layout.Items);
-    private readonly ChangedKeys _changes = new(repair.Store, KeyRange.Prefix(repair.Layout.Items));
+    private readonly ChangedKeys _changes = new(index.Store, KeyRange.Prefix(index.Layout.Items));
     private readonly TurnLock _checking = new();
     private volatile IndexCheck? _latest;
+    private volatile CheckMemory[] _recent = [];
 
-    /// <summary>The check for the later pages of a query whose first one had stale items.</summary>
-    private volatile PastCheck? _past;
+    /// <summary>The last check of an earlier revision, which the next page of its query needs again.</summary>
+    private volatile IndexCheck? _past;
 
-    /// <summary>The first check has read all keys, which a mark spares the next start.</summary>
     private volatile bool _hasScanned;
-
     private volatile bool _isRefused;
     private bool _isTidying;
     private int _writes;
 
-    public IndexRepair Repair => repair;
-
-    public IndexSeal Seal => seal;
+    private IndexRepair Repair => index.Repair;
 
     /// <summary>The index at a revision that has all completed writes.</summary>
-    /// <exception cref="InvalidOperationException">The store has another index of this name.</exception>
     public ValueTask<IndexCheck> CheckAsync(CancellationToken cancellation) =>
-        _store is KeyValueStore { IsReplicated: false } own && _latest is { } known && known.Revision == own.Revision
+        index.Store is KeyValueStore { IsReplicated: false } own && _latest is { } known
+        && known.Revision == own.Revision && known.State.Id == index.Binding.Id
             ? new ValueTask<IndexCheck>(known)
             : CheckAndTidyAsync(cancellation);
 
-    /// <summary>Afterwards the stored entries are right for all writes that had completed before.</summary>
+    /// <summary>Afterwards the stored entries are right for all writes up to the revision of the result.</summary>
     /// <param name="progress">Receives the number of items that were repaired.</param>
-    public async ValueTask<IndexState> SettleAsync(IProgress<long>? progress, CancellationToken cancellation)
+    public async ValueTask<IndexCheck> SettleAsync(IProgress<long>? progress, CancellationToken cancellation)
     {
         var count = new RepairCount(progress);
         IndexCheck check = await CheckLatestAsync(count, cancellation);
         if (check.Stale.Count > 0)
         {
-            await repair.RepairAsync(check.Stale.Values, cancellation);
+            await Repair.RepairAsync(check.Stale.Values, check.State, cancellation);
             count.Add(check.Stale.Count);
         }
 
         await TidyAsync(check.State, stale: [], cancellation);
-        return check.State;
+        return check;
     }
 
-    /// <summary>The stale items that the first page of a query has seen, perhaps in another program.</summary>
-    /// <exception cref="StoreException">Compacted. Malformed: no first page can have seen so many.</exception>
-    public async ValueTask<IEnumerable<StaleItem>> RecallAsync(QueryPlace place, CancellationToken cancellation)
+    /// <summary>The index at an earlier revision; null if it was not built by then.</summary>
+    /// <param name="through">As in <see cref="QueryMoment"/>, if a check of that revision has found it; else 0.</param>
+    /// <exception cref="StoreException">Compacted.</exception>
+    public async ValueTask<IndexCheck?> RecallAsync(
+        IndexId id, Revision revision, Revision through, CancellationToken cancellation)
     {
-        if (_past is { } past && past.Revision == place.Revision && past.Through == place.Through)
+        if (_past is { } past && (past.State.Id, past.Revision) == (id, revision))
         {
-            return past.Stale;
+            return past;
         }
 
-        var changes = new ChangedKeys(_store, _items);
-        List<StaleItem> stale = [];
+        if ((await index.Set.ReadAsync(revision, cancellation)).Of(id) is not { } state)
+        {
+            return null;
+        }
+
+        Revision after = Math.Max(through, CheckRules.Recall(state, _recent));
+        var changes = new ChangedKeys(index.Store, KeyRange.Prefix(index.Layout.Items));
+        Dictionary<Bytes, StaleItem> stale = [];
         try
         {
-            // A client may have altered the token, which must not buy it a scan.
-            Revision marked = (await seal.ReadAsync(place.Revision, cancellation)).Through ?? throw QueryPlace.Refuse();
-            Revision after = Math.Max(marked, place.Through);
-            IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, place.Revision, cancellation);
-            IAsyncEnumerable<Bytes> suspects = keys?.Select(NameOf).ToAsyncEnumerable()
-                ?? repair.ScanAsync(after, place.Revision, cancellation);
-            suspects = suspects.Union(repair.ListUnreadableAsync(place.Revision, cancellation));
+            IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, revision, cancellation);
+            IAsyncEnumerable<Bytes> suspects =
+                keys?.Select(NameOf).ToAsyncEnumerable() ?? Repair.ScanAsync(state, after, cancellation);
+            suspects = suspects.Concat(Repair.ListUnknownAsync(state, cancellation));
             await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
             {
-                stale.AddRange(await repair.ExamineAsync(names, place.Revision, cancellation));
+                (await Repair.ExamineAsync(names, state, cancellation))
+                    .ForEach(item => stale[item.Name] = item with { Before = after });
                 if (stale.Count > UnrepairedMax)
                 {
-                    throw QueryPlace.Refuse();
+                    return null;
                 }
             }
         }
@@ -100,14 +102,14 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             changes.Stop();
         }
 
-        _past = new PastCheck(place.Revision, place.Through, stale);
-        return stale;
+        return _past = new IndexCheck(state, stale);
     }
 
     /// <summary>A program that only writes checks now and then, so that no query finds a long backlog.</summary>
-    public void NoteWrite()
+    public void NoteWrites(int items)
     {
-        if (Interlocked.Increment(ref _writes) % RevisionsUnmarked == 0 && !_checking.IsHeld)
+        const int Period = CheckRules.RevisionsUnmarked;
+        if ((uint)Interlocked.Add(ref _writes, items) % Period < items && !_checking.IsHeld)
         {
             // The next query repeats what fails here, and reports it.
             _ = Task.Run(async () => await CheckAndTidyAsync(CancellationToken.None).AsTask().IgnoreFailure());
@@ -118,7 +120,7 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     private static bool CannotWrite(StoreException exception) =>
         exception.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace;
 
-    private Bytes NameOf(Bytes key) => new(key.Memory[repair.Layout.Items.Length..]);
+    private Bytes NameOf(Bytes key) => new(key.Memory[index.Layout.Items.Length..]);
 
     private async ValueTask<IndexCheck> CheckAndTidyAsync(CancellationToken cancellation)
     {
@@ -130,11 +132,12 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     private async ValueTask<IndexCheck> CheckLatestAsync(RepairCount count, CancellationToken cancellation)
     {
         IndexCheck? before = _latest;
-        IndexState state = await seal.OpenAsync(cancellation);
-        // Only a store that was restored is behind a check that came before its response.
-        IndexCheck? lost = before?.Revision > state.Revision ? before : null;
-        bool Serves(IndexCheck check) => !ReferenceEquals(check, lost) && check.Revision >= state.Revision;
-        if (_latest is { } known && Serves(known))
+        IndexState state = await index.Binding.OpenAsync(cancellation);
+        IndexCheck? FindServing() =>
+            _latest is { } check && CheckRules.Serves(check.Memory, ReferenceEquals(check, before), state)
+                ? check
+                : null;
+        if (FindServing() is { } known)
         {
             return known;
         }
@@ -143,14 +146,16 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
         await _checking.EnterAsync(cancellation);
         try
         {
-            if (_latest is { } other && Serves(other))
+            if (FindServing() is { } other)
             {
                 return other;
             }
 
             // A check of the newest revision also serves those who wait behind this caller.
-            IndexState newest = waits ? await seal.OpenAsync(cancellation) : state;
-            return _latest = await CheckAloneAsync(newest, count, cancellation);
+            IndexState newest = waits ? await index.Binding.OpenAsync(cancellation) : state;
+            IndexCheck check = await CheckAloneAsync(newest, count, cancellation);
+            _recent = [.. _recent.AsSpan(_recent.Length < RecentMax ? 0 : 1), check.Memory];
+            return _latest = check;
         }
         finally
         {
@@ -161,16 +166,11 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     private async ValueTask<IndexCheck> CheckAloneAsync(
         IndexState state, RepairCount count, CancellationToken cancellation)
     {
-        for (int staleMax = StaleMax, setbacks = 0; ; state = await seal.OpenAsync(cancellation))
+        for (int staleMax = StaleMax, setbacks = 0; ; state = await index.Binding.OpenAsync(cancellation))
         {
             long repaired = count.Items;
             try
             {
-                if (_latest?.State.Epoch != state.Epoch)
-                {
-                    await repair.CompareSampleAsync(state.Revision, cancellation);
-                }
-
                 if (await AdvanceAsync(state, staleMax, count, cancellation) is { } check)
                 {
                     return check;
@@ -186,7 +186,7 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
                 if (setbacks == SetbacksMax)
                 {
                     throw new StoreException(StoreError.Compacted, new InvalidOperationException(
-                        $"the history is compacted faster than {repair.Layout} can be checked: keep it for longer"));
+                        $"the history is compacted faster than {index} can be checked: keep it for longer"));
                 }
             }
         }
@@ -202,7 +202,7 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
         bool hasRepaired = false;
         await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
         {
-            foreach (StaleItem item in await repair.ExamineAsync(names, state.Revision, cancellation))
+            foreach (StaleItem item in await Repair.ExamineAsync(names, state, cancellation))
             {
                 stale[item.Name] = item with { Before = beforeOf(item.Name) };
             }
@@ -211,7 +211,7 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
             {
                 if (stale.Count > staleMax)
                 {
-                    await repair.RepairAsync(stale.Values, cancellation);
+                    await Repair.RepairAsync(stale.Values, state, cancellation);
                     count.Add(stale.Count);
                     stale.Clear();
                     hasRepaired = true;
@@ -230,9 +230,9 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
 
         try
         {
-            await repair.RepairAsync(stale.Values, cancellation);
+            await Repair.RepairAsync(stale.Values, state, cancellation);
             count.Add(stale.Count);
-            await seal.MarkAsync(state, state.Revision, cancellation);
+            await MarkAsync(state, cancellation);
         }
         catch (StoreException exception) when (CannotWrite(exception))
         {
@@ -246,37 +246,33 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
     private async ValueTask<(IAsyncEnumerable<Bytes>, Func<Bytes, Revision>)> FindSuspectsAsync(
         IndexState state, CancellationToken cancellation)
     {
-        // A restore may have undone what this program has checked and repaired, but it takes the mark back too. So the
-        // last check counts only while its history goes on unbroken, and no other program has come further.
-        Revision marked = state.Through!.Value;
-        IndexCheck? known = _latest is { } last && last.State.Epoch == state.Epoch && last.Revision >= marked
-            && last.Revision <= state.Revision && _changes.GoesOnFrom(last.Revision)
-            ? last
-            : null;
-        if (_latest?.Revision > state.Revision)
+        IndexCheck? last = _latest;
+        bool goesOn = last?.Revision <= state.Revision && _changes.GoesOnFrom(last.Revision);
+        (Revision after, bool buildsOnLast) = CheckRules.Choose(state, last?.Memory, goesOn);
+        if (!goesOn)
         {
             _changes.Stop();
+            (_recent, _past) = ([], null);
         }
 
-        // Whoever has set the mark may have failed to read items that this program can.
-        IAsyncEnumerable<Bytes> unreadable = repair.ListUnreadableAsync(state.Revision, cancellation);
-        Revision after = known?.Revision ?? marked;
-        if (await _changes.ListAsync(after, state.Revision, cancellation) is { } keys)
+        if (await _changes.ListAsync(after, state.Revision, cancellation) is not { } keys)
         {
-            IAsyncEnumerable<Bytes> names = keys.Select(NameOf).Union(known?.Stale.Keys ?? []).ToAsyncEnumerable();
-            return (
-                known is null ? names.Concat(unreadable) : names,
-                name => known?.Stale.GetValueOrDefault(name)?.Before ?? after);
+            _hasScanned |= last is null || state.Through.Value == 0;
+            IAsyncEnumerable<Bytes> scanned = Repair.ScanAsync(state, state.Through, cancellation);
+            return (scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
         }
 
-        _hasScanned |= _latest is null || marked.Value == 0;
-        return (repair.ScanAsync(marked, state.Revision, cancellation).Concat(unreadable), _ => marked);
+        IEnumerable<Bytes> names = keys.Select(NameOf);
+        Revision BeforeOf(Bytes name) => last!.Stale.GetValueOrDefault(name)?.Before ?? after;
+        return buildsOnLast
+            ? (names.Union(last!.Stale.Keys).ToAsyncEnumerable(), BeforeOf)
+            : (names.ToAsyncEnumerable().Concat(Repair.ListUnknownAsync(state, cancellation)), _ => after);
     }
 
     /// <summary>Spares later checks some work. The caller's result does not depend on it.</summary>
     private async ValueTask TidyAsync(IndexState state, StaleItem[] stale, CancellationToken cancellation)
     {
-        bool isDue = _hasScanned || state.Revision - state.Through!.Value >= RevisionsUnmarked;
+        bool isDue = CheckRules.IsMarkDue(state, _hasScanned);
         if ((stale.Length == 0 && !isDue) || _isRefused || Interlocked.Exchange(ref _isTidying, true))
         {
             return;
@@ -284,11 +280,11 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
 
         try
         {
-            await repair.RepairAsync(stale, cancellation);
+            await Repair.RepairAsync(stale, state, cancellation);
             if (isDue)
             {
                 _hasScanned = false;
-                await seal.MarkAsync(state, state.Revision, cancellation);
+                await MarkAsync(state, cancellation);
             }
         }
         catch (StoreException exception)
@@ -302,7 +298,23 @@ internal sealed class IndexMonitor(IndexRepair repair, IndexSeal seal)
         }
     }
 
-    private sealed record PastCheck(Revision Revision, Revision Through, List<StaleItem> Stale);
+    /// <summary>Does nothing if the mark has changed: another program's is as good.</summary>
+    private async ValueTask MarkAsync(IndexState state, CancellationToken cancellation)
+    {
+        Bytes mark = index.Layout.MarkOf(state.Id.Number);
+        for (IndexState? now = state; now is not null && now.Mark == state.Mark;)
+        {
+            Condition[] unchanged =
+            [
+                Condition.Unchanged(index.Layout.Catalog, now.Catalog.Modified),
+                Condition.Unchanged(mark, state.Mark?.ModRevision ?? default),
+            ];
+            var write = new Transaction { When = unchanged, Then = [Operation.Put(mark, $"{state.Revision}")] };
+            now = (await index.Store.TransactAsync(write, cancellation)).Succeeded
+                ? null
+                : (await index.Set.ReadAsync(revision: null, cancellation)).Of(state.Id);
+        }
+    }
 
     private sealed class RepairCount(IProgress<long>? progress)
     {

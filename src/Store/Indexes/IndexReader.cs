@@ -1,143 +1,164 @@
 using Keelson.Base.Identity;
 using Keelson.Store.Collections;
-using Keelson.Store.Host.Proposals;
+using Keelson.Store.Collections.Queries;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Indexes;
 
-/// <summary>Reads the entries of an index, corrects them for stale items, and reads their items.</summary>
-internal sealed class IndexReader<T>(DeclaredIndex<T> index) : IQuerySource<T>
+/// <summary>Reads the entries of an index, and their items.</summary>
+/// <param name="select">The encoded keys of a value. It is this declaration's, while the index is shared.</param>
+internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredIndex index, Func<T, Bytes[]> select)
+    : IQuerySource<T>
 {
-    private readonly IndexLayout _layout = index.Layout;
-    private readonly IndexKeeper _keeper = new(index.Monitor);
+    /// <summary>The index that this program has found free of repeated keys.</summary>
+    private IndexCheck? _distinct;
 
-    public DeclaredIndex<T> Index => index;
+    public StoreCollection<T> Collection => collection;
 
-    public Bytes Prefix => _layout.Entries;
+    public DeclaredIndex Index => index;
 
-    /// <summary>The entries of unreadable items lie behind it.</summary>
-    public QueryRange All => new(Prefix, _layout.EntriesOf(IndexKeys.Unreadable).Start);
+    public Bytes Prefix => default;
 
-    public QueryRange RangeOf(object key) => QueryRange.OfPrefix(IndexLayout.Concat(Prefix, IndexKeys.Encode(key)));
+    public QueryRange RangeOf(object key) => QueryRange.OfPrefix(IndexKeys.Encode(key));
 
-    public QueryRange RangeOfPrefix(object prefix) =>
-        QueryRange.OfPrefix(IndexLayout.Concat(Prefix, IndexKeys.EncodePrefix(prefix)));
+    public QueryRange RangeOfPrefix(object prefix) => QueryRange.OfPrefix(IndexKeys.EncodePrefix(prefix));
 
-    public async ValueTask<QueryPage<T>> ReadAsync(
-        QueryRange range, int size, QueryPlace? place, CancellationToken cancellation)
+    public Bytes[] EntriesOf(Bytes name, T value) =>
+        Array.ConvertAll(select(value), key => IndexLayout.Concat(key, name));
+
+    public ChangeFeed FeedOf(QueryRange range) => index.Feed;
+
+    public async ValueTask<EntryPage> ListAsync(
+        QueryRange range, int limit, QueryMoment? moment, CancellationToken cancellation)
     {
-        if (place is not null)
-        {
-            IEnumerable<StaleItem> stale =
-                place.Through == place.Revision ? [] : await index.Monitor.RecallAsync(place, cancellation);
-            return await ReadAtAsync(range, size, place, Correct(range, stale), cancellation);
-        }
-
-        while (true)
-        {
-            IndexCheck check = await index.Monitor.CheckAsync(cancellation);
-            Correction? correction = check.Stale.Count == 0 ? null : Correct(range, check.Stale.Values);
-            // The later pages take a place whose two revisions are equal for one without stale items.
-            Revision through = correction is null ? check.Revision : Math.Min(check.Through, check.Revision - 1);
-            var start = new QueryPlace(check.Revision, through, default);
-            try
-            {
-                return await ReadAtAsync(range, size, start, correction, cancellation);
-            }
-            catch (StoreException exception) when (exception.Error == StoreError.Compacted)
-            {
-                // The caller has asked for no particular revision.
-            }
-        }
-    }
-
-    public async ValueTask<long> CountAsync(QueryRange range, CancellationToken cancellation)
-    {
-        CallerContext.Leave();
-        while (true)
-        {
-            IndexCheck check = await index.Monitor.CheckAsync(cancellation);
-            var query = new RangeQuery { Keys = range.Keys, Revision = check.Revision, CountOnly = true };
-            try
-            {
-                long count = (await LatestReads.RangeAsync(index.Store, query, new StoreCaller(cancellation))).Count;
-                return Correct(range, check.Stale.Values) is { } by ? count - by.Stored.Count + by.Wanted.Count : count;
-            }
-            catch (StoreException exception) when (exception.Error == StoreError.Compacted)
-            {
-                // The caller has asked for no particular revision.
-            }
-        }
-    }
-
-    public IAsyncEnumerable<CollectionState<T>> FollowAsync(QueryRange range, CancellationToken cancellation) =>
-        IndexFollower<T>.FollowAsync(index, _keeper, range, cancellation);
-
-    /// <summary>Null if the range has no entry of a stale item, and should have none.</summary>
-    private Correction? Correct(QueryRange range, IEnumerable<StaleItem> stale)
-    {
-        IEnumerable<Bytes> EntriesOf(Func<StaleItem, Bytes[]> keys) =>
-            stale.SelectMany(keys, (item, key) => _layout.EntryOf(key, item.Name)).Where(range.Contains);
-
-        var correction = new Correction(
-            [.. EntriesOf(static item => StaleItem.KeysIn(item.Receipt))], [.. EntriesOf(static item => item.Keys)]);
-        return correction.Stored.Count + correction.Wanted.Count == 0 ? null : correction;
-    }
-
-    private async ValueTask<QueryPage<T>> ReadAtAsync(
-        QueryRange range, int size, QueryPlace place, Correction? correction, CancellationToken cancellation)
-    {
+        moment = await CheckAsync(moment, cancellation);
         (List<Bytes> entries, bool hasMore) =
-            await ReadEntriesAsync(range, size + (long)(correction?.Stored.Count ?? 0), place.Revision, cancellation);
-        if (correction is not null)
-        {
-            entries = [.. entries.Except(correction.Stored).Concat(correction.Wanted).Order(range.Order)];
-            hasMore |= entries.Count > size;
-        }
+            await new CheckedEntries(index, moment).ListAsync(range, limit, cancellation);
+        return new EntryPage(moment, entries, hasMore);
+    }
 
-        var keys = new Bytes[Math.Min(size, entries.Count)];
+    public async ValueTask<RowPage> ReadAsync(
+        QueryRange range, int limit, QueryMoment? moment, CancellationToken cancellation)
+    {
+        (moment, List<Bytes> entries, bool hasMore) = await ListAsync(range, limit, moment, cancellation);
+        var keys = new Bytes[entries.Count];
         for (int at = 0; at < keys.Length; at++)
         {
-            keys[at] = _layout.ItemOf(_layout.Split(entries[at]).Name);
+            keys[at] = index.Layout.ItemOf(IndexKeys.Split(entries[at]).Name);
         }
 
-        KeyValue?[] found = await PointReads.ReadAsync(index.Store, keys, PointReads.At(place.Revision), cancellation);
-        var items = new CollectionItem<T>[keys.Length];
-        for (int at = 0; at < items.Length; at++)
+        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, keys, moment.Revision, cancellation)).Found;
+        var rows = new List<QueryRow>(keys.Length);
+        for (int at = 0; at < keys.Length; at++)
         {
-            (Bytes key, Bytes name) = _layout.Split(entries[at]);
-            CollectionItem<T>? item = found[at] is { } stored ? index.Collection.ItemOf(stored) : null;
-            items[at] = item is not null && index.KeysOf(item.Value).Contains(key)
-                ? item
-                : throw index.Monitor.Repair.Mismatch(name);
+            rows.Add(new(entries[at], found[at] ?? throw index.Binding.Mismatch(IndexKeys.Split(entries[at]).Name)));
         }
 
-        QueryPlace? next = hasMore ? place with { Last = entries[keys.Length - 1] } : null;
-        return new QueryPage<T>(place.Revision, items, next, hasMore ? RangePages.NextSize(index.Store, found!) : 0);
+        return new RowPage(moment, rows, hasMore ? entries[^1] : default(Bytes?));
     }
 
-    private async ValueTask<(List<Bytes> Entries, bool HasMore)> ReadEntriesAsync(
-        QueryRange range, long limit, Revision revision, CancellationToken cancellation)
+    public async ValueTask<(QueryMoment Moment, long Count)> CountAsync(
+        QueryRange range, QueryMoment? moment, CancellationToken cancellation)
     {
-        var query = new RangeQuery
-        {
-            Keys = range.Keys,
-            IsDescending = range.IsDescending,
-            Revision = revision,
-            Limit = (int)Math.Min(limit, int.MaxValue - 1),
-            KeysOnly = true,
-        };
-        if (index.Store is KeyValueStore own && revision <= own.Revision)
-        {
-            return own.ListKeys(query);
-        }
-
-        RangeResult page = await LatestReads.RangeAsync(index.Store, query, new StoreCaller(cancellation));
-        RangePages.RequireOrder(query, page);
-        return ([.. page.KeyValues.Select(static entry => entry.Key)], page.More);
+        moment = await CheckAsync(moment, cancellation);
+        return (moment, await new CheckedEntries(index, moment).CountAsync(range, cancellation));
     }
 
-    /// <param name="Stored">The entries that the stale items have.</param>
-    /// <param name="Wanted">Those that they should have.</param>
-    private sealed record Correction(List<Bytes> Stored, List<Bytes> Wanted);
+    public void Verify(QueryRow row, T value, QueryMoment moment)
+    {
+        (Bytes key, Bytes name) = IndexKeys.Split(row.Entry);
+        if (select(value).Contains(key))
+        {
+            return;
+        }
+
+        // Two declarations with the same source may still differ, by what they have captured.
+        bool isOutdated = !index.FindKeys(new StoredItem(row.Item)).Contains(key);
+        throw isOutdated && index.Binding.TryLeave(moment.Index, name) ? Outdated() : index.Binding.Mismatch(name);
+    }
+
+    public async ValueTask GuardAsync(
+        GuardedWrite write, QueryRange range, QueryMoment moment, CancellationToken cancellation)
+    {
+        // A write without the index shows in the entries only after its repair.
+        IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
+        await IndexAudit.RequireNoNewerAsync(index, settled, cancellation);
+        if (settled.State.Id != moment.Index)
+        {
+            throw Outdated();
+        }
+
+        write.RequireUnchanged(index.Layout.Catalog, settled.State.Catalog.Modified);
+        UniqueClaims.GuardSiblings(write, index.Layout, settled.State);
+        Bytes entries = index.Layout.EntriesOf(moment.Index.Number);
+        write.RequireQuiet(range.Below(entries), moment.Revision, entries);
+    }
+
+    /// <exception cref="UniqueIndexException">It is unique, and items share a key.</exception>
+    public async ValueTask<IndexCheck> BuildAsync(IProgress<long>? progress, CancellationToken cancellation)
+    {
+        IndexCheck check = await index.Monitor.SettleAsync(progress, cancellation);
+        if (index.IsUnique)
+        {
+            await IndexAudit.RequireDistinctAsync(index, check, cancellation);
+        }
+
+        return check;
+    }
+
+    private StaleReadException Outdated() =>
+        new($"{index} was built anew while it was read: begin again at the first page");
+
+    /// <summary>The moment with its index and its stale items.</summary>
+    private async ValueTask<QueryMoment> CheckAsync(QueryMoment? moment, CancellationToken cancellation)
+    {
+        if (moment?.Stale is not null)
+        {
+            return moment;
+        }
+
+        if (moment is not null && moment.Index != default)
+        {
+            return await ContinueAsync(moment, cancellation);
+        }
+
+        IndexCheck check = await index.Monitor.CheckAsync(cancellation);
+        if (index.IsUnique && !check.State.IsDistinct && Volatile.Read(ref _distinct)?.State.Id != check.State.Id)
+        {
+            await IndexAudit.RequireDistinctAsync(index, check, cancellation);
+            Volatile.Write(ref _distinct, check);
+        }
+
+        if (moment is not null && moment.Revision != check.Revision)
+        {
+            check = await index.Monitor.RecallAsync(check.State.Id, moment.Revision, default, cancellation)
+                ?? throw Outdated();
+        }
+
+        if (!check.IsAudited)
+        {
+            await IndexAudit.RequireNoNewerAsync(index, check, cancellation);
+            check.IsAudited = true;
+        }
+
+        return check.Moment;
+    }
+
+    /// <summary>For a later page, whose first one another program may have read.</summary>
+    private async ValueTask<QueryMoment> ContinueAsync(QueryMoment moment, CancellationToken cancellation)
+    {
+        (Revision revision, Revision through, IndexId id) = moment;
+        if (index.Binding.Id != id && (await index.Binding.OpenAsync(cancellation)).Id != id)
+        {
+            throw QueryPlace.Refuse();
+        }
+
+        if (through == revision)
+        {
+            return moment with { Stale = [] };
+        }
+
+        IndexCheck? check = await index.Monitor.RecallAsync(id, revision, through, cancellation);
+        return check?.Moment ?? throw QueryPlace.Refuse();
+    }
 }

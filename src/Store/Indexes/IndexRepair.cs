@@ -1,41 +1,43 @@
 using System.Runtime.CompilerServices;
 using Keelson.Base.Identity;
+using Keelson.Store.Collections;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Indexes;
 
 /// <summary>Finds the items that were written without an index, and gives them their entries.</summary>
-/// <param name="keysOf">The keys that a stored item should have in the index.</param>
-internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<KeyValue, Bytes[]> keysOf)
+internal sealed class IndexRepair(DeclaredIndex index)
 {
     /// <summary>This many items are in memory at once.</summary>
-    public const int ItemsMax = 64;
+    public const int ItemsMax = 50;
 
     private const int ScannedKeysMax = 2000;
-    private const int KeysOfItem = 3;
-    private const int WritesMax = 512;
-    private const int SampleSize = 16;
 
-    public IKeelsonStore Store => store;
+    /// <summary>Each item of a transaction has two conditions.</summary>
+    private const int ItemsPerWrite = 32;
 
-    public IndexLayout Layout => layout;
+    private const int WritesMax = 16;
+
+    private IKeelsonStore Store => index.Store;
+
+    private IndexLayout Layout => index.Layout;
 
     /// <summary>
-    /// The names of the items that may be stale, for when the store cannot say what has changed. It reads all keys of
-    /// items and receipts, but no values.
+    /// The names of the items that may be stale, for when the store cannot say what has changed. It reads all receipts,
+    /// and the keys of all items.
     /// </summary>
     /// <param name="through">Items that have not changed since this revision are known to be right.</param>
     public async IAsyncEnumerable<Bytes> ScanAsync(
-        Revision through, Revision revision, [EnumeratorCancellation] CancellationToken cancellation)
+        IndexState state, Revision through, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using IAsyncEnumerator<KeyValue> items = Walk(layout.Items, revision, cancellation);
-        await using IAsyncEnumerator<KeyValue> receipts = Walk(layout.Receipts, revision, cancellation);
+        await using IAsyncEnumerator<KeyValue> items = Walk(Layout.Items, state, keysOnly: true, cancellation);
+        await using IAsyncEnumerator<KeyValue> receipts = Walk(Layout.Receipts, state, keysOnly: false, cancellation);
         (bool hasItem, bool hasReceipt) = (await items.MoveNextAsync(), await receipts.MoveNextAsync());
         while (hasItem || hasReceipt)
         {
-            Bytes item = hasItem ? new(items.Current.Key.Memory[layout.Items.Length..]) : default;
-            Bytes receipt = hasReceipt ? new(receipts.Current.Key.Memory[layout.Receipts.Length..]) : default;
+            Bytes item = hasItem ? new(items.Current.Key.Memory[Layout.Items.Length..]) : default;
+            Bytes receipt = hasReceipt ? new(receipts.Current.Key.Memory[Layout.Receipts.Length..]) : default;
             bool takesItem = hasItem && (!hasReceipt || QueryRange.Ascending.Compare(item, receipt) <= 0);
             bool takesReceipt = hasReceipt && (!takesItem || item == receipt);
             if (!takesItem)
@@ -43,7 +45,7 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
                 yield return receipt;
             }
             else if (items.Current.ModRevision > through
-                && !StaleItem.IsSettled(items.Current, takesReceipt ? receipts.Current : null))
+                && !Receipt.Read(items.Current, takesReceipt ? receipts.Current : null).Of(state.Id.Number).IsCurrent)
             {
                 yield return item;
             }
@@ -60,97 +62,98 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
         }
     }
 
-    /// <summary>The names of the items that some program could not read.</summary>
-    public IAsyncEnumerable<Bytes> ListUnreadableAsync(Revision? revision, CancellationToken cancellation) => store
-        .EnumerateAsync(
-            PointReads.At(revision, keysOnly: true) with { Keys = layout.EntriesOf(IndexKeys.Unreadable) },
-            cancellation)
-        .Select(entry => layout.Split(entry.Key).Name);
+    /// <summary>The names of the items that some program could not read, or that were too new for it.</summary>
+    public IAsyncEnumerable<Bytes> ListUnknownAsync(IndexState state, CancellationToken cancellation)
+    {
+        Bytes entries = Layout.EntriesOf(state.Id.Number);
+        var query = new RangeQuery
+        {
+            Keys = IndexKeys.Unknown.Below(entries).Keys,
+            Revision = state.Revision,
+            KeysOnly = true,
+        };
+        return Store.EnumerateAsync(query, cancellation)
+            .Select(entry => IndexKeys.Split(new Bytes(entry.Key.Memory[entries.Length..])).Name);
+    }
 
     /// <summary>
-    /// Those of some items that are stale at a revision. Only they are read with their values, and those that a program
+    /// Those of some items that are stale in a state. Only they are read with their values, and those that a program
     /// could not read: it may have been an earlier version than this one.
     /// </summary>
     public async ValueTask<List<StaleItem>> ExamineAsync(
-        Bytes[] names, Revision revision, CancellationToken cancellation)
+        Bytes[] names, IndexState state, CancellationToken cancellation)
     {
-        KeyValue?[] found = await ReadAllAsync(names, PointReads.At(revision, keysOnly: true), cancellation);
-        bool IsSettled(int at) => StaleItem.IsSettled(found[KeysOfItem * at], found[(KeysOfItem * at) + 1]);
-        Bytes[] doubtful = [.. names.Where((_, at) => !IsSettled(at) || found[(KeysOfItem * at) + 2] is not null)];
-        found = await ReadAllAsync(doubtful, PointReads.At(revision), cancellation);
-        List<StaleItem> stale = [];
-        for (int at = 0; at < doubtful.Length; at++)
+        Bytes[] keys = [.. Array.ConvertAll(names, Layout.ItemOf), .. Array.ConvertAll(names, Layout.ReceiptOf)];
+        KeyValue?[] found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation, names.Length)).Found;
+        List<(int At, Receipt Receipt)> doubtful = [];
+        for (int at = 0; at < names.Length; at++)
         {
-            (KeyValue? item, KeyValue? receipt) = (found[KeysOfItem * at], found[(KeysOfItem * at) + 1]);
-            Bytes[] keys = item is null ? [] : keysOf(item);
-            bool isRight = IsSettled(at) ? keys.Contains(IndexKeys.Unreadable) : keys.Length == 0 && receipt is null;
-            if (!isRight)
+            var receipt = Receipt.Read(found[at], found[names.Length + at]);
+            ReceiptPart part = receipt.Of(state.Id.Number);
+            if (found[at] is null ? receipt.Parts.Length > 0 : !part.IsCurrent || IndexKeys.AreUnknown(part.Keys))
             {
-                stale.Add(new(doubtful[at], item?.ModRevision ?? default, item?.Lease ?? default, receipt, keys));
+                doubtful.Add((at, receipt));
+            }
+        }
+
+        List<StaleItem> stale = [];
+        if (doubtful.Count == 0)
+        {
+            return stale;
+        }
+
+        keys = [.. doubtful.ConvertAll(each => keys[each.At])];
+        found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation)).Found;
+        (DeclaredIndex, int)[] others =
+            Array.FindAll(index.Set.ListOpen(state.Catalog).Indexes, open => open.Index != index);
+        var open = new OpenIndexes(Layout, state.Catalog, [(index, state.Id.Number), .. others]);
+        for (int at = 0; at < keys.Length; at++)
+        {
+            StaleItem item = Describe(names[doubtful[at].At], found[at], doubtful[at].Receipt, open, state.Revision);
+            if (!item.Change.Before.Of(state.Id.Number).IsCurrent
+                || !IndexKeys.AreUnknown(item.WantedIn(state.Id.Number)))
+            {
+                stale.Add(item);
             }
         }
 
         return stale;
     }
 
-    /// <summary>Afterwards each item has its entries, or has changed again.</summary>
-    public async Task RepairAsync(IEnumerable<StaleItem> items, CancellationToken cancellation)
+    /// <summary>Afterwards each item has its entries or has changed again, or the index is gone.</summary>
+    public async Task RepairAsync(IEnumerable<StaleItem> items, IndexState state, CancellationToken cancellation)
     {
-        foreach (StaleItem[] part in items.Chunk(WritesMax))
+        foreach (StaleItem[][] writes in items.Chunk(ItemsPerWrite).Chunk(WritesMax))
         {
-            await Task.WhenAll(part.Select(item => RepairAsync(item, cancellation)));
+            await Task.WhenAll(Array.ConvertAll(writes, part => RepairTogetherAsync(part, state, cancellation)));
         }
     }
 
-    /// <summary>A selector cannot be compared, but its results for a few items can.</summary>
-    /// <exception cref="InvalidOperationException">They are not the stored ones.</exception>
-    public async ValueTask CompareSampleAsync(Revision revision, CancellationToken cancellation)
+    private static StaleItem Describe(Bytes name, KeyValue? item, Receipt receipt, OpenIndexes open, Revision seen)
     {
-        var first = new RangeQuery { Keys = KeyRange.Prefix(layout.Receipts), Revision = revision, Limit = SampleSize };
-        IReadOnlyList<KeyValue> receipts =
-            (await LatestReads.RangeAsync(store, first, new StoreCaller(cancellation))).KeyValues;
-        Bytes[] names = [.. receipts.Select(receipt => new Bytes(receipt.Key.Memory[layout.Receipts.Length..]))];
-        KeyValue?[] items = await PointReads.ReadAsync(
-            store, Array.ConvertAll(names, layout.ItemOf), PointReads.At(revision), cancellation);
-        for (int at = 0; at < names.Length; at++)
+        StoredItem? stored = item is null ? null : new StoredItem(item);
+        ReceiptPart[]? wanted = stored is null ? null : Array.ConvertAll(
+            open.Indexes, each => new ReceiptPart(each.Number, each.Index.FindKeys(stored, receipt, open.Catalog)));
+        return new(new EntryChange(name, receipt, wanted, item?.Lease ?? default), item?.ModRevision ?? default, seen);
+    }
+
+    private async IAsyncEnumerator<KeyValue> Walk(
+        Bytes prefix, IndexState state, bool keysOnly, CancellationToken cancellation)
+    {
+        var rest = new RangeQuery { Keys = KeyRange.Prefix(prefix), Revision = state.Revision, KeysOnly = keysOnly };
+        for (int limit = ScannedKeysMax; ;)
         {
-            Bytes[] stored = StaleItem.KeysIn(receipts[at]);
-            if (StaleItem.IsSettled(items[at], receipts[at]) && keysOf(items[at]!) is var keys
-                && !keys.Concat(stored).Contains(IndexKeys.Unreadable) && !stored.ToHashSet().SetEquals(keys))
+            RangeResult page;
+            try
             {
-                throw Mismatch(names[at]);
+                page = await LatestReads.RangeAsync(Store, rest with { Limit = limit }, new StoreCaller(cancellation));
             }
-        }
-    }
+            catch (StoreException exception) when (exception.Error == StoreError.AnswerTooLarge && limit > 1)
+            {
+                limit /= 2;
+                continue;
+            }
 
-    public InvalidOperationException Mismatch(Bytes name) => new(
-        $"{layout} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
-        + "and a changed one needs a new name; or call DropIndexAsync to build the index anew");
-
-    /// <summary>For each name the item, its receipt, and the entry that calls it unreadable.</summary>
-    private ValueTask<KeyValue?[]> ReadAllAsync(Bytes[] names, RangeQuery like, CancellationToken cancellation)
-    {
-        var keys = new Bytes[KeysOfItem * names.Length];
-        for (int at = 0; at < names.Length; at++)
-        {
-            keys[KeysOfItem * at] = layout.ItemOf(names[at]);
-            keys[(KeysOfItem * at) + 1] = layout.ReceiptOf(names[at]);
-            keys[(KeysOfItem * at) + 2] = layout.EntryOf(IndexKeys.Unreadable, names[at]);
-        }
-
-        return PointReads.ReadAsync(store, keys, like, cancellation);
-    }
-
-    private async IAsyncEnumerator<KeyValue> Walk(Bytes prefix, Revision revision, CancellationToken cancellation)
-    {
-        RangeQuery rest = PointReads.At(revision, keysOnly: true) with
-        {
-            Keys = KeyRange.Prefix(prefix),
-            Limit = ScannedKeysMax,
-        };
-        while (true)
-        {
-            RangeResult page = await LatestReads.RangeAsync(store, rest, new StoreCaller(cancellation));
             foreach (KeyValue found in page.KeyValues)
             {
                 yield return found;
@@ -165,46 +168,60 @@ internal sealed class IndexRepair(IKeelsonStore store, IndexLayout layout, Func<
         }
     }
 
-    private async Task RepairAsync(StaleItem item, CancellationToken cancellation)
+    private async Task RepairTogetherAsync(StaleItem[] items, IndexState state, CancellationToken cancellation)
     {
-        Bytes key = layout.ItemOf(item.Name);
-        for (KeyValue? receipt = item.Receipt; ;)
+        for (IndexState? now = state; now is not null && items.Length > 0;)
         {
-            var change = new IndexTransaction(item.Name, item.Lease);
-            change.Replace(layout, receipt, item.Keys);
-            change.When.Add(Condition.Unchanged(key, item.Modified));
-            change.Otherwise.Add(Operation.Get(new RangeQuery { Keys = KeyRange.Single(key), KeysOnly = true }));
-            TransactionResult result = await WriteAsync(change.Finish(), item, cancellation);
-            if (result.Succeeded)
+            try
             {
-                return;
-            }
+                if (await TryWriteAsync(items, now.Catalog, cancellation))
+                {
+                    return;
+                }
 
-            // The receipt alone may have gone with the item's former lease, or be of a program that cannot read it.
-            receipt = result.Results[0].KeyValues is [var newer] ? newer : null;
-            KeyValue? now = result.Results[1].KeyValues is [var found] ? found : null;
-            if ((now?.ModRevision ?? default) != item.Modified
-                || (StaleItem.IsSettled(now, receipt)
-                    && (receipt?.Value != IndexKeys.Unreadable || item.Keys.Contains(IndexKeys.Unreadable))))
+                // A receipt alone may have gone with its item's former lease, or have got another index's part.
+                now = (await index.Set.ReadAsync(revision: null, cancellation)).Of(state.Id);
+                items = now is null ? [] : await ExamineAgainAsync(items, now, cancellation);
+            }
+            catch (StoreException refusal)
+                when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)
             {
-                return;
+                if (items is [var only])
+                {
+                    throw new StoreException(refusal.Error, new InvalidOperationException(
+                        $"the keys of \"{only.Name}\" in the indexes of {Layout.Items} do not fit into one: raise the "
+                        + "store's limit, or change that item"));
+                }
+
+                await RepairTogetherAsync(items[..(items.Length / 2)], now!, cancellation);
+                items = items[(items.Length / 2)..];
+            }
+            catch (StoreException exception) when (exception.Error == StoreError.Compacted)
+            {
+                // The write fails again, and then a later state is read.
             }
         }
     }
 
-    private async ValueTask<TransactionResult> WriteAsync(
-        Transaction change, StaleItem item, CancellationToken cancellation)
+    /// <summary>An item that has changed is left to the next check, so that a busy one holds nothing up.</summary>
+    private async Task<StaleItem[]> ExamineAgainAsync(StaleItem[] items, IndexState now, CancellationToken cancellation)
     {
-        try
+        List<StaleItem> again =
+            await ExamineAsync(Array.ConvertAll(items, static item => item.Name), now, cancellation);
+        HashSet<(Bytes, Revision)> before = [.. items.Select(static item => (item.Name, item.Modified))];
+        return [.. again.Where(item => before.Contains((item.Name, item.Modified)))];
+    }
+
+    private async Task<bool> TryWriteAsync(StaleItem[] items, IndexCatalog catalog, CancellationToken cancellation)
+    {
+        var write = new GuardedWrite();
+        write.RequireUnchanged(Layout.Catalog, catalog.Modified);
+        foreach (StaleItem item in items)
         {
-            return await store.TransactAsync(change, cancellation);
+            write.RequireUnchanged(Layout.ItemOf(item.Name), item.Modified);
+            item.Change.AddTo(write, Layout, catalog, item.Seen);
         }
-        catch (StoreException refusal)
-            when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)
-        {
-            throw new StoreException(refusal.Error, new InvalidOperationException(
-                $"the {item.Keys.Length} keys of \"{item.Name}\" in {layout} do not fit into one: raise the store's "
-                + "limit, or change that item"));
-        }
+
+        return (await Store.TransactAsync(write.Finish(), cancellation)).Succeeded;
     }
 }

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Keelson.Store.Collections.Queries;
 using Keelson.Store.Indexes;
+using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store;
 
@@ -14,31 +16,24 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
     private readonly IndexReader<T> _reader;
 
     internal StoreIndex(IndexReader<T> reader)
-        : base(reader, reader.All)
+        : base(new QueryPlan<T>(reader, IndexKeys.Known))
     {
         _reader = reader;
     }
 
     /// <summary>The name by which it was added.</summary>
-    public string Name => _reader.Index.Layout.Name;
+    public string Name => _reader.Index.Definition.Name;
 
     /// <summary>Reads the one item that has a key; null if there is none.</summary>
     /// <param name="key">A key of the index.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="InvalidOperationException">
-    /// There are several. In a unique index they are older than it, or were written without it.
+    /// There are several. In a unique index one of them was written without it.
     /// </exception>
     public async ValueTask<CollectionItem<T>?> FindAsync(TKey key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        return (await ReadEqualAsync(key, size: 2, cancellationToken)).Items switch
-        {
-            [] => null,
-            [var only] => only,
-            var both => throw new InvalidOperationException(
-                $"expected one item with the key {key} in {_reader.Index.Layout}, found \"{both[0].Key}\" and "
-                + $"\"{both[1].Key}\": EqualTo lists them all"),
-        };
+        return OnlyOf(key, await new QueryCursor<T>(PlanOf(key), place: null).ReadAsync(size: 2, cancellationToken));
     }
 
     /// <summary>
@@ -47,11 +42,11 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
     /// </summary>
     /// <param name="progress">Receives the number of items that this call has brought in so far.</param>
     /// <param name="cancellationToken">Ends the work; what was done stays.</param>
-    /// <exception cref="InvalidOperationException">The store has another index of this name.</exception>
+    /// <exception cref="UniqueIndexException">The index is unique, and items share a key. It names them.</exception>
     public async ValueTask BuildAsync(IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        await _reader.Index.Monitor.SettleAsync(progress, cancellationToken);
+        await _reader.BuildAsync(progress, cancellationToken);
     }
 
     /// <summary>
@@ -63,10 +58,24 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        await BuildAsync(progress: null, cancellationToken);
-        await foreach (Bytes name in _reader.Index.Monitor.Repair.ListUnreadableAsync(null, cancellationToken))
+        DeclaredIndex index = _reader.Index;
+        await index.Monitor.SettleAsync(progress: null, cancellationToken);
+        IndexState repaired = await index.Binding.OpenAsync(cancellationToken);
+        await foreach (Bytes name in index.Repair.ListUnknownAsync(repaired, cancellationToken))
         {
             yield return name;
         }
     }
+
+    /// <summary>Two items are enough to show that there are several.</summary>
+    internal QueryPlan<T> PlanOf(TKey key) => new(_reader, RangeOf(key)) { Taken = 2 };
+
+    internal CollectionItem<T>? OnlyOf(TKey key, List<QueryHit<T>> found) => found switch
+    {
+        [] => null,
+        [var only] => only.Item,
+        _ => throw new InvalidOperationException(
+            $"expected one item with the key {key} in {_reader.Index}, found \"{found[0].Item.Key}\" and "
+            + $"\"{found[1].Item.Key}\": EqualTo lists them all"),
+    };
 }

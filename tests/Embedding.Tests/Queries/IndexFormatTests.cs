@@ -11,8 +11,9 @@ public sealed partial class IndexFormatTests : StoreFixture
     [Test]
     public async Task Index_OfThePagesExample_IsStoredAsShown()
     {
-        await OrderBook.Plain(Store).PutAsync("7", new SampleOrder("ada", 5));
-        await new OrderBook(Store).ByCustomer.BuildAsync();
+        StoreCollection<SampleOrder> orders = Store.GetCollection<SampleOrder>("orders/");
+        await orders.PutAsync("7", new SampleOrder("ada", 5));
+        await orders.AddIndex("customer", order => (order.Customer, order.Day)).BuildAsync();
         string page = await File.ReadAllTextAsync($"{Path.GetDirectoryName(Here())}/../../../docs/formats/index.md");
         string shown = Hexadecimal().Replace(
             page.Split("```text\n")[1].Split("\n```")[0],
@@ -20,11 +21,11 @@ public sealed partial class IndexFormatTests : StoreFixture
 
         IEnumerable<string> stored = Store.Enumerate(KeyRange.Prefix("keelson/"))
             .Select(static each => $"{TextOf(each.Key)} = {TextOf(each.Value)}".TrimEnd(' '));
-        Assert.That(stored, Is.EqualTo(shown.Split('\n')));
+        Assert.That(string.Join('\n', stored), Is.EqualTo(shown));
     }
 
     [Test]
-    public async Task Keys_OfEveryType_HaveTheBytesOfFormat1()
+    public async Task Keys_OfEveryType_HaveTheBytesOfFormat2()
     {
         StoreCollection<int> items = Store.GetCollection<int>("a/");
         var time = new DateTime(1, 1, 2, 0, 0, 0, DateTimeKind.Utc);
@@ -33,9 +34,9 @@ public sealed partial class IndexFormatTests : StoreFixture
         await items.PutAsync("1", 0);
 
         Assert.That(
-            Convert.ToHexString(Store.Get("keelson/index/a/\0all/r1")!.Value.Span),
+            Convert.ToHexString(Store.Get("keelson/index/a/\0=1")!.Value.Span),
             Is.EqualTo(string.Concat(
-                "01", "0200FF0001", "030000000000000001", "033FFFFFFFFFFFFFFF", "03800000C92A69C000",
+                "313D", "01", "0200FF0001", "030000000000000001", "033FFFFFFFFFFFFFFF", "03800000C92A69C000",
                 "038000000000000001", $"04{new string('F', 32)}", $"0500{new string('F', 31)}E",
                 "FFFFFFFFEFD818D0E0ED7ECF77FFFFFF", "00")));
     }

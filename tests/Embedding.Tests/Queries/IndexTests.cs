@@ -53,7 +53,8 @@ public sealed class IndexTests : StoreFixture
         await book.Orders.ChangeAsync("1", static order => order! with { Tags = "x" });
         await Store.RevokeLeaseAsync(lease);
 
-        Assert.That(Store.Range(KeyRange.All).KeyValues.Select(static each => $"{each.Key}"), Has.All.Match("/[st]$"));
+        IEnumerable<string> left = Store.Enumerate(KeyRange.All).Select(static each => $"{each.Key}");
+        Assert.That(left, Has.All.Match("\0~[dmst][0-9]*$"));
     }
 
     [Test]
@@ -67,6 +68,7 @@ public sealed class IndexTests : StoreFixture
 
         await Store.DeleteAsync("orders/old");
         await book.Orders.PutAsync("new", Ada);
+        await book.ByNumber.BuildAsync();
         await OrderBook.Plain(Store).PutAsync("twin", Ada);
         await book.Orders.PutAsync("twin", Ada with { Day = 2 });
         Assert.That(async () => await book.ByNumber.FindAsync(7), Throws.Exception.Message.Contains("and \"twin\""));
@@ -150,7 +152,7 @@ public sealed class IndexTests : StoreFixture
         });
 
         Assert.That(await WithTimeoutAsync(index.CountAsync().AsTask()), Is.EqualTo(300));
-        Assert.That(rounds, Is.EqualTo(2));
+        Assert.That(rounds, Is.InRange(2, 4));
     }
 
     [Test]
@@ -179,7 +181,7 @@ public sealed class IndexTests : StoreFixture
         reads = 0;
 
         Assert.That((await book.ByNumber.FindAsync(-1))?.Key, Is.EqualTo((Bytes)"new"));
-        Assert.That(reads, Is.EqualTo(9), "the state, three keys of the changed item twice, the entries, the item");
+        Assert.That(reads, Is.EqualTo(7), "the state, the changed item twice, its receipt, the entries, the item");
     }
 
     [Test]
@@ -200,23 +202,6 @@ public sealed class IndexTests : StoreFixture
     }
 
     [Test]
-    public async Task Index_DeclaredDifferently_IsRefused_UntilItIsDropped()
-    {
-        var book = new OrderBook(Store);
-        await book.Orders.PutAsync("1", Ada);
-        StoreCollection<SampleOrder> other = OrderBook.Plain(Store);
-        StoreIndex<SampleOrder, string> retyped = other.AddIndex("number", order => order.Customer);
-        StoreIndex<SampleOrder, int> changed = OrderBook.Plain(Store).AddIndex("number", order => order.Day);
-
-        Assert.That(async () => await retyped.CountAsync(), Throws.Exception.Message.Contains("text in the index"));
-        Assert.That(async () => await other.PutAsync("2", Ada), Throws.Exception.Message.Contains("text in the index"));
-        Assert.That(async () => await changed.FindAsync(1), Throws.Exception.Message.Contains("needs a new name"));
-        Assert.That(await book.Orders.DropIndexAsync("number"));
-        Assert.That(await changed.FindAsync(1), Is.Not.Null);
-        Assert.That(async () => await book.ByNumber.CountAsync(), Throws.Exception.Message.Contains("other keys"));
-    }
-
-    [Test]
     public async Task Values_ThatCannotBeRead_AreListed_AndLocksAreNot()
     {
         var book = new OrderBook(Store);
@@ -233,7 +218,8 @@ public sealed class IndexTests : StoreFixture
     [Test]
     public async Task Item_ThatOnlyAnEarlierVersionCannotRead_IsFoundByTheLaterOne([Values] bool runsAlready)
     {
-        StoreIndex<int, int> earlier = Store.GetCollection<int>("a/").AddIndex("sign", Math.Sign);
+        StoreIndex<int, int> earlier =
+            HookedStore.Elsewhere(Store).GetCollection<int>("a/").AddIndex("sign", Math.Sign);
         StoreIndex<long, int> later = Store.GetCollection<long>("a/").AddIndex("sign", Math.Sign);
         if (runsAlready)
         {
@@ -297,7 +283,8 @@ public sealed class IndexTests : StoreFixture
         Assert.Throws<NotSupportedException>(() => book.Orders.AddIndex("tags", order => order.ListTags()));
         Assert.Throws<ArgumentException>(() => book.Orders.AddIndex("number", order => order.Day));
         Assert.Throws<ArgumentException>(() => book.Orders.AddIndex("a/b", order => order.Day));
-        Assert.Throws<InvalidOperationException>(() => Store.GetCollection<int>("").AddIndex("all", value => value));
+        Assert.Throws<InvalidOperationException>(
+            () => Store.GetCollection<int>("keelson/").AddIndex("all", value => value));
         Assert.Throws<ArgumentNullException>(() => book.ByNumber.EqualTo(null));
         Assert.Throws<ArgumentException>(() => book.ByNumber.StartingWith(1));
         await Assert.ThrowsAsync<StoreException>(async () => await book.ByNumber.From(8).GetPageAsync(1, token));

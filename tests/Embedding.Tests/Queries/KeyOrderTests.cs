@@ -30,10 +30,13 @@ public sealed class KeyOrderTests : StoreFixture
     [Test]
     public async Task Texts_Times_AndGuids_AreInTheirOrder()
     {
-        await RequireOrderAsync("", "\0", "\0\0", "\0\u0001", "A", "a", "a\0", "a\u0001", "ab", "é", "😀");
+        await RequireOrderAsync("", "\0", "\0\0", "\0\u0001", "A", "a", "a\0", "a\u0001", "ab", "é", "😀", "\uFB01");
         var noon = new DateTimeOffset(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
         await RequireOrderAsync(noon.AddTicks(-1).ToOffset(TimeSpan.FromHours(9)), noon, DateTimeOffset.MaxValue);
-        await RequireOrderAsync(DateTime.MinValue, noon.UtcDateTime);
+        DateTime TimeOf(int minute, DateTimeKind kind) => new(2030, 1, 1, 12, minute, 0, kind);
+        await RequireOrderAsync(
+            DateTime.MinValue, TimeOf(0, DateTimeKind.Utc), TimeOf(1, DateTimeKind.Local),
+            TimeOf(2, DateTimeKind.Unspecified), TimeOf(3, DateTimeKind.Local));
         await RequireOrderAsync(DateOnly.MinValue, new DateOnly(2030, 1, 1));
         await RequireOrderAsync(TimeOnly.MinValue, new TimeOnly(1, 0));
         await RequireOrderAsync(TimeSpan.MinValue, TimeSpan.Zero, TimeSpan.FromDays(1));
@@ -61,6 +64,16 @@ public sealed class KeyOrderTests : StoreFixture
         Assert.That(await index.StartingWith((1.5m, 0.0, noon, "a")).CountAsync(), Is.EqualTo(1));
         Assert.That(await index.WithFirst(1.5m, 0.0).CountAsync(), Is.EqualTo(1));
         Assert.That(await index.WithFirst(1.5m, 1.0, noon).CountAsync(), Is.Zero);
+    }
+
+    [Test]
+    public async Task Tuple_ThatLeavesItemsOut_IsNarrowedByItsFirstParts()
+    {
+        StoreCollection<int> items = Store.GetCollection<int>("items/");
+        var even = items.AddIndex("even", value => value % 2 == 0 ? (value / 10, value) : ((int, int)?)null);
+        await items.LoadAsync(Enumerable.Range(0, 30), static value => $"{value}");
+
+        Assert.That(await OrderBook.NamesAsync(even.WithFirst(1)), Is.EqualTo("10 12 14 16 18"));
     }
 
     /// <summary>The items' own keys descend, so only the index can give the order.</summary>

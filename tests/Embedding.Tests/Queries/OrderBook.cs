@@ -1,3 +1,4 @@
+using Keelson.Embedding.Tests.Plugins;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Queries;
@@ -7,7 +8,7 @@ internal sealed class OrderBook
 {
     public OrderBook(IKeelsonStore store)
     {
-        Orders = Plain(store);
+        Orders = store.GetCollection<SampleOrder>("orders/");
         ByCustomer = Orders.AddIndex("customer", static order => (order.Customer, order.Day));
         ByNumber = Orders.AddIndex("number", static order => order.Number, isUnique: true);
         ByTag = Orders.AddMultiIndex("tag", static order => order.ListTags());
@@ -23,7 +24,7 @@ internal sealed class OrderBook
 
     /// <summary>The same orders in a program that declares no index.</summary>
     public static StoreCollection<SampleOrder> Plain(IKeelsonStore store) =>
-        store.GetCollection<SampleOrder>("orders/");
+        HookedStore.Elsewhere(store).GetCollection<SampleOrder>("orders/");
 
     /// <summary>The names of a query's items, with spaces between them.</summary>
     public static async Task<string> NamesAsync<T, TKey>(CollectionQuery<T, TKey> query) =>

@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Embedding.Tests.Plugins;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Queries;
@@ -21,11 +22,12 @@ internal sealed class QueryModel(int seed, int names)
     /// <summary>The queries that were compared, and the items in them, to show that the test has tested.</summary>
     public (int Queries, int Items) Compared { get; private set; }
 
-    /// <summary>Two programs write while a third queries and watches. Each begins without any state.</summary>
+    /// <summary>Two programs write while a third queries and watches.</summary>
     public async Task RunAsync(IKeelsonStore one, IKeelsonStore other, int writes, int round)
     {
         Random RandomOf(int part) => new((seed * 1000) + (round * 10) + part);
-        (OrderBook reader, OrderBook pager) = (new OrderBook(one), new OrderBook(other));
+        (OrderBook reader, OrderBook pager) = (new(one), new(one == other ? HookedStore.Elsewhere(other) : other));
+        await BuildUniqueAsync(reader);
         Task writing = Task.WhenAll(
             Task.Run(() => WriteAsync(one, writes, RandomOf(1))),
             Task.Run(() => WriteAsync(other, writes, RandomOf(2))));
@@ -63,6 +65,21 @@ internal sealed class QueryModel(int seed, int names)
         }
 
         await store.RevokeLeaseAsync(leased.Lease);
+    }
+
+    /// <summary>Writers without the index repeat numbers. That fails a build, but not the queries after one.</summary>
+    private static async Task BuildUniqueAsync(OrderBook book)
+    {
+        try
+        {
+            await book.ByNumber.CountAsync();
+        }
+        catch (UniqueIndexException refusal)
+        {
+            IEnumerable<Bytes> twins = refusal.Duplicates.SelectMany(static names => names.Skip(1));
+            await Task.WhenAll(twins.Select(name => book.Orders.DeleteAsync(name).AsTask()));
+            await BuildUniqueAsync(book);
+        }
     }
 
     private static (string, int)[] CustomerKeys(SampleOrder order) => [(order.Customer, order.Day)];

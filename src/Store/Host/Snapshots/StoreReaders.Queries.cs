@@ -13,8 +13,9 @@ internal sealed partial class StoreReaders
     private const int RecentChangesMax = 1 << 16;
 
     /// <summary>Null for each key that did not exist at the revision.</summary>
+    /// <param name="keysOnly">So many of the first keys are read without their values.</param>
     /// <exception cref="StoreException">Compacted, FutureRevision.</exception>
-    public KeyValue?[] Get(Bytes[] keys, Revision revision, bool keysOnly)
+    public KeyValue?[] Get(Bytes[] keys, Revision revision, int keysOnly)
     {
         using StateRead read = Begin();
         ReadView view = ViewAt(read.View, revision);
@@ -25,7 +26,8 @@ internal sealed partial class StoreReaders
             ReadOnlySpan<byte> key = keys[at].Span;
             if (read.Tools.Versions.TryGet(view, key, revision, out VersionEntry entry))
             {
-                found[at] = entry.Copy(key, keysOnly ? [] : entry.ValueIn(history.Read(entry.Modified), key.Length));
+                found[at] = entry.Copy(
+                    key, at < keysOnly ? [] : entry.ValueIn(history.Read(entry.Modified), key.Length));
             }
         }
 

@@ -16,6 +16,7 @@ internal static class IndexKeys
     private const byte Word = 3;
     private const byte Id = 4;
     private const byte Money = 5;
+    private const byte TooNew = 0xFE;
     private const byte NoKey = 0xFF;
 
     private const int UsualBytes = 48;
@@ -29,7 +30,21 @@ internal static class IndexKeys
     /// <summary>The key of a value that cannot be read. It sorts behind all others.</summary>
     public static Bytes Unreadable { get; } = new byte[] { NoKey, End };
 
-    /// <summary>Names a type of keys. Types whose equal values have equal bytes have one name.</summary>
+    /// <summary>The key of an item that is too new for this program, and whose place is not known.</summary>
+    public static Bytes Newer { get; } = new byte[] { TooNew, End };
+
+    /// <summary>All other keys.</summary>
+    public static QueryRange Known { get; } = new((byte[])[Null], (byte[])[TooNew]);
+
+    /// <summary>Those two.</summary>
+    public static QueryRange Unknown { get; } = new((byte[])[TooNew], (byte[])[NoKey, Null]);
+
+    public static bool AreUnknown(Bytes[] keys) => keys is [{ Span: [TooNew or NoKey, ..] }];
+
+    /// <summary>
+    /// Names a type of keys, with all that decides their bytes: the numbers of an enum's members, and the time zone in
+    /// which local times are read.
+    /// </summary>
     /// <exception cref="NotSupportedException">It is no type of keys.</exception>
     public static string Describe(Type type)
     {
@@ -41,13 +56,14 @@ internal static class IndexKeys
 
         return Type.GetTypeCode(type) switch
         {
+            _ when type.IsEnum => DescribeEnum(type),
             TypeCode.String => "text",
             TypeCode.UInt64 => "unsigned",
             >= TypeCode.Boolean and <= TypeCode.Int64 => "integer",
             TypeCode.Single or TypeCode.Double => "real",
             TypeCode.Decimal => "decimal",
-            TypeCode.DateTime => "time",
-            _ when type == typeof(Bytes) => "text",
+            TypeCode.DateTime => $"clock in {DescribeZone(TimeZoneInfo.Local)}",
+            _ when type == typeof(Bytes) => "bytes",
             _ when type == typeof(DateTimeOffset) => "time",
             _ when type == typeof(DateOnly) => "date",
             _ when type == typeof(TimeOnly) || type == typeof(TimeSpan) => "duration",
@@ -103,7 +119,7 @@ internal static class IndexKeys
 
             length += tag switch
             {
-                Null or NoKey => 0,
+                Null or TooNew or NoKey => 0,
                 Word => sizeof(ulong),
                 Id => IdBytes,
                 Money => MoneyBytes,
@@ -116,19 +132,12 @@ internal static class IndexKeys
             $"expected the key of an index, found {Convert.ToHexString(bytes)}: DropIndexAsync builds it anew");
     }
 
-    /// <summary>The keys in a row of them.</summary>
-    public static Bytes[] Split(Bytes row)
+    /// <summary>The key and the item's name, of an entry without its index's prefix.</summary>
+    public static (Bytes Key, Bytes Name) Split(Bytes entry)
     {
-        List<Bytes> keys = [];
-        for (ReadOnlyMemory<byte> rest = row.Memory; !rest.IsEmpty; rest = rest[keys[^1].Length..])
-        {
-            keys.Add(new Bytes(rest[..Measure(rest.Span)]));
-        }
-
-        return [.. keys];
+        int length = Measure(entry.Span);
+        return (new Bytes(entry.Memory[..length]), new Bytes(entry.Memory[length..]));
     }
-
-    public static Bytes Join(Bytes[] keys) => keys is [var only] ? only : keys.SelectMany(BytesOf).ToArray();
 
     /// <summary>Writes bytes so that they contain no zero before anything but 0xFF.</summary>
     public static void WriteEscaped(ArrayBufferWriter<byte> target, ReadOnlySpan<byte> text)
@@ -142,7 +151,29 @@ internal static class IndexKeys
         target.Write(text);
     }
 
-    private static byte[] BytesOf(Bytes key) => key.Span.ToArray();
+    private static string DescribeEnum(Type type)
+    {
+        IEnumerable<string> members = Enum.GetNames(type).Zip(
+            Enum.GetValuesAsUnderlyingType(type).Cast<object>(),
+            static (name, number) => string.Create(CultureInfo.InvariantCulture, $"{name}={number}"));
+        return $"enum {{{string.Join(' ', members.Order(StringComparer.Ordinal))}}}";
+    }
+
+    /// <summary>UTC has several names.</summary>
+    private static string DescribeZone(TimeZoneInfo zone) =>
+        zone is { BaseUtcOffset.Ticks: 0, SupportsDaylightSavingTime: false } ? "UTC" : zone.Id;
+
+    /// <summary>
+    /// In UTF-16, U+E000 to U+FFFF follow the surrogates of all later characters. So their first bytes in UTF-8 are
+    /// moved behind F4, the greatest that UTF-8 has.
+    /// </summary>
+    private static Bytes ToOrdinal(string text)
+    {
+        byte[] bytes = StrictUtf8.Encode(text);
+        bytes.AsSpan().Replace((byte)0xEE, (byte)0xF5);
+        bytes.AsSpan().Replace((byte)0xEF, (byte)0xF6);
+        return bytes;
+    }
 
     private static void Write(ArrayBufferWriter<byte> target, object? part)
     {
@@ -152,7 +183,7 @@ internal static class IndexKeys
                 target.Write([Null]);
                 break;
             case string text:
-                WriteText(target, text);
+                WriteText(target, ToOrdinal(text));
                 break;
             case Bytes bytes:
                 WriteText(target, bytes);
@@ -191,14 +222,14 @@ internal static class IndexKeys
         target.Write([End, Null]);
     }
 
-    /// <summary>A local time is stored as UTC, because programs in other time zones read it as another.</summary>
+    /// <summary>As in <see cref="DateTime.CompareTo(DateTime)"/>, the kind of a time does not count.</summary>
     private static ulong RankOf(object part) => part switch
     {
         int number => RankOf(number),
         long number => RankOf(number),
         double number => RankOf(number),
         float number => RankOf((double)number),
-        DateTime time => RankOf((time.Kind == DateTimeKind.Local ? time.ToUniversalTime() : time).Ticks),
+        DateTime time => RankOf(time.Ticks),
         DateTimeOffset time => RankOf(time.UtcTicks),
         DateOnly date => RankOf(date.DayNumber),
         TimeOnly time => RankOf(time.Ticks),

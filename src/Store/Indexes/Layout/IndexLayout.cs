@@ -1,12 +1,11 @@
 using System.Buffers;
-using System.Text;
 
 namespace Keelson.Store.Indexes.Layout;
 
-/// <summary>Where an index has its keys in the store (docs/formats/index.md).</summary>
+/// <summary>Where the indexes of one collection have their keys in the store (docs/formats/index.md).</summary>
 /// <remarks>
-/// An item has an <i>entry</i> for each of its keys in the index, and one <i>receipt</i>, which lists those keys. A
-/// receipt that is older than its item shows that somebody has written the item without the index.
+/// An item has an <i>entry</i> for each of its keys in each index, and one <i>receipt</i>, which lists all those keys.
+/// A receipt that is older than its item shows that somebody has written the item without the indexes.
 /// </remarks>
 internal sealed class IndexLayout
 {
@@ -16,72 +15,98 @@ internal sealed class IndexLayout
         SearchValues.Create("-._0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     /// <param name="items">The prefix of the collection.</param>
+    public IndexLayout(Bytes items)
+    {
+        var root = new ArrayBufferWriter<byte>();
+        root.Write(Folder);
+        IndexKeys.WriteEscaped(root, items.Span);
+        root.Write("\0"u8);
+        (Items, Root) = (items, new Bytes(root.WrittenMemory));
+        (Receipts, State) = (Below("="), Below("~"));
+        (Seal, Catalog) = (Below("~s"), Below("~t"));
+    }
+
+    /// <summary>What the keys of all indexes begin with.</summary>
+    public static ReadOnlySpan<byte> Folder => "keelson/index/"u8;
+
+    public Bytes Items { get; }
+
+    public Bytes Root { get; }
+
+    public Bytes Receipts { get; }
+
+    /// <summary>The prefix of the keys that make up a <see cref="CatalogState"/>.</summary>
+    public Bytes State { get; }
+
+    /// <summary>Written once, before the catalog. Both sort last, so an import brings them last.</summary>
+    public Bytes Seal { get; }
+
+    public Bytes Catalog { get; }
+
+    /// <summary>The secret of page tokens, for a user who may not have the store's.</summary>
+    public Bytes PageKey => Below("!");
+
+    /// <summary>Everything that depends on the seal.</summary>
+    public KeyRange[] Content =>
+    [
+        KeyRange.Prefix(Below(":")), KeyRange.Prefix(Receipts), KeyRange.Prefix(Below("^")),
+        KeyRange.Between(State, Seal), KeyRange.Single(Catalog),
+    ];
+
+    public static Bytes Concat(Bytes first, Bytes second) => (byte[])[.. first.Span, .. second.Span];
+
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= NameLengthMax && !name.AsSpan().ContainsAnyExcept(NameCharacters);
+
     /// <exception cref="ArgumentException">The name is none.</exception>
     /// <exception cref="InvalidOperationException">The index would be part of its own collection.</exception>
-    public IndexLayout(Bytes items, string name)
+    public void RequireRoomFor(string name)
     {
         ArgumentNullException.ThrowIfNull(name);
-        if (name.Length is 0 or > NameLengthMax || name.AsSpan().ContainsAnyExcept(NameCharacters))
+        if (!IsName(name))
         {
             throw new ArgumentException(
                 $"expected up to {NameLengthMax} letters, digits, dots, dashes and underscores, found \"{name}\"",
                 nameof(name));
         }
 
-        if (Folder.StartsWith(items.Span) || items.Span.StartsWith(Folder))
+        if (Folder.StartsWith(Items.Span) || Items.Span.StartsWith(Folder))
         {
             throw new InvalidOperationException(
-                $"indexes are stored below keelson/index/, which the prefix \"{items}\" overlaps: choose another");
+                $"indexes are stored below keelson/index/, which the prefix \"{Items}\" overlaps: choose another");
         }
-
-        var root = new ArrayBufferWriter<byte>();
-        root.Write(Folder);
-        IndexKeys.WriteEscaped(root, items.Span);
-        root.Write(Encoding.ASCII.GetBytes($"\0{name}/"));
-        Name = name;
-        (Items, Root) = (items, new Bytes(root.WrittenMemory));
-        (Entries, Receipts) = (Concat(Root, "e"), Concat(Root, "r"));
-        (Seal, Mark) = (Concat(Root, "s"), Concat(Root, "t"));
     }
-
-    /// <summary>What the keys of all indexes begin with.</summary>
-    public static ReadOnlySpan<byte> Folder => "keelson/index/"u8;
-
-    public string Name { get; }
-
-    public Bytes Items { get; }
-
-    /// <summary>The prefix of all keys of the index.</summary>
-    public Bytes Root { get; }
-
-    public Bytes Entries { get; }
-
-    public Bytes Receipts { get; }
-
-    /// <summary>The first key of the <see cref="IndexState"/>, which is written when the index begins.</summary>
-    public Bytes Seal { get; }
-
-    /// <summary>The second, which moves on with its checks. Both sort last, so an import brings them last.</summary>
-    public Bytes Mark { get; }
-
-    public static Bytes Concat(Bytes first, Bytes second) => (byte[])[.. first.Span, .. second.Span];
 
     public Bytes ItemOf(Bytes name) => Concat(Items, name);
 
     public Bytes ReceiptOf(Bytes name) => Concat(Receipts, name);
 
-    public Bytes EntryOf(Bytes key, Bytes name) => (byte[])[.. Entries.Span, .. key.Span, .. name.Span];
+    /// <summary>What an index's entries begin with. A key of the index and the item's name follow.</summary>
+    public Bytes EntriesOf(int index) => Below($":{index}/");
 
-    /// <summary>The entries of all items that have this key.</summary>
-    public KeyRange EntriesOf(Bytes key) => KeyRange.Prefix(Concat(Entries, key));
+    /// <summary>Says how far the index is checked.</summary>
+    public Bytes MarkOf(int index) => Below($"~m{index}");
 
-    /// <summary>The inverse of <see cref="EntryOf"/>.</summary>
-    public (Bytes Key, Bytes Name) Split(Bytes entry)
-    {
-        ReadOnlyMemory<byte> rest = entry.Memory[Entries.Length..];
-        int length = IndexKeys.Measure(rest.Span);
-        return (new Bytes(rest[..length]), new Bytes(rest[length..]));
-    }
+    /// <summary>Exists once the index has been found free of repeated keys.</summary>
+    public Bytes DistinctOf(int index) => Below($"~d{index}");
 
-    public override string ToString() => $"the index \"{Name}\" of {Items}";
+    /// <summary>Exists once the index has had an item that is too new for its program.</summary>
+    public Bytes NewerOf(int index) => Below($"~n{index}");
+
+    /// <summary>Put with each new entry, while the catalog has another index of the same name.</summary>
+    public Bytes GrowthOf(int index) => Below($"^{index}");
+
+    /// <summary>All keys of one index, but for its parts of the receipts.</summary>
+    public KeyRange[] KeysOf(int index) =>
+    [
+        KeyRange.Prefix(EntriesOf(index)), KeyRange.Single(MarkOf(index)), KeyRange.Single(DistinctOf(index)),
+        KeyRange.Single(NewerOf(index)), KeyRange.Single(GrowthOf(index)),
+    ];
+
+    /// <summary>What all keys of an index in format 1 begin with.</summary>
+    public Bytes RootOfFormat1(string name) => Below($"{name}/");
+
+    public string Describe(string name) => $"the index \"{name}\" of {Items}";
+
+    private Bytes Below(string rest) => Concat(Root, rest);
 }

@@ -4,52 +4,61 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Keelson.Store.Indexes.Layout;
 
-/// <summary>The items of a view by their names, which enumerate in the order of an index. It never changes.</summary>
-internal sealed class OrderedItems<T> : IReadOnlyDictionary<Bytes, T>
+/// <summary>The items of a view by their names, which enumerate in the order of a query. It never changes.</summary>
+internal sealed class OrderedItems<T>(
+    ImmutableDictionary<Bytes, OrderedItems<T>.Placed> byName, ImmutableSortedSet<OrderedItems<T>.Placed> inOrder)
+    : IReadOnlyDictionary<Bytes, T>
 {
-    private readonly ImmutableDictionary<Bytes, Bytes> _entries;
-    private readonly ImmutableSortedDictionary<Bytes, KeyValuePair<Bytes, T>> _items;
+    public int Count => inOrder.Count;
 
-    public OrderedItems(IComparer<Bytes> order)
-        : this([], ImmutableSortedDictionary.Create<Bytes, KeyValuePair<Bytes, T>>(order))
-    {
-    }
+    public IEnumerable<Bytes> Keys => inOrder.Select(static item => item.Name);
 
-    private OrderedItems(
-        ImmutableDictionary<Bytes, Bytes> entries, ImmutableSortedDictionary<Bytes, KeyValuePair<Bytes, T>> items)
-    {
-        _entries = entries;
-        _items = items;
-    }
+    public IEnumerable<T> Values => inOrder.Select(static item => item.Value);
 
-    public int Count => _items.Count;
+    public T this[Bytes key] => byName[key].Value;
 
-    public IEnumerable<Bytes> Keys => _items.Values.Select(static item => item.Key);
-
-    public IEnumerable<T> Values => _items.Values.Select(static item => item.Value);
-
-    public T this[Bytes key] => _items[_entries[key]].Value;
-
-    /// <param name="entry">Decides its place.</param>
-    public OrderedItems<T> With(Bytes name, Bytes entry, T value)
-    {
-        OrderedItems<T> others = Without(name);
-        return new(others._entries.Add(name, entry), others._items.Add(entry, new(name, value)));
-    }
-
-    public OrderedItems<T> Without(Bytes name) =>
-        _entries.TryGetValue(name, out Bytes entry) ? new(_entries.Remove(name), _items.Remove(entry)) : this;
-
-    public bool ContainsKey(Bytes key) => _entries.ContainsKey(key);
+    public bool ContainsKey(Bytes key) => byName.ContainsKey(key);
 
     public bool TryGetValue(Bytes key, [MaybeNullWhen(false)] out T value)
     {
-        bool isFound = _entries.TryGetValue(key, out Bytes entry);
-        value = isFound ? _items[entry].Value : default;
-        return isFound;
+        value = byName.TryGetValue(key, out Placed? item) ? item.Value : default;
+        return item is not null;
     }
 
-    public IEnumerator<KeyValuePair<Bytes, T>> GetEnumerator() => _items.Values.GetEnumerator();
+    public IEnumerator<KeyValuePair<Bytes, T>> GetEnumerator() =>
+        inOrder.Select(static item => KeyValuePair.Create(item.Name, item.Value)).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <param name="Entry">Decides its place.</param>
+    internal sealed record Placed(Bytes Name, Bytes Entry, T Value);
+
+    /// <summary>Its results share all that has not changed between them.</summary>
+    internal sealed class Builder(IComparer<Bytes> order)
+    {
+        private readonly ImmutableDictionary<Bytes, Placed>.Builder _byName =
+            ImmutableDictionary.CreateBuilder<Bytes, Placed>();
+
+        private readonly ImmutableSortedSet<Placed>.Builder _inOrder = ImmutableSortedSet.CreateBuilder(
+            Comparer<Placed>.Create((one, other) => order.Compare(one.Entry, other.Entry)));
+
+        /// <summary>The name must be new.</summary>
+        public void Add(Bytes name, Bytes entry, T value)
+        {
+            var item = new Placed(name, entry, value);
+            _byName.Add(name, item);
+            _inOrder.Add(item);
+        }
+
+        public void Remove(Bytes name)
+        {
+            if (_byName.TryGetValue(name, out Placed? item))
+            {
+                _byName.Remove(name);
+                _inOrder.Remove(item);
+            }
+        }
+
+        public OrderedItems<T> ToImmutable() => new(_byName.ToImmutable(), _inOrder.ToImmutable());
+    }
 }

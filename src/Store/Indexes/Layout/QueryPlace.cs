@@ -1,62 +1,66 @@
 using System.Buffers.Binary;
-using System.Buffers.Text;
-using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store.Indexes.Layout;
 
-/// <summary>Where the next page of a query begins. As text it is the continuation token.</summary>
-/// <param name="Revision">The revision of the first page.</param>
-/// <param name="Through">As in <see cref="IndexState"/>, for the index at that revision.</param>
-/// <param name="Last">The last key of the store that the pages have covered.</param>
-internal sealed record QueryPlace(Revision Revision, Revision Through, Bytes Last)
+/// <summary>The state of the store that all pages of a query show.</summary>
+/// <param name="Through">
+/// No item is stale that has not changed since this revision. It is <paramref name="Revision"/> only if none is stale,
+/// and 0 if that is not known.
+/// </param>
+/// <param name="Index">The default for a query by the items' own keys, and until it is known.</param>
+internal sealed record QueryMoment(Revision Revision, Revision Through = default, IndexId Index = default)
 {
-    /// <summary>The tokens of plain ranges begin with 1 and 2.</summary>
-    private const byte Ascending = 3;
+    /// <summary>The index's stale items; null if they have to be found again.</summary>
+    public IReadOnlyCollection<StaleItem>? Stale { get; init; }
+}
 
-    private const byte Descending = 4;
-    private const int ThroughOffset = 1 + sizeof(long);
+/// <summary>Where the next page of a query begins. With a signature it is the continuation token.</summary>
+/// <param name="Moment">Null for the newest state.</param>
+/// <param name="Last">The last entry that the pages have covered.</param>
+/// <param name="Passed">How many items the pages have had.</param>
+internal sealed record QueryPlace(QueryMoment? Moment, Bytes Last, long Passed)
+{
+    /// <summary>The tokens of plain ranges begin with 5 and 6.</summary>
+    private const byte Ascending = 7;
 
-    /// <summary>A checksum of the prefix keeps one index from taking the token of another.</summary>
-    private const int PrefixOffset = ThroughOffset + sizeof(long);
+    private const byte Descending = 8;
+    private const int Numbers = 5;
+    private const int KeyOffset = 1 + (Numbers * sizeof(long));
 
-    private const int KeyOffset = PrefixOffset + sizeof(uint);
-
-    /// <param name="prefix">What all keys of the query begin with, and a token therefore leaves out.</param>
-    /// <exception cref="StoreException">Malformed: the text is no token, or points outside the range.</exception>
-    public static QueryPlace Parse(string text, QueryRange range, Bytes prefix)
+    /// <param name="prefix">What all entries of the query begin with, and a token therefore leaves out.</param>
+    /// <param name="isSigned">Only then is the token believed about its revision.</param>
+    /// <exception cref="StoreException">Malformed: the bytes are no token, or point outside the range.</exception>
+    public static QueryPlace Read(Bytes token, bool isSigned, QueryRange range, Bytes prefix)
     {
-        byte[] token = Base64Url.IsValid(text) ? Base64Url.DecodeFromChars(text) : [];
-        if (token.Length > KeyOffset && token[0] == DirectionOf(range)
-            && BinaryPrimitives.ReadUInt32BigEndian(token.AsSpan(PrefixOffset)) == Crc32C.Compute(prefix.Span))
+        if (token.Length <= KeyOffset || token.Span[0] != DirectionOf(range))
         {
-            var place = new QueryPlace(
-                BinaryPrimitives.ReadInt64BigEndian(token.AsSpan(1)),
-                BinaryPrimitives.ReadInt64BigEndian(token.AsSpan(ThroughOffset)),
-                IndexLayout.Concat(prefix, token[KeyOffset..]));
-            if (place is { Revision.Value: > 0, Through.Value: >= 0 } && place.Through <= place.Revision
-                && range.Contains(place.Last))
-            {
-                return place;
-            }
+            throw Refuse();
         }
 
-        throw Refuse();
+        long NumberAt(int at) => BinaryPrimitives.ReadInt64BigEndian(token.Span[(1 + (at * sizeof(long)))..]);
+        Bytes last = IndexLayout.Concat(prefix, new Bytes(token.Memory[KeyOffset..]));
+        QueryMoment? moment = isSigned ? new(NumberAt(1), NumberAt(2), new(NumberAt(3), (int)NumberAt(4))) : null;
+        return range.Contains(last) && NumberAt(0) >= 0 ? new QueryPlace(moment, last, NumberAt(0)) : throw Refuse();
     }
 
     public static StoreException Refuse() =>
         new(StoreError.Malformed, new FormatException("the continuation token is not one of this query"));
 
-    /// <inheritdoc cref="Parse"/>
-    public string ToToken(QueryRange range, Bytes prefix)
+    /// <inheritdoc cref="Read"/>
+    public Bytes Encode(QueryRange range, Bytes prefix)
     {
+        (Revision revision, Revision through, IndexId index) = Moment!;
+        ReadOnlySpan<long> numbers = [Passed, revision, through, index.Seal, index.Number];
         byte[] token = new byte[KeyOffset + Last.Length - prefix.Length];
         token[0] = DirectionOf(range);
-        BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1), Revision.Value);
-        BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(ThroughOffset), Through.Value);
-        BinaryPrimitives.WriteUInt32BigEndian(token.AsSpan(PrefixOffset), Crc32C.Compute(prefix.Span));
+        for (int at = 0; at < Numbers; at++)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1 + (at * sizeof(long))), numbers[at]);
+        }
+
         Last.Span[prefix.Length..].CopyTo(token.AsSpan(KeyOffset));
-        return Base64Url.EncodeToString(token);
+        return token;
     }
 
     private static byte DirectionOf(QueryRange range) => range.IsDescending ? Descending : Ascending;

@@ -1,6 +1,6 @@
 namespace Keelson.Store.Indexes.Layout;
 
-/// <summary>The keys of the store that a query covers, and their order.</summary>
+/// <summary>The keys or entries that a query covers, and their order.</summary>
 /// <param name="End">The first key behind the range; empty if there is none.</param>
 internal readonly record struct QueryRange(Bytes Start, Bytes End, bool IsDescending = false)
 {
@@ -10,6 +10,8 @@ internal readonly record struct QueryRange(Bytes Start, Bytes End, bool IsDescen
 
     /// <summary>An empty range begins and ends at the same key, which etcd does not take for a single one.</summary>
     public KeyRange Keys => End.IsEmpty ? KeyRange.From(Start) : KeyRange.Between(Start, IsEmpty ? Start : End);
+
+    public bool IsOfOneKey => End.Span is [.. var first, 0] && first.SequenceEqual(Start.Span);
 
     public Comparer<Bytes> Order => IsDescending ? Descending : Ascending;
 
@@ -34,6 +36,18 @@ internal readonly record struct QueryRange(Bytes Start, Bytes End, bool IsDescen
 
     /// <summary>What follows one of the range's keys, in its order.</summary>
     public QueryRange Behind(Bytes key) => IsDescending ? Before(key) : From(OfKey(key).End);
+
+    /// <summary>The part up to one of the range's keys, in its order, and that key.</summary>
+    public QueryRange UpTo(Bytes key) => IsDescending ? From(key) : Before(OfKey(key).End);
+
+    /// <summary>The least range that has both.</summary>
+    public QueryRange Span(QueryRange other) => new(
+        Compare(Start, other.Start) < 0 ? Start : other.Start,
+        End.IsEmpty || (!other.End.IsEmpty && Compare(End, other.End) > 0) ? End : other.End);
+
+    /// <summary>The same keys behind a prefix. The range must have an end.</summary>
+    public QueryRange Below(Bytes prefix) =>
+        new(IndexLayout.Concat(prefix, Start), IndexLayout.Concat(prefix, End), IsDescending);
 
     private static int Compare(Bytes left, Bytes right) => left.Span.SequenceCompareTo(right.Span);
 }

@@ -2,19 +2,22 @@ using Keelson.Base.Identity;
 
 namespace Keelson.Store.Indexes.Layout;
 
-/// <summary>An item whose entries are not those of its value, because it was written without the index.</summary>
-/// <param name="Name">Its key without the collection's prefix.</param>
+/// <summary>
+/// An item whose entries in an index may not be those of its value, because it was written without it.
+/// </summary>
+/// <param name="Change">Gives it the right ones, in all indexes that this program has opened.</param>
 /// <param name="Modified">Its last change; 0 if it was deleted.</param>
-/// <param name="Receipt">Null if it has no entries.</param>
-/// <param name="Keys">The keys that it should have in the index.</param>
-internal sealed record StaleItem(Bytes Name, Revision Modified, LeaseId Lease, KeyValue? Receipt, Bytes[] Keys)
+/// <param name="Seen">The revision at which it and its receipt were read.</param>
+internal sealed record StaleItem(EntryChange Change, Revision Modified, Revision Seen)
 {
+    public Bytes Name => Change.Name;
+
     /// <summary>A revision before the change that made it stale.</summary>
     public Revision Before { get; init; }
 
-    /// <summary>A receipt is only written on the condition that its item is as it was read.</summary>
-    public static bool IsSettled(KeyValue? item, KeyValue? receipt) =>
-        item is null ? receipt is null : receipt is not null && receipt.ModRevision >= item.ModRevision;
+    /// <summary>The keys for which it has entries.</summary>
+    public Bytes[] StoredIn(int index) => Change.Before.Of(index).Keys;
 
-    public static Bytes[] KeysIn(KeyValue? receipt) => receipt is null ? [] : IndexKeys.Split(receipt.Value);
+    /// <summary>The keys that it should have.</summary>
+    public Bytes[] WantedIn(int index) => Array.Find(Change.Wanted ?? [], part => part.Index == index).Keys ?? [];
 }

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Keelson.Store.Host.Threads;
 
-namespace Keelson.Store.Collections;
+namespace Keelson.Store.Collections.Writes;
 
 /// <summary>
 /// A queue for each key that callers of this program are updating. Of concurrent compare-and-swap attempts only one

@@ -1,0 +1,48 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using Keelson.Store.Collections.Versions;
+using Keelson.Store.Indexes;
+
+namespace Keelson.Store.Collections;
+
+/// <summary>The indexes and versions that a program has declared for one prefix of one store.</summary>
+internal sealed class PrefixDeclarations(IndexSet indexes)
+{
+    private readonly Lock _lock = new();
+
+    /// <summary>A migration leads to one type, so a collection of another type does not share it.</summary>
+    private readonly ConcurrentDictionary<Type, ItemVersions> _versions = [];
+
+    public IndexSet Indexes => indexes;
+
+    public ItemVersions VersionsOf(Type type) => _versions.GetValueOrDefault(type, ItemVersions.First);
+
+    /// <summary>Does nothing for a version that is declared already.</summary>
+    public void AddVersion(Type type, int version, Action<JsonObject> migrate)
+    {
+        lock (_lock)
+        {
+            ItemVersions known = VersionsOf(type);
+            if (version < 2 || version > known.Latest + 1)
+            {
+                throw new ArgumentOutOfRangeException(
+                    nameof(version),
+                    $"expected version {known.Latest + 1} for {indexes.Layout.Items}, found {version}: items begin "
+                    + "with version 1, and each later one is declared in order");
+            }
+
+            if (version <= known.Latest)
+            {
+                return;
+            }
+
+            if (Array.Find(indexes.Declared, index => index.ValueType == type) is { } earlier)
+            {
+                throw new InvalidOperationException(
+                    $"expected the versions before the indexes, found {earlier} first: call Version before AddIndex");
+            }
+
+            _versions[type] = known.With(migrate);
+        }
+    }
+}

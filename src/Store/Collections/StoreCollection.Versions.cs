@@ -1,0 +1,115 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
+using Keelson.Store.Collections.Versions;
+using Keelson.Store.Collections.Writes;
+
+namespace Keelson.Store;
+
+// Versions of the items' type, and what a write keeps of the item that it replaces.
+public sealed partial class StoreCollection<T>
+{
+    private ItemVersions Versions => Declarations?.VersionsOf(typeof(T)) ?? ItemVersions.First;
+
+    /// <summary>
+    /// Declares the next version of the items, for all collections of this store, prefix and type in this program. An
+    /// item of an earlier version is migrated whenever it is read, and is stored in the latest when it is written.
+    /// </summary>
+    /// <example><code>
+    /// var products = store.GetCollection&lt;Product&gt;("products/").Version(2, json => json.Rename("Name", "Title"));
+    /// </code></example>
+    /// <param name="version">2 in the first call, 3 in the next. Items begin with version 1.</param>
+    /// <param name="migrate">
+    /// Changes the JSON of the version before into that of this one, and depends on nothing else. A value that is no
+    /// object is the member <c>$value</c>.
+    /// </param>
+    /// <returns>This collection.</returns>
+    /// <exception cref="InvalidOperationException">An index was added before.</exception>
+    /// <exception cref="NotSupportedException">The collection has a serializer of its own.</exception>
+    public StoreCollection<T> Version(int version, Action<JsonObject> migrate)
+    {
+        ArgumentNullException.ThrowIfNull(migrate);
+        if (_json is null)
+        {
+            throw new NotSupportedException(
+                $"expected JSON in {Prefix}, found an IValueSerializer: that has to keep versions in its own format");
+        }
+
+        _declarations.Open(Prefix).AddVersion(typeof(T), version, migrate);
+        return this;
+    }
+
+    /// <summary>
+    /// Stores all items in the latest version, while other writes go on. After a cancellation or a crash, the next call
+    /// does what is left. Programs that do not declare that version can no longer read the items afterwards.
+    /// </summary>
+    /// <param name="progress">Receives the number of items that this call has migrated so far.</param>
+    /// <param name="cancellationToken">Ends the work; what was done stays.</param>
+    /// <returns>The number of items that had an earlier version.</returns>
+    public async Task<long> MigrateAsync(
+        IProgress<long>? progress = null, CancellationToken cancellationToken = default)
+    {
+        CallerContext.Leave();
+        return await new ItemBatches(Store, progress).RunAsync(
+            ListMigrationsAsync(cancellationToken), cancellationToken);
+    }
+
+    /// <summary>
+    /// The stored form of a value that replaces an item, with the members that this type does not know.
+    /// </summary>
+    /// <param name="before">Null if there is no item.</param>
+    /// <param name="value">From <see cref="Serialize"/>.</param>
+    /// <exception cref="ItemVersionException">The item is too new.</exception>
+    internal Bytes Replace(KeyValue? before, Bytes value)
+    {
+        if (_json is null)
+        {
+            return value;
+        }
+
+        ItemVersions versions = Versions;
+        try
+        {
+            if (before is not null)
+            {
+                value = _json.KeepUnknown(versions.Read(before), value);
+            }
+        }
+        catch (Exception exception) when (exception is not (ItemVersionException or OutOfMemoryException))
+        {
+            // A put is how an item that cannot be migrated is mended.
+        }
+
+        return VersionEnvelope.Close(versions.Latest, value);
+    }
+
+    /// <exception cref="ItemVersionException">The item is too new.</exception>
+    internal ItemStep? Deleting(KeyValue? before)
+    {
+        if (before is not null && _json is not null)
+        {
+            Versions.Open(before);
+        }
+
+        return before is null ? null : new ItemStep(Value: null);
+    }
+
+    private bool IsOld(KeyValue item) =>
+        _json is not null && VersionEnvelope.Open(item.Value).Version < Versions.Latest && !IsNoItem(item);
+
+    /// <summary>Each page is read at the newest revision, so that a compaction does not end a long migration.</summary>
+    private async IAsyncEnumerable<(ItemWrite, int)> ListMigrationsAsync(
+        [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var pages = new RangePages(Store, Keys) { ReadsNewest = true };
+        while (await pages.ReadAsync(cancellation) is { } page)
+        {
+            foreach (KeyValue item in page.KeyValues.Where(IsOld))
+            {
+                yield return (WriteOf(item.Key, Migrating), item.Value.Length);
+            }
+        }
+    }
+
+    private ItemStep? Migrating(KeyValue? item) =>
+        item is not null && IsOld(item) ? new ItemStep(Replace(item, Serialize(Read(item))), item.Lease) : null;
+}

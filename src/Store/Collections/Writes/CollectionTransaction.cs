@@ -1,0 +1,207 @@
+using Keelson.Base.Identity;
+using Keelson.Store.Collections;
+using Keelson.Store.Collections.Queries;
+using Keelson.Store.Collections.Writes;
+
+namespace Keelson.Store;
+
+/// <summary>
+/// Reads and changes the collections of one store as a whole. All reads show one revision, and the transaction's own
+/// writes. The writes take effect together when the callback returns, if all that it has read is still the same.
+/// </summary>
+/// <example><code>
+/// await store.TransactAsync(async tx =>
+/// {
+///     Account from = (await tx.GetAsync(accounts, "ada"))!;
+///     tx.Put(accounts, "ada", from with { Balance = from.Balance - 5 });
+///     tx.Create(ledger, id, new Line("ada", -5));
+/// });
+/// </code></example>
+public sealed class CollectionTransaction
+{
+    private readonly Lock _lock = new();
+    private readonly IKeelsonStore _store;
+    private readonly CancellationToken _cancellation;
+    private readonly TransactionReads _reads;
+
+    /// <summary>By the keys in the store. The item is null for a deletion.</summary>
+    private readonly Dictionary<Bytes, (KeyValue? Item, ItemWrite Write)> _writes = [];
+
+    private bool _hasEnded;
+
+    internal CollectionTransaction(IKeelsonStore store, CancellationToken cancellation) =>
+        (_store, _cancellation, _reads) = (store, cancellation, new TransactionReads(store, cancellation));
+
+    internal IEnumerable<Bytes> Written => _writes.Keys;
+
+    internal IEnumerable<Bytes> Read => _reads.Keys;
+
+    /// <inheritdoc cref="TransactionReads.IsStale"/>
+    internal bool IsStale => _reads.IsStale;
+
+    /// <summary>Reads a value; null, or the default of a value type, if the key does not exist.</summary>
+    public async ValueTask<T?> GetAsync<T>(StoreCollection<T> collection, Bytes key)
+    {
+        CallerContext.Leave();
+        return await FindAsync(collection, key) is { } found ? found.Value : default;
+    }
+
+    /// <summary>
+    /// Reads an item; null if the key does not exist. One that this transaction has put has revision 0.
+    /// </summary>
+    public async ValueTask<CollectionItem<T>?> FindAsync<T>(StoreCollection<T> collection, Bytes key)
+    {
+        CallerContext.Leave();
+        Bytes full = KeyOf(collection, key);
+        bool isWritten;
+        (KeyValue? Item, ItemWrite) written;
+        lock (_lock)
+        {
+            isWritten = _writes.TryGetValue(full, out written);
+        }
+
+        KeyValue? found = isWritten ? written.Item : await _reads.GetAsync(collection.Prefix, full);
+        return found is null ? null : collection.ItemOf(found);
+    }
+
+    /// <summary>Reads the one item that has a key in an index; null if there is none.</summary>
+    /// <exception cref="InvalidOperationException">There are several.</exception>
+    public async ValueTask<CollectionItem<T>?> FindAsync<T, TKey>(StoreIndex<T, TKey> index, TKey key)
+    {
+        CallerContext.Leave();
+        ArgumentNullException.ThrowIfNull(index);
+        return index.OnlyOf(key, await _reads.ListAsync(index.PlanOf(key), WrittenIn(index.Plan.Source.Collection)));
+    }
+
+    /// <summary>Reads all items of a query. An item that enters or leaves it before the commit is a conflict.</summary>
+    public async ValueTask<IReadOnlyList<CollectionItem<T>>> ListAsync<T, TKey>(CollectionQuery<T, TKey> query)
+    {
+        CallerContext.Leave();
+        ArgumentNullException.ThrowIfNull(query);
+        List<QueryHit<T>> hits = await _reads.ListAsync(query.Plan, WrittenIn(query.Plan.Source.Collection));
+        return hits.ConvertAll(static hit => hit.Item);
+    }
+
+    /// <summary>Counts the items of a query. For conflicts and limits, that is like reading them.</summary>
+    public async ValueTask<long> CountAsync<T, TKey>(CollectionQuery<T, TKey> query)
+    {
+        CallerContext.Leave();
+        ArgumentNullException.ThrowIfNull(query);
+        QueryPlan<T> plan = query.Plan;
+        return plan.Filter is null && WrittenIn(plan.Source.Collection).Count == 0
+            ? plan.Clamp(await _reads.CountAsync(plan.Source, plan.Range))
+            : (await ListAsync(query)).Count;
+    }
+
+    /// <summary>Sets a value at the commit.</summary>
+    /// <param name="collection">The collection.</param>
+    /// <param name="key">At least one byte.</param>
+    /// <param name="value">It is serialized now, so later changes to it do not count.</param>
+    /// <param name="lease">The default for an item without a lease.</param>
+    public void Put<T>(StoreCollection<T> collection, Bytes key, T value, LeaseId lease = default) =>
+        Add(collection, key, value, lease, mustBeNew: false);
+
+    /// <summary>
+    /// Like <see cref="Put"/>, for a key that must not exist. Otherwise the whole transaction fails with an
+    /// <see cref="ItemExistsException"/>.
+    /// </summary>
+    /// <param name="collection">The collection.</param>
+    /// <param name="key">At least one byte.</param>
+    /// <param name="value">It is serialized now, so later changes to it do not count.</param>
+    /// <param name="lease">The default for an item without a lease.</param>
+    public void Create<T>(StoreCollection<T> collection, Bytes key, T value, LeaseId lease = default) =>
+        Add(collection, key, value, lease, mustBeNew: true);
+
+    /// <summary>Deletes a key at the commit, if it exists.</summary>
+    public void Delete<T>(StoreCollection<T> collection, Bytes key) =>
+        Add(null, collection.WriteOf(KeyOf(collection, key), collection.Deleting), mustBeNew: false);
+
+    /// <returns>False after a conflict.</returns>
+    internal async ValueTask<bool> TryCommitAsync()
+    {
+        End();
+        try
+        {
+            if (_writes.Count > 0 && !IsStale)
+            {
+                ItemWrite[] writes = [.. _writes.Values.Select(static each => each.Write)];
+                await new ItemWriter(_store, writes, await _reads.FinishAsync()).WriteAsync(_cancellation);
+            }
+
+            return !IsStale;
+        }
+        catch (Exception exception) when (StaleReadException.IsLike(exception))
+        {
+            return false;
+        }
+    }
+
+    internal void End()
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+        }
+    }
+
+    private Bytes KeyOf<T>(StoreCollection<T> collection, Bytes key) => Require(collection).KeyOf(key);
+
+    private StoreCollection<T> Require<T>(StoreCollection<T> collection)
+    {
+        ArgumentNullException.ThrowIfNull(collection);
+        if (collection.Store != _store)
+        {
+            throw new ArgumentException(
+                $"expected a collection of the transaction's store, found {collection.Prefix} of another",
+                nameof(collection));
+        }
+
+        return Volatile.Read(ref _hasEnded) ? throw Ended() : collection;
+    }
+
+    private static InvalidOperationException Ended() =>
+        new("the transaction has ended: use it only inside its callback, and await all that uses it there");
+
+    private Dictionary<Bytes, KeyValue?> WrittenIn<T>(StoreCollection<T> collection)
+    {
+        Bytes prefix = Require(collection).Prefix;
+        lock (_lock)
+        {
+            return _writes.Where(each => each.Key.Span.StartsWith(prefix.Span))
+                .ToDictionary(static each => each.Key, static each => each.Value.Item);
+        }
+    }
+
+    private void Add<T>(StoreCollection<T> collection, Bytes key, T value, LeaseId lease, bool mustBeNew)
+    {
+        (Bytes full, Bytes body) = (KeyOf(collection, key), collection.Serialize(value));
+        var item = new KeyValue { Key = full, Value = collection.Replace(null, body) };
+        Add(item, collection.WriteOf(full, before => new ItemStep(collection.Replace(before, body), lease)), mustBeNew);
+    }
+
+    private void Add(KeyValue? item, ItemWrite write, bool mustBeNew)
+    {
+        lock (_lock)
+        {
+            if (_hasEnded)
+            {
+                throw Ended();
+            }
+
+            if (_writes.TryGetValue(write.Key, out (KeyValue? Item, ItemWrite Write) earlier))
+            {
+                // The item that this transaction has deleted may be created again.
+                mustBeNew = mustBeNew && earlier.Item is not null
+                    ? throw new ItemExistsException(write.Key)
+                    : earlier.Write.IsCreation;
+            }
+
+            Func<KeyValue?, ItemStep?> decide = write.Decide;
+            _writes[write.Key] = (item, !mustBeNew ? write : write with
+            {
+                IsCreation = true,
+                Decide = before => before is null ? decide(null) : throw new ItemExistsException(before.Key),
+            });
+        }
+    }
+}

@@ -1,0 +1,225 @@
+using Keelson.Base.Identity;
+using Keelson.Store.Indexes;
+using Keelson.Store.Indexes.Layout;
+
+namespace Keelson.Store.Collections.Writes;
+
+/// <summary>
+/// Writes items in one transaction with their entries. It reads them and their receipts first, and writes on the
+/// condition that those are unchanged. Every write of a collection takes this way.
+/// </summary>
+/// <param name="writes">Each for another key.</param>
+/// <param name="reads">What the writes were decided on; null if nothing.</param>
+internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, GuardedWrite? reads = null)
+{
+    /// <summary>After these, a typed transaction counts a conflict, although its own reads still hold.</summary>
+    private const int AttemptsWithReads = 3;
+
+    private readonly List<OpenIndexes> _open = [];
+
+    /// <summary>This program's writes of one item keep their order, and do not make each other fail.</summary>
+    public static async ValueTask<WriteOutcome> QueueAsync(
+        IKeelsonStore store, ItemWrite write, CancellationToken cancellation)
+    {
+        using KeyUpdateQueues.KeyTicket ticket = KeyUpdateQueues.Join(store, write.Key);
+        await ticket.WaitAsync(cancellation);
+        return await new ItemWriter(store, [write]).WriteAsync(cancellation);
+    }
+
+    /// <exception cref="UniqueIndexException">Another item has one of their keys.</exception>
+    /// <exception cref="StaleReadException">The reads no longer hold.</exception>
+    public async ValueTask<WriteOutcome> WriteAsync(CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                if (await TryWriteAsync(isFirst: attempt == 1, cancellation) is { } outcome)
+                {
+                    return outcome;
+                }
+            }
+            catch (Exception refusal) when (reads is not null && refusal is UniqueIndexException or ItemExistsException)
+            {
+                // With current reads, the caller might not have asked for this write.
+                await RequireReadsAsync(mayGoOn: true, cancellation);
+                throw;
+            }
+            catch (StoreException exception)
+                when (exception.Error == StoreError.Compacted && attempt < AttemptsWithReads)
+            {
+                // The next attempt reads a later revision.
+            }
+
+            if (reads is not null)
+            {
+                await RequireReadsAsync(attempt < AttemptsWithReads, cancellation);
+            }
+        }
+    }
+
+    /// <summary>The keys are those of the value as it will be read, since a serializer may round or omit.</summary>
+    private static ReceiptPart[] PartsOf(ItemWrite item, Bytes value, OpenIndexes open)
+    {
+        var stored = new StoredItem(new KeyValue { Key = item.Key, Value = value });
+        var parts = new ReceiptPart[open.Indexes.Length];
+        for (int at = 0; at < parts.Length; at++)
+        {
+            (DeclaredIndex index, int number) = open.Indexes[at];
+            parts[at] = new(number, index.ValueType == item.ValueType ? index.KeysOf(stored) : index.FindKeys(stored));
+        }
+
+        return parts;
+    }
+
+    private static void Claim(List<UniqueClaims> claims, OpenIndexes open, EntryChange change)
+    {
+        for (int at = 0; at < open.Indexes.Length; at++)
+        {
+            (DeclaredIndex index, int number) = open.Indexes[at];
+            if (index.IsUnique)
+            {
+                if (claims.Find(each => each.Index == index) is not { } own)
+                {
+                    claims.Add(own = new UniqueClaims(index, number));
+                }
+
+                own.Add(change, change.Wanted?[at].Keys is { } keys && !IndexKeys.AreUnknown(keys) ? keys : []);
+            }
+        }
+    }
+
+    private async ValueTask RequireReadsAsync(bool mayGoOn, CancellationToken cancellation)
+    {
+        if (!mayGoOn || (reads?.Conditions > 0 && !(await SendAsync(reads, cancellation)).Succeeded))
+        {
+            throw new StaleReadException("another write has come in between");
+        }
+    }
+
+    /// <returns>Null if another write has come in between.</returns>
+    private async ValueTask<WriteOutcome?> TryWriteAsync(bool isFirst, CancellationToken cancellation)
+    {
+        var write = new GuardedWrite();
+        _open.Clear();
+        foreach (ItemWrite item in writes)
+        {
+            if (item.Indexes is { } set && FindOpen(set) is null)
+            {
+                _open.Add(await set.OpenAsync(isUnsure: !isFirst, cancellation));
+                write.RequireUnchanged(set.Layout.Catalog, _open[^1].Catalog.Modified);
+            }
+        }
+
+        bool guesses =
+            isFirst && writes is [{ IsCreation: true }] && store is not KeyValueStore { IsReplicated: false };
+        (KeyValue?[] found, Revision seen) = guesses
+            ? (new KeyValue?[2], default)
+            : await PointReads.ReadAsync(store, ListKeys(), revision: null, cancellation);
+        List<UniqueClaims> claims = Compose(write, found, seen);
+        if (reads is not null)
+        {
+            write.RequireAll(reads);
+        }
+        else if (write.Operations == 0)
+        {
+            return new WriteOutcome(IsWritten: false, seen, found[0]);
+        }
+
+        // Conditions that are merged must allow the entries that exist, so those have to be read.
+        bool readsHolders = !isFirst || write.Conditions + claims.Sum(static each => each.Count) > GuardedWrite.FlatMax;
+        foreach (UniqueClaims claim in claims)
+        {
+            if (claim.Count > 0 && await claim.GuardAsync(write, readsHolders, cancellation) is { } refusal)
+            {
+                // The check may have found that an item holds its key already.
+                return isFirst ? null : throw refusal;
+            }
+        }
+
+        TransactionResult result = await SendAsync(write, cancellation);
+        if (!result.Succeeded)
+        {
+            return null;
+        }
+
+        foreach (OpenIndexes open in _open)
+        {
+            foreach ((DeclaredIndex index, _) in open.Indexes)
+            {
+                index.Monitor.NoteWrites(writes.Length);
+            }
+        }
+
+        return new WriteOutcome(IsWritten: true, result.Revision, found[0]);
+    }
+
+    private OpenIndexes? FindOpen(IndexSet set) => _open.Find(open => open.Layout == set.Layout);
+
+    /// <summary>Each item's key, and behind it that of its receipt if it has indexes.</summary>
+    private Bytes[] ListKeys()
+    {
+        var keys = new List<Bytes>(2 * writes.Length);
+        foreach (ItemWrite item in writes)
+        {
+            keys.Add(item.Key);
+            if (item.Indexes is { } set)
+            {
+                keys.Add(set.Layout.ReceiptOf(item.Name));
+            }
+        }
+
+        return [.. keys];
+    }
+
+    private List<UniqueClaims> Compose(GuardedWrite write, KeyValue?[] found, Revision seen)
+    {
+        List<UniqueClaims> claims = [];
+        int next = 0;
+        foreach (ItemWrite item in writes)
+        {
+            KeyValue? before = found[next++];
+            KeyValue? receipt = item.Indexes is null ? null : found[next++];
+            write.RequireSame(item.Key, before, seen, item.Prefix);
+            if (item.Decide(before) is not var (value, lease))
+            {
+                continue;
+            }
+
+            PutOptions? options = lease.Value == 0 ? null : new PutOptions { Lease = lease };
+            write.Add(
+                value is { } put ? Operation.Put(item.Key, put, options) : Operation.Delete(KeyRange.Single(item.Key)));
+            if (item.Indexes is { } set && FindOpen(set) is { } open)
+            {
+                ReceiptPart[]? wanted = value is null ? null : PartsOf(item, value.Value, open);
+                var change =
+                    new EntryChange(item.Name, Receipt.Read(before, receipt), wanted, lease) { ChangesItem = true };
+                change.AddTo(write, set.Layout, open.Catalog, seen);
+                Claim(claims, open, change);
+            }
+        }
+
+        return claims;
+    }
+
+    private async ValueTask<TransactionResult> SendAsync(GuardedWrite write, CancellationToken cancellation)
+    {
+        Transaction transaction = write.Finish();
+        try
+        {
+            return await store.TransactAsync(transaction, cancellation);
+        }
+        catch (StoreException refusal)
+            when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)
+        {
+            string limit = refusal.Error == StoreError.TooManyOperations
+                ? $"{nameof(StoreOptions.TransactionOperationsMax)}, on a server --max-txn-ops"
+                : $"{nameof(StoreOptions.RequestBytesMax)}, on a server --max-request-bytes";
+            throw new StoreException(
+                $"{refusal.Message}. Nothing was changed: this one has {transaction.When.Count} conditions on what was "
+                + $"read, and {write.Operations} writes of items and their entries. Split it, or raise the limit "
+                + $"({limit})",
+                refusal.Error);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using Keelson.Store.Indexes.Layout;
+
+namespace Keelson.Store.Collections.Writes;
+
+/// <summary>
+/// Repeats a transaction after a conflict. The next attempt first queues for the keys that the last one has used, like
+/// this program's other writes of them. Otherwise a busy key would make it fail for ever.
+/// </summary>
+internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
+{
+    public const int DefaultAttempts = 100;
+
+    private const int QueuedKeysMax = 128;
+    private const int PauseMillisecondsMax = 50;
+
+    /// <summary>A callback may be slow, or may itself wait for a write of one of these keys.</summary>
+    private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(1);
+
+    public async ValueTask<TResult> RunAsync<TResult>(
+        Func<CollectionTransaction, Task<TResult>> work, CancellationToken cancellation)
+    {
+        CallerContext.Leave();
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(attemptsMax);
+        Bytes[] used = [];
+        for (int attempt = 1; ; attempt++)
+        {
+            var transaction = new CollectionTransaction(store, cancellation);
+            using (Turn? turn = used.Length == 0 ? null : await Turn.TakeAsync(store, used, cancellation))
+            {
+                try
+                {
+                    cancellation.ThrowIfCancellationRequested();
+                    TResult result = await work(transaction);
+                    bool mustQueue = attempt == 1 && attemptsMax > 1
+                        && transaction.Written.Any(key => KeyUpdateQueues.HasWaiters(store, key));
+                    if (!mustQueue && await transaction.TryCommitAsync())
+                    {
+                        return result;
+                    }
+                }
+                catch (Exception exception) when (transaction.IsStale && exception is not OperationCanceledException)
+                {
+                    // A read has failed in a way that the next attempt will not.
+                }
+                finally
+                {
+                    transaction.End();
+                }
+            }
+
+            if (attempt == attemptsMax)
+            {
+                throw new TransactionConflictException(attempt);
+            }
+
+            used = [.. transaction.Written.Union(transaction.Read).Take(QueuedKeysMax).Order(QueryRange.Ascending)];
+            if (attempt > 2)
+            {
+                // The other writer is in another program, which must not keep step with this one.
+                await Task.Delay(Random.Shared.Next(Math.Min(attempt, PauseMillisecondsMax)), cancellation);
+            }
+        }
+    }
+
+    /// <summary>The first place in the queues of some keys, which ends by itself.</summary>
+    private sealed class Turn : IDisposable
+    {
+        private readonly CancellationTokenSource _end = new();
+
+        /// <param name="keys">Sorted, so that two transactions cannot wait for each other.</param>
+        public static async ValueTask<Turn> TakeAsync(IKeelsonStore store, Bytes[] keys, CancellationToken cancellation)
+        {
+            var turn = new Turn();
+            try
+            {
+                foreach (Bytes key in keys)
+                {
+                    KeyUpdateQueues.KeyTicket ticket = KeyUpdateQueues.Join(store, key);
+                    turn._end.Token.Register(ticket.Dispose);
+                    await ticket.WaitAsync(cancellation);
+                }
+
+                turn._end.CancelAfter(TurnMax);
+                return turn;
+            }
+            catch
+            {
+                turn.Dispose();
+                throw;
+            }
+        }
+
+        public void Dispose()
+        {
+            _end.Cancel();
+            _end.Dispose();
+        }
+    }
+}

@@ -1,0 +1,176 @@
+using Keelson.Base.Identity;
+using Keelson.Store.Collections;
+using Keelson.Store.Host.Threads;
+using Keelson.Store.Indexes.Layout;
+
+namespace Keelson.Store.Indexes;
+
+/// <summary>
+/// Finds the stored index that a declaration stands for, or begins one beside those of other versions of the program.
+/// The definitions must be equal. The code that a selector calls cannot be compared, but its results for samples can.
+/// </summary>
+internal sealed class IndexBinding(DeclaredIndex index)
+{
+    /// <summary>A selector that depends on the time would otherwise get a new index at every start.</summary>
+    private const int AlikeMax = 8;
+
+    /// <summary>The items at each end of the collection, and the different keys, that are compared.</summary>
+    private const int Samples = 12;
+
+    private readonly TurnLock _binding = new();
+    private volatile Bound _bound = new(default, IsOwn: false);
+
+    /// <summary>An item for which a stored index has had other keys; null if none has shown.</summary>
+    private volatile byte[]? _differing;
+
+    /// <summary>The default until it is known.</summary>
+    public IndexId Id => _bound.Id;
+
+    private IndexLayout Layout => index.Layout;
+
+    /// <summary>The index's latest state.</summary>
+    public async ValueTask<IndexState> OpenAsync(CancellationToken cancellation)
+    {
+        if (Id != default && (await index.Set.ReadAsync(revision: null, cancellation)).Of(Id) is { } known)
+        {
+            return known;
+        }
+
+        await _binding.EnterAsync(cancellation);
+        try
+        {
+            while (true)
+            {
+                CatalogState state = await index.Set.ReadAsync(revision: null, cancellation);
+                if (state.Of(Id) is { } open)
+                {
+                    return open;
+                }
+
+                await (state.Catalog is { } catalog
+                    ? BindAsync(catalog, state.Revision, cancellation)
+                    : index.Set.BeginAsync(state, cancellation));
+            }
+        }
+        finally
+        {
+            _binding.Exit();
+        }
+    }
+
+    /// <summary>Gives up a stored index that has other keys for an item than the selector returns.</summary>
+    /// <returns>False if that cannot help, because it has happened before.</returns>
+    public bool TryLeave(IndexId id, Bytes name)
+    {
+        Bound bound = _bound;
+        if (bound.Id != id)
+        {
+            return true;
+        }
+
+        if (bound.IsOwn)
+        {
+            return false;
+        }
+
+        _differing = name.Span.ToArray();
+        Interlocked.CompareExchange(ref _bound, new Bound(default, IsOwn: false), bound);
+        return true;
+    }
+
+    public InvalidOperationException Mismatch(Bytes name) => new(
+        $"{index} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
+        + "and not on the time or on other state. Once it does, call DropIndexAsync to build the index anew");
+
+    private async ValueTask BindAsync(IndexCatalog catalog, Revision revision, CancellationToken cancellation)
+    {
+        ListedIndex[] alike = [.. catalog.Indexes.Where(listed => listed.Definition == index.Definition).Reverse()];
+        Bytes sample = _differing ?? [];
+        Bytes[] known = [.. alike.Select(static listed => listed.Sample).Append(sample).Where(name => !name.IsEmpty)];
+        try
+        {
+            foreach (ListedIndex listed in alike)
+            {
+                if (await FindDifferingAsync(listed.Number, known, revision, cancellation) is not { } differing)
+                {
+                    _bound = new Bound(new IndexId(catalog.Seal, listed.Number), IsOwn: _differing is not null);
+                    return;
+                }
+
+                sample = differing;
+            }
+        }
+        catch (StoreException exception) when (exception.Error == StoreError.Compacted)
+        {
+            // The caller reads a later state.
+            return;
+        }
+
+        if (alike.Length >= AlikeMax)
+        {
+            throw Mismatch(sample);
+        }
+
+        IndexCatalog kept = catalog;
+        if (index.Store is KeyValueStore { IsReplicated: false })
+        {
+            // No other version of the program can have this directory open, so nobody uses its index.
+            IEnumerable<int> used = index.Set.ListOpen(catalog).Indexes.Select(static open => open.Number);
+            kept = catalog.Without(catalog.Indexes.Where(
+                listed => listed.Definition.Name == index.Definition.Name && !used.Contains(listed.Number)));
+            await index.Store.DeleteAsync(KeyRange.Prefix(Layout.RootOfFormat1(index.Definition.Name)), cancellation);
+        }
+
+        if (await index.Set.ReplaceAsync(catalog, kept.With(index.Definition, sample), cancellation))
+        {
+            _bound = new Bound(new IndexId(catalog.Seal, catalog.Next), IsOwn: _differing is not null);
+        }
+    }
+
+    /// <returns>The name of a sample for which the stored index has other keys; null if there is none.</returns>
+    private async ValueTask<Bytes?> FindDifferingAsync(
+        int number, Bytes[] known, Revision revision, CancellationToken cancellation)
+    {
+        HashSet<Bytes> names = [.. known];
+        var receipts = QueryRange.OfPrefix(Layout.Receipts);
+        foreach (QueryRange end in new[] { receipts, receipts with { IsDescending = true } })
+        {
+            // etcd reads a whole range to find its end.
+            if (!end.IsDescending || index.Store is KeyValueStore)
+            {
+                List<Bytes> keys = (await PointReads.ListAsync(index.Store, end, Samples, revision, cancellation)).Keys;
+                names.UnionWith(keys.ConvertAll(key => new Bytes(key.Memory[Layout.Receipts.Length..])));
+            }
+        }
+
+        // A rare key, such as a status that few items have, is as likely to change as a common one.
+        Bytes entries = Layout.EntriesOf(number);
+        QueryRange rest = IndexKeys.Known.Below(entries);
+        for (int count = 0; count < Samples
+            && (await PointReads.ListAsync(index.Store, rest, 1, revision, cancellation)).Keys is [var entry]; count++)
+        {
+            (Bytes key, Bytes name) = IndexKeys.Split(new Bytes(entry.Memory[entries.Length..]));
+            names.Add(name);
+            rest = rest.From(QueryRange.OfPrefix(IndexLayout.Concat(entries, key)).End);
+        }
+
+        Bytes[] samples = [.. names];
+        Bytes[] read = [.. Array.ConvertAll(samples, Layout.ItemOf), .. Array.ConvertAll(samples, Layout.ReceiptOf)];
+        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
+        for (int at = 0; at < samples.Length; at++)
+        {
+            if (Receipt.Read(found[at], found[samples.Length + at]).Of(number) is { IsCurrent: true, Keys: var stored }
+                && index.FindKeys(new StoredItem(found[at]!)) is var keys
+                && !IndexKeys.AreUnknown(keys) && !IndexKeys.AreUnknown(stored)
+                && !new HashSet<Bytes>(keys).SetEquals(stored))
+            {
+                return samples[at];
+            }
+        }
+
+        return null;
+    }
+
+    /// <param name="IsOwn">Whether it was chosen after another had shown a difference.</param>
+    private sealed record Bound(IndexId Id, bool IsOwn);
+}

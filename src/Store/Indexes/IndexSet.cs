@@ -1,0 +1,131 @@
+using Keelson.Base.Identity;
+using Keelson.Store.Collections;
+using Keelson.Store.Host.Proposals;
+using Keelson.Store.Indexes.Layout;
+
+namespace Keelson.Store.Indexes;
+
+/// <summary>The indexes that a program declares for one prefix of one store, and that prefix's catalog.</summary>
+internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
+{
+    private readonly Lock _declaring = new();
+    private volatile DeclaredIndex[] _declared = [];
+    private volatile IndexCatalog? _catalog;
+
+    public IKeelsonStore Store => store;
+
+    public IndexLayout Layout => layout;
+
+    public DeclaredIndex[] Declared => _declared;
+
+    /// <summary>Returns the earlier declaration if there is an equal one.</summary>
+    public DeclaredIndex Declare(IndexDefinition definition, Type valueType, Func<StoredItem, Bytes[]> select)
+    {
+        lock (_declaring)
+        {
+            bool IsEqual(DeclaredIndex other) => other.Definition == definition && other.ValueType == valueType;
+            if (Array.Find(_declared, IsEqual) is not { } index)
+            {
+                _declared = [.. _declared, index = new DeclaredIndex(this, definition, valueType, select)];
+            }
+
+            return index;
+        }
+    }
+
+    /// <param name="revision">Null for a linearizable read.</param>
+    public async ValueTask<CatalogState> ReadAsync(Revision? revision, CancellationToken cancellation)
+    {
+        try
+        {
+            var query = new RangeQuery { Keys = KeyRange.Prefix(layout.State), Revision = revision };
+            RangeResult read = await LatestReads.RangeAsync(store, query, new StoreCaller(cancellation));
+            var state = new CatalogState(layout, revision ?? read.Revision, read.KeyValues, _catalog);
+            if (revision is null)
+            {
+                _catalog = state.Catalog;
+            }
+
+            return state;
+        }
+        catch (StoreException denial) when (denial.Error == StoreError.PermissionDenied)
+        {
+            throw new StoreException(
+                denial.Error,
+                new IOException($"the indexes of {layout.Items} need the prefix keelson/index/{layout.Items}", denial));
+        }
+    }
+
+    /// <summary>
+    /// A catalog that has all declared indexes, and their numbers. A write is on the condition that it is unchanged.
+    /// </summary>
+    /// <param name="isUnsure">Whether the one that this program knows may have failed that condition.</param>
+    public async ValueTask<OpenIndexes> OpenAsync(bool isUnsure, CancellationToken cancellation)
+    {
+        for (IndexCatalog? catalog = isUnsure ? (await ReadAsync(null, cancellation)).Catalog : _catalog; ;)
+        {
+            DeclaredIndex[] declared = _declared;
+            if (catalog is not null && ListOpen(catalog) is var open && open.Indexes.Length == declared.Length)
+            {
+                return open;
+            }
+
+            foreach (DeclaredIndex index in declared)
+            {
+                catalog = (await index.Binding.OpenAsync(cancellation)).Catalog;
+            }
+        }
+    }
+
+    /// <summary>Those declared indexes that are known to be in a catalog.</summary>
+    public OpenIndexes ListOpen(IndexCatalog catalog)
+    {
+        var open = new List<(DeclaredIndex, int)>(_declared.Length);
+        foreach (DeclaredIndex index in _declared)
+        {
+            if (index.Binding.Id is var id && catalog.Has(id))
+            {
+                open.Add((index, id.Number));
+            }
+        }
+
+        return new OpenIndexes(layout, catalog, [.. open]);
+    }
+
+    /// <summary>Takes one step towards a catalog that counts. Does nothing if the state has changed.</summary>
+    public async ValueTask BeginAsync(CatalogState state, CancellationToken cancellation)
+    {
+        // The catalog names its seal's revision, which is known only once that is written.
+        Operation[] writes = state is { Seal: { } seal, Stored: null }
+            ? [Operation.Put(layout.Catalog, new IndexCatalog(seal.ModRevision, Next: 1, []).Encode())]
+            : [.. layout.Content.Select(Operation.Delete), Operation.Put(layout.Seal, IndexCatalog.Format)];
+        Condition[] unchanged =
+        [
+            Condition.Unchanged(layout.Seal, state.Seal?.ModRevision ?? default),
+            Condition.Unchanged(layout.Catalog, state.Stored?.ModRevision ?? default),
+        ];
+        await store.TransactAsync(new Transaction { When = unchanged, Then = writes }, cancellation);
+    }
+
+    /// <summary>Stores a changed catalog, and deletes the indexes that it lacks.</summary>
+    /// <returns>False if the catalog has changed since it was read.</returns>
+    public async ValueTask<bool> ReplaceAsync(IndexCatalog before, IndexCatalog after, CancellationToken cancellation)
+    {
+        var write = new GuardedWrite();
+        write.RequireUnchanged(layout.Catalog, before.Modified);
+        write.Add(Operation.Put(layout.Catalog, after.Encode()));
+        IEnumerable<KeyRange> gone =
+            before.Indexes.Except(after.Indexes).SelectMany(each => layout.KeysOf(each.Number));
+        bool keepsReceipts = before.Indexes.Intersect(after.Indexes).Any();
+        foreach (KeyRange keys in keepsReceipts ? gone : gone.Append(KeyRange.Prefix(layout.Receipts)))
+        {
+            write.Add(Operation.Delete(keys));
+        }
+
+        return (await store.TransactAsync(write.Finish(), cancellation)).Succeeded;
+    }
+}
+
+/// <summary>Declared indexes, each with its number in a catalog.</summary>
+internal sealed record OpenIndexes(
+    IndexLayout Layout, IndexCatalog Catalog, (DeclaredIndex Index, int Number)[] Indexes);

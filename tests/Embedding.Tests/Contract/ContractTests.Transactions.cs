@@ -1,0 +1,208 @@
+using Keelson.Base.Identity;
+using Keelson.Embedding.Tests.Queries;
+using Keelson.Store;
+
+namespace Keelson.Embedding.Tests.Contract;
+
+// Typed transactions, and the other writes of collections.
+public sealed partial class ContractTests
+{
+    private static readonly SampleOrder Ada = new("ada", 1, Number: 7);
+
+    [Test]
+    public async Task Transaction_ChangesTwoCollectionsAndTheirIndexes_OrNothing()
+    {
+        (var book, StoreCollection<string> outbox) = (new OrderBook(_one), _one.GetCollection<string>("outbox/"));
+        ValueTask PlaceAsync(string name, int number) => _one.TransactAsync(tx =>
+        {
+            tx.Put(outbox, $"{name}-{number}", "welcome");
+            tx.Create(book.Orders, name, Ada with { Number = number });
+        });
+
+        await PlaceAsync("a", 1);
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await PlaceAsync("b", 1));
+        await Assert.ThrowsAsync<ItemExistsException>(async () => await PlaceAsync("a", 2));
+
+        Assert.That(await OrderBook.NamesAsync(outbox.ByKey), Is.EqualTo("a-1"));
+        Revision placed = (await outbox.FindAsync("a-1"))!.ModRevision;
+        Assert.That((await new OrderBook(_other).ByNumber.FindAsync(1))?.ModRevision, Is.EqualTo(placed));
+    }
+
+    [Test]
+    public async Task Transaction_MaySwapUniqueKeys_ButNotRepeatOne()
+    {
+        var book = new OrderBook(_one);
+        ValueTask SetAsync(int a, int b) => _one.TransactAsync(tx =>
+        {
+            tx.Put(book.Orders, "a", Ada with { Number = a });
+            tx.Put(book.Orders, "b", Ada with { Number = b });
+        });
+
+        await SetAsync(1, 2);
+        await SetAsync(2, 1);
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await SetAsync(3, 3));
+        await Assert.ThrowsAsync<UniqueIndexException>(async () => await SetAsync(2, 2));
+        Assert.That(await OrderBook.NamesAsync(book.ByNumber), Is.EqualTo("b a"));
+    }
+
+    [Test]
+    public async Task Transaction_ReadsOneRevision_AndItsOwnWrites()
+    {
+        (OrderBook book, OrderBook other) = (new(_one), new(_other));
+        await book.Orders.LoadAsync(
+            [.. Enumerable.Range(1, 3).Select(day => new SampleOrder("ada", day))], each => $"{each.Day}");
+        await book.ByCustomer.BuildAsync();
+        List<string> seen = [];
+        async Task NoteAsync(CollectionTransaction tx) => seen.Add(
+            string.Concat((await tx.ListAsync(book.ByCustomer.WithFirst("ada").Descending())).Select(each => each.Key))
+            + $" {await tx.CountAsync(book.Orders.ByKey)} {(await tx.GetAsync(book.Orders, "2"))?.Day}");
+
+        await Assert.ThrowsAsync<TransactionConflictException>(async () => await _one.TransactAsync(
+            async tx =>
+            {
+                await tx.GetAsync(book.Orders, "1");
+                await other.Orders.PutAsync("2", Ada with { Day = 9 });
+                await OrderBook.Plain(_other).DeleteAsync("3");
+                await NoteAsync(tx);
+                tx.Delete(book.Orders, "1");
+                tx.Put(book.Orders, "2", Ada with { Day = 5 });
+                tx.Create(book.Orders, "4", new SampleOrder("ada", 4));
+                await NoteAsync(tx);
+            },
+            attempts: 1));
+
+        Assert.That(seen, Is.EqualTo(["321 3 2", "243 3 5"]));
+        Assert.That(await OrderBook.NamesAsync(book.ByCustomer), Is.EqualTo("1 2"));
+    }
+
+    [Test]
+    public async Task Transaction_RunsAgain_IfAndOnlyIfARangeThatItReadHasChanged(
+        [Values("index", "count", "keys")] string read)
+    {
+        (OrderBook book, OrderBook other) = (new(_one), new(_other));
+        StoreCollection<long> totals = _one.GetCollection<long>("totals/");
+        await book.Orders.PutAsync("a1", new SampleOrder("ada", 1));
+        await other.ByCustomer.BuildAsync();
+        (Func<Task> Write, int Runs)[] cases =
+        [
+            (() => other.Orders.PutAsync("b1", new SampleOrder("bob", 1)).AsTask(), 1),
+            (() => other.Orders.PutAsync("a2", new SampleOrder("ada", 2)).AsTask(), 2),
+            (() => OrderBook.Plain(_other).PutAsync("a3", new SampleOrder("ada", 3)).AsTask(), 2),
+            (() => other.Orders.PutAsync("a2", new SampleOrder("ada", 2, 5)).AsTask(), 2),
+            (() => _other.DeleteAsync("orders/a1").AsTask(), 2),
+        ];
+        foreach ((Func<Task> write, int expected) in cases)
+        {
+            int runs = 0;
+            await _one.TransactAsync(async tx =>
+            {
+                tx.Put(totals, "ada", read switch
+                {
+                    "index" => (await tx.ListAsync(book.ByCustomer.WithFirst("ada"))).Count,
+                    "count" => await tx.CountAsync(book.ByCustomer.WithFirst("ada")),
+                    _ => (await tx.ListAsync(book.Orders.ByKey.StartingWith("a"))).Count,
+                });
+                await (++runs == 1 ? write() : Task.CompletedTask);
+            });
+
+            Assert.That(runs, Is.EqualTo(expected));
+            Assert.That(await totals.GetAsync("ada"), Is.EqualTo(await book.ByCustomer.WithFirst("ada").CountAsync()));
+        }
+    }
+
+    [Test]
+    public async Task Transactions_OfTwoPrograms_KeepALimitOnARange()
+    {
+        async Task<bool> BookAsync(int guest)
+        {
+            IKeelsonStore store = guest % 2 == 0 ? _one : _other;
+            var book = new OrderBook(store);
+            return await store.TransactAsync(async tx =>
+            {
+                bool hasRoom = await tx.CountAsync(book.ByCustomer.WithFirst("hall")) < 5;
+                if (hasRoom)
+                {
+                    tx.Create(book.Orders, $"{guest}", new SampleOrder("hall", guest));
+                }
+
+                return hasRoom;
+            });
+        }
+
+        bool[] results = await Task.WhenAll(Enumerable.Range(0, 16).Select(BookAsync));
+        Assert.That(results.Count(static isBooked => isBooked), Is.EqualTo(5));
+    }
+
+    [Test]
+    public async Task Transactions_OnOneBusyKey_AllSucceedWithinTheirAttempts()
+    {
+        StoreCollection<int> counts = _one.GetCollection<int>("counts/");
+        await Task.WhenAll(Enumerable.Range(0, 60).Select(at => at % 2 == 0
+            ? counts.ChangeAsync("n", static count => count + 1).AsTask()
+            : _one.TransactAsync(
+                async tx => tx.Put(counts, "n", await tx.GetAsync(counts, "n") + 1), attempts: 20).AsTask()));
+
+        Assert.That(await counts.GetAsync("n"), Is.EqualTo(60));
+    }
+
+    [Test]
+    public async Task Transaction_CreatesHundredsOfItems_AndIsRefusedWholePastTheLimit()
+    {
+        var book = new OrderBook(_one);
+        ValueTask PutAllAsync(int day) => _one.TransactAsync(tx =>
+        {
+            foreach (int number in Enumerable.Range(0, 300))
+            {
+                tx.Put(book.Orders, $"{number}", new SampleOrder("ada", day, number));
+            }
+        });
+
+        await PutAllAsync(1);
+        var refusal = await Assert.ThrowsAsync<StoreException>(async () => await PutAllAsync(2));
+
+        Assert.That(refusal!.Error, Is.EqualTo(StoreError.TooManyOperations));
+        Assert.That(refusal.Message, Does.Contain("TransactionOperationsMax").And.Contain("--max-txn-ops"));
+        Assert.That(await book.ByCustomer.EqualTo(("ada", 1)).CountAsync(), Is.EqualTo(300));
+    }
+
+    [Test]
+    public async Task Transaction_WhoseCallbackThrowsOrHasEnded_WritesNothing()
+    {
+        StoreCollection<int> counts = _one.GetCollection<int>("counts/");
+        CollectionTransaction? leaked = null;
+        await Assert.ThrowsAsync<FormatException>(async () => await _one.TransactAsync(async tx =>
+        {
+            (leaked = tx).Put(counts, "n", 1);
+            throw new FormatException($"{await tx.GetAsync(counts, "n")}");
+        }));
+
+        Assert.That(() => leaked!.Put(counts, "n", 2), Throws.InvalidOperationException);
+        Assert.That(await counts.ByKey.CountAsync(), Is.Zero);
+    }
+
+    [Test]
+    public async Task Item_IsDeletedOnACondition_OrByAChangeToNull()
+    {
+        StoreCollection<SampleOrder?> orders = _one.GetCollection<SampleOrder?>("orders/");
+        Revision first = (await orders.PutAsync("1", Ada)).Revision;
+        Revision second = (await orders.PutAsync("1", Ada)).Revision;
+        Assert.That(
+            (await orders.DeleteAsync("1", first), await orders.DeleteAsync("1", second)), Is.EqualTo((false, true)));
+
+        await orders.PutAsync("2", Ada);
+        await orders.ChangeAsync("2", static _ => null);
+        await orders.ChangeAsync("3", static _ => null);
+        Assert.That(await orders.ByKey.CountAsync(), Is.Zero);
+    }
+
+    [Test]
+    public async Task Load_KeepsTheIndexes_AndTheLastOfEachKey()
+    {
+        var book = new OrderBook(_one);
+        IEnumerable<SampleOrder> orders = Enumerable.Range(0, 400).Select(at => new SampleOrder("ada", at, at % 300));
+
+        Assert.That(await book.Orders.LoadAsync(orders, static order => $"{order.Number}"), Is.EqualTo(400));
+        Assert.That(await book.ByCustomer.From(("ada", 100)).CountAsync(), Is.EqualTo(300));
+        await Assert.ThrowsAsync<UniqueIndexException>(() => book.Orders.LoadAsync([Ada], static _ => "twin"));
+    }
+}

@@ -1,0 +1,144 @@
+using System.Text.Json.Nodes;
+using Keelson.Base.Identity;
+using Keelson.Embedding.Tests.Plugins;
+using Keelson.Store;
+
+namespace Keelson.Embedding.Tests.Queries;
+
+/// <summary>Goal: a type can change while its earlier program runs, and that program damages nothing.</summary>
+public sealed class VersionTests : StoreFixture
+{
+    private StoreCollection<Named> Older => field ??= HookedStore.Elsewhere(Store).GetCollection<Named>("p/");
+
+    private StoreCollection<Titled> Newer => field ??= Declare(HookedStore.Elsewhere(Store));
+
+    [Test]
+    public async Task Item_IsMigratedWhenItIsRead_AndStoredSoWhenItIsWritten()
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        Assert.That(await Newer.GetAsync("1"), Is.EqualTo(new Titled("tea", 200, "a")));
+        Assert.That(await Older.GetAsync("1"), Is.Not.Null);
+
+        await Newer.ChangeAsync("1", static product => product!);
+        Assert.That(
+            $"{Store.Get("p/1")!.Value}", Is.EqualTo("""["$version",3,{"Title":"tea","Price":200,"Shelf":"a"}]"""));
+    }
+
+    [Test]
+    public async Task Versions_AreSharedByTheCollectionsOfAProgram()
+    {
+        await Declare(Store).PutAsync("1", new Titled("tea", 200, "a"));
+        Declare(Store).AddIndex("title", static product => product.Title);
+
+        Assert.That(
+            await Store.GetCollection<Titled>("p/").GetAsync("1"), Is.EqualTo(await Declare(Store).GetAsync("1")));
+        Assert.That(() => Declare(Store).Version(4, static _ => { }), Throws.InvalidOperationException);
+        Assert.That(() => Declare(Store).Version(9, static _ => { }), Throws.TypeOf<ArgumentOutOfRangeException>());
+    }
+
+    [Test]
+    public async Task OlderProgram_NeitherReadsNorChangesANewerItem()
+    {
+        Revision revision = (await Newer.PutAsync("1", new Titled("tea", 200, "a"))).Revision;
+        var other = new Named("rum", 9, "b");
+        Func<Task>[] calls =
+        [
+            () => Older.GetAsync("1").AsTask(),
+            () => Older.ByKey.GetPageAsync(1).AsTask(),
+            () => Older.PutAsync("1", other).AsTask(),
+            () => Older.UpdateAsync("1", other, revision).AsTask(),
+            () => Older.ChangeAsync("1", _ => other).AsTask(),
+            () => Older.DeleteAsync("1").AsTask(),
+            () => Older.DeleteAsync("1", revision).AsTask(),
+            () => Older.LoadAsync([other], static _ => "1"),
+        ];
+        foreach (Func<Task> call in calls)
+        {
+            Assert.That(call, Throws.TypeOf<ItemVersionException>().With.Message.Contains("version 3 in p/1"));
+        }
+
+        Assert.That(Store.Revision, Is.EqualTo(revision));
+    }
+
+    [Test]
+    public async Task OlderProgram_KeepsMembersThatItDoesNotKnow_HoweverItWrites()
+    {
+        Revision revision =
+            (await Store.PutAsync("p/1", """{"Name":"tea","Price":1,"Shelf":"a","Origin":"Assam"}""")).Revision;
+        await Older.UpdateAsync("1", new Named("tea", 2, "a"), revision);
+        await Older.ChangeAsync("1", static product => product! with { Price = 3 });
+        await Older.PutAsync("1", new Named("tea", 4, "a"));
+        await Older.LoadAsync([new Named("tea", 5, "a")], static _ => "1");
+        await Store.TransactAsync(tx => tx.Put(Store.GetCollection<Named>("p/"), "1", new Named("tea", 6, "a")));
+
+        Assert.That($"{Store.Get("p/1")!.Value}", Does.Contain("\"Price\":6").And.Contain("\"Origin\":\"Assam\""));
+    }
+
+    [Test]
+    public async Task OlderProgramsQuery_FailsOnlyIfItsResultMayHaveANewerItem()
+    {
+        var byShelf = Older.AddIndex("shelf", product => product.Shelf);
+        var byName = Older.AddIndex("name", product => product.Name);
+        Newer.AddIndex("shelf", product => product.Shelf);
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        await Newer.PutAsync("2", new Titled("rum", 900, "b"));
+
+        for (int repaired = 0; repaired < 2; repaired++)
+        {
+            Assert.That(await OrderBook.NamesAsync(byShelf.EqualTo("a")), Is.EqualTo("1"));
+            await Assert.ThrowsAsync<ItemVersionException>(async () => await byShelf.FindAsync("b"));
+            await Assert.ThrowsAsync<ItemVersionException>(async () => await byName.EqualTo("rum").CountAsync());
+        }
+
+        await Newer.DeleteAsync("2");
+        Assert.That(await byName.CountAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Index_OfAMigratedMember_HasTheMigratedKeys()
+    {
+        Older.AddIndex("price", product => product.Price);
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+
+        Assert.That(await Newer.AddIndex("price", product => product.Price).EqualTo(200).CountAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Migration_OfAllItems_LosesNoWriteBesideIt_AndKeepsLeases()
+    {
+        LeaseId lease = (await Store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
+        await Older.LoadAsync(Enumerable.Range(0, 500).Select(at => new Named($"{at}", 1, "a")), each => each.Name);
+        await Older.PutAsync("leased", new Named("", 1, "a"), new PutOptions { Lease = lease });
+        Task raising = Task.Run(() => Task.WhenAll(Enumerable.Range(0, 100).Select(
+            at => Newer.ChangeAsync(
+                $"{at * 5}", static product => product! with { Price = product.Price + 1 }).AsTask())));
+
+        Assert.That(await Newer.MigrateAsync(), Is.InRange(401, 501));
+        await raising;
+        Assert.That(await Newer.MigrateAsync(), Is.Zero);
+        Assert.That(
+            (await Newer.EnumerateAsync().ToListAsync()).Sum(static item => item.Value.Price), Is.EqualTo(50_200));
+        Assert.That(Store.Get("p/leased")!.Lease, Is.EqualTo(lease));
+    }
+
+    [Test]
+    public async Task Values_ThatAreNoObjects_AreMigrated_AndNeverTakenForAVersion()
+    {
+        await Store.GetCollection<string>("a/").PutAsync("1", "tea");
+        StoreCollection<Named> objects =
+            Store.GetCollection<Named>("a/").Version(2, json => json.Rename("$value", "Name"));
+        Assert.That((await objects.GetAsync("1"))!.Name, Is.EqualTo("tea"));
+
+        StoreCollection<JsonArray> arrays = Store.GetCollection<JsonArray>("b/");
+        await arrays.PutAsync("1", ["$version", 2, "x"]);
+        Assert.That(await arrays.GetAsync("1"), Has.Count.EqualTo(3));
+    }
+
+    private static StoreCollection<Titled> Declare(IKeelsonStore store) => store.GetCollection<Titled>("p/")
+        .Version(2, static json => json.Rename("Name", "Title"))
+        .Version(3, static json => json["Price"] = (int)json["Price"]! * 100);
+
+    private sealed record Named(string Name, int Price, string Shelf);
+
+    private sealed record Titled(string Title, int Price, string Shelf);
+}
