@@ -7,7 +7,8 @@ namespace Keelson.Cluster;
 /// The store of a host's member. Services receive it when they are constructed, before the host starts the member: a
 /// worker takes it in its constructor, as data protection does.
 /// </summary>
-internal sealed class HostedMemberStore(ClusterService service) : IKeelsonStore, IStoreHealth, IConfiguredStore
+internal sealed class HostedMemberStore(ClusterService service)
+    : IKeelsonStore, IStoreHealth, IConfiguredStore, IMeasuredStore
 {
     public StoreOptions Options => ((IConfiguredStore)Store).Options;
 
@@ -22,6 +23,8 @@ internal sealed class HostedMemberStore(ClusterService service) : IKeelsonStore,
     public string? Alarm => ((IStoreHealth)Store).Alarm;
 
     private IKeelsonStore Store => service.Member.Store;
+
+    public ValueTask<StoreSpace> MeasureAsync() => ((IMeasuredStore)Store).MeasureAsync();
 
     public KeyValue? Get(Bytes key) => Store.Get(key);
 

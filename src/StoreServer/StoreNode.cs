@@ -125,6 +125,8 @@ internal sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     string? IStoreMember.Alarm =>
         _disk.Losses is [.., var loss] ? $"{loss.Summary}; {loss.Advise(hasObjects: false)}" : _cluster?.Rival;
 
+    long? IStoreMember.QuotaBytes => _options.ReplicaQuotaBytes;
+
     long? IStoreMember.ReachedQuotaBytes => ReachedQuotaBytes;
 
     private long? ReachedQuotaBytes =>

@@ -57,7 +57,7 @@ internal sealed class SourceFile
         "Collections" or "Indexes" or "Locks" => true,
         "" => Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "RenewedLease"
             or "StoreSection" or "CallerContext" or "KeyImport" or "RetentionLoop" or "LatestReads" or "RangePages"
-            or "IServerStore",
+            or "IServerStore" or "IMeasuredStore" or "SpaceGuard",
         _ => false,
     };
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Net.Security;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -31,16 +32,19 @@ internal sealed class RemoteServer : IDisposable
         _logger = options.LoggerFactory?.CreateLogger("Keelson.Remote") ?? NullLogger.Instance;
         _channel = GrpcChannel.ForAddress(StoreDialer.ToHttp(address), new GrpcChannelOptions
         {
-            HttpHandler = new ServerDialer(options).CreateHandler(address),
+            HttpHandler = new ServerDialer(options).CreateHandler(address, SslApplicationProtocol.Http2),
             DisposeHttpClient = true,
             MaxReceiveMessageSize = options.ResponseBytesMax,
         });
         Invoker = _channel.CreateCallInvoker();
+        Metrics = new MetricsPage(address, options);
     }
 
     public Uri Address { get; }
 
     public CallInvoker Invoker { get; }
+
+    public MetricsPage Metrics { get; }
 
     /// <summary>The headers of every call; null until the server has responded, and after it has failed.</summary>
     public Metadata? Headers => _headers;

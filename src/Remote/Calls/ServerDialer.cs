@@ -21,7 +21,7 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
     /// <summary>
     /// With a callback, the gRPC library lets each call connect, which then knows whether it reached the server.
     /// </summary>
-    public SocketsHttpHandler CreateHandler(Uri address)
+    public SocketsHttpHandler CreateHandler(Uri address, SslApplicationProtocol protocol)
     {
         var dialer = new StoreDialer(address);
         return new SocketsHttpHandler
@@ -35,7 +35,7 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
             KeepAlivePingTimeout = PingTimeout,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             InitialHttp2StreamWindowSize = 1 << 20,
-        }.DialWith((_, cancellation) => DialAsync(dialer, address, cancellation));
+        }.DialWith((_, cancellation) => DialAsync(dialer, address, protocol, cancellation));
     }
 
     /// <exception cref="IOException">A file cannot be read, or its content is invalid.</exception>
@@ -57,7 +57,6 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
             return new SslClientAuthenticationOptions
             {
                 CertificateChainPolicy = policy,
-                ApplicationProtocols = [SslApplicationProtocol.Http2],
                 ClientCertificateContext = options.Certificate is { } own ? ReadOwn(own) : null,
             };
         }
@@ -81,7 +80,8 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
         return SslStreamCertificateContext.Create(pair, ReadCertificates(path), offline: true);
     }
 
-    private async ValueTask<Stream> DialAsync(StoreDialer dialer, Uri address, CancellationToken cancellation)
+    private async ValueTask<Stream> DialAsync(
+        StoreDialer dialer, Uri address, SslApplicationProtocol protocol, CancellationToken cancellation)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(DialTimeout);
@@ -89,7 +89,7 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
         try
         {
             stream = await dialer.OpenAsync(timeout.Token);
-            return StoreDialer.IsTls(address) ? await SecureAsync(stream, address, timeout.Token) : stream;
+            return StoreDialer.IsTls(address) ? await SecureAsync(stream, address, protocol, timeout.Token) : stream;
         }
         catch (Exception exception)
         {
@@ -108,9 +108,11 @@ internal sealed class ServerDialer(RemoteStoreOptions options)
     }
 
     /// <summary>The handler uses a TLS stream as it is.</summary>
-    private async ValueTask<SslStream> SecureAsync(Stream stream, Uri address, CancellationToken cancellation)
+    private async ValueTask<SslStream> SecureAsync(
+        Stream stream, Uri address, SslApplicationProtocol protocol, CancellationToken cancellation)
     {
         SslClientAuthenticationOptions tls = ReadTls();
+        tls.ApplicationProtocols = [protocol];
         tls.TargetHost = StoreDialer.ToHttp(address).IdnHost;
         if (StoreDialer.IsUnix(address))
         {

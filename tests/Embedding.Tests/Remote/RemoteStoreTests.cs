@@ -88,7 +88,8 @@ public sealed class RemoteStoreTests(string program)
             "role grant-permission app --prefix readwrite app/", "auth enable");
         await store.PutAsync("app/2", "with a token");
 
-        await servers.StartAsync();
+        await servers.StartAsync("--quota-backend-bytes=50000000");
+        Assert.That((await ((IMeasuredStore)store).MeasureAsync()).CapacityBytes, Is.EqualTo(50_000_000));
         PutResult last = await store.PutAsync("app/3", "last");
 
         Assert.That(await watching, Has.Count.EqualTo(2));
@@ -142,7 +143,8 @@ public sealed class RemoteStoreTests(string program)
         File.CreateSymbolicLink($"{servers.Root}/stranger", socket);
         await servers.StartAsync(
             $"--cert-file={server.Certificate}", $"--key-file={server.Key}", $"--trusted-ca-file={server.Authority}",
-            "--client-cert-auth", $"--listen-client-urls={tcp.OriginalString},unixs://{socket}");
+            "--client-cert-auth", $"--listen-client-urls={tcp.OriginalString},unixs://{socket}",
+            "--quota-backend-bytes=50000000");
         RemoteStoreOptions right =
             servers.Options with { Authority = client.Authority, Certificate = client.Certificate, Key = client.Key };
         await using var store = new RemoteStore(right);
@@ -151,6 +153,7 @@ public sealed class RemoteStoreTests(string program)
         {
             await using var other = new RemoteStore(right with { Endpoints = [new(form, UriKind.RelativeOrAbsolute)] });
             Assert.That(await other.GetAsync("k"), Is.Not.Null);
+            Assert.That((await ((IMeasuredStore)other).MeasureAsync()).CapacityBytes, Is.EqualTo(50_000_000));
         }
 
         foreach (RemoteStoreOptions wrong in new[]

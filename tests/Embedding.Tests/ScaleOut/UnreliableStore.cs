@@ -5,7 +5,7 @@ using Keelson.Store;
 namespace Keelson.Embedding.Tests.ScaleOut;
 
 /// <summary>One instance's way to a store, which fails as that to a replica or a server does.</summary>
-internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore
+internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMeasuredStore
 {
     private int _responsesToLose;
     private int _refused;
@@ -19,6 +19,9 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore
 
     /// <summary>Once the store has answered this many transactions, it has no space for more.</summary>
     public int TransactionsMax { get; set; } = int.MaxValue;
+
+    /// <summary>How full the store seems to be; null for the truth.</summary>
+    public StoreSpace? Space { get; set; }
 
     /// <summary>Whether a watch has been held up at a change.</summary>
     public bool HasHeldAChange { get; private set; }
@@ -37,6 +40,9 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore
 
     /// <summary>The next transaction takes place, and times out.</summary>
     public void LoseResponse() => Volatile.Write(ref _responsesToLose, 1);
+
+    public ValueTask<StoreSpace> MeasureAsync() =>
+        Space is { } space ? new(space) : ((IMeasuredStore)Reached).MeasureAsync();
 
     public async ValueTask<TransactionResult> TransactAsync(
         Transaction transaction, CancellationToken cancellationToken = default)

@@ -15,6 +15,9 @@ internal interface IStoreMember
     /// <summary>Names lost writes or a rival cluster, and what to do; null once a person has seen to it.</summary>
     string? Alarm => null;
 
+    /// <summary>The quota that also limits the writes of this process; null for none.</summary>
+    long? QuotaBytes => null;
+
     /// <summary>The quota, while the store has no room within it; otherwise null.</summary>
     long? ReachedQuotaBytes => null;
 
