@@ -35,4 +35,11 @@ internal static partial class CacheLogMessages
         "expected a key of 1 to {LengthMax} characters without control characters, and no half of a surrogate pair in "
         + "it or its tags; found another, so the value is not cached")]
     public static partial void KeyRefused(this ILogger logger, int lengthMax);
+
+    [LoggerMessage(9, LogLevel.Warning, "the cache stores no entries, so instances share no values: {Shortage}")]
+    public static partial void NoRoomForEntries(this ILogger logger, string shortage);
+
+    [LoggerMessage(
+        10, LogLevel.Error, "the cache is paused in all instances, so each call runs its factory: {Shortage}")]
+    public static partial void NoRoomForRemovals(this ILogger logger, string shortage);
 }

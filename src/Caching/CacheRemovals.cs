@@ -72,8 +72,18 @@ internal sealed class CacheRemovals(CacheContext context, SharedEntries entries,
         }
     }
 
-    private async Task RemoveOneAsync(CacheSubject subject, CancellationToken cancellation) =>
-        copies.Remove(subject, await entries.RemoveAsync(subject, cancellation));
+    private async Task RemoveOneAsync(CacheSubject subject, CancellationToken cancellation)
+    {
+        if (await entries.RemoveAsync(subject, cancellation) is { } revision)
+        {
+            copies.Remove(subject, revision);
+        }
+        else
+        {
+            // The watch may not have brought the pause yet.
+            copies.Remove(CacheSubject.Everything);
+        }
+    }
 
     private async Task RepeatAsync()
     {

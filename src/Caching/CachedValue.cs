@@ -19,6 +19,9 @@ internal sealed class CachedValue<T>
     private readonly ReadOnlyMemory<byte> _bytes;
     private readonly IHybridCacheSerializer<T>? _serializer;
 
+    /// <summary>An object that is decoded already, for the first caller.</summary>
+    private StrongBox<T>? _untaken;
+
     /// <summary>A value that all callers share as it is.</summary>
     public CachedValue(T shared)
     {
@@ -34,8 +37,15 @@ internal sealed class CachedValue<T>
     public static CachedValue<T> Of(T value, ReadOnlyMemory<byte> bytes, IHybridCacheSerializer<T> serializer) =>
         IsImmutable ? new(value) : new(bytes, serializer);
 
-    public static CachedValue<T> Read(ReadOnlyMemory<byte> bytes, IHybridCacheSerializer<T> serializer) =>
-        IsImmutable ? new(serializer.Deserialize(new ReadOnlySequence<byte>(bytes))) : new(bytes, serializer);
+    /// <summary>Decodes the bytes at once, so that it throws if they are not of this type.</summary>
+    public static CachedValue<T> Read(ReadOnlyMemory<byte> bytes, IHybridCacheSerializer<T> serializer)
+    {
+        T value = serializer.Deserialize(new ReadOnlySequence<byte>(bytes));
+        return IsImmutable ? new(value) : new(bytes, serializer) { _untaken = new StrongBox<T>(value) };
+    }
 
-    public T Take() => _serializer is null ? _shared : _serializer.Deserialize(new ReadOnlySequence<byte>(_bytes));
+    public T Take() =>
+        _serializer is null ? _shared
+        : _untaken is not null && Interlocked.Exchange(ref _untaken, null) is { } first ? first.Value!
+        : _serializer.Deserialize(new ReadOnlySequence<byte>(_bytes));
 }

@@ -21,6 +21,8 @@ internal sealed class LocalCopies(IMemoryCache memory, TimeProvider time)
     /// <summary>A revision that the store is known to have reached.</summary>
     private Revision _reached;
 
+    private bool _isPaused;
+
     /// <param name="now">A timestamp.</param>
     public CachedValue<T>? Find<T>(string key, long now) =>
         memory.TryGetValue(key, out object? found) && found is LocalCopy { Value: CachedValue<T> value } copy
@@ -33,7 +35,12 @@ internal sealed class LocalCopies(IMemoryCache memory, TimeProvider time)
     {
         lock (_gate)
         {
-            var copy = new LocalCopy(request.Key) { AsOf = _reached, Since = time.GetTimestamp() };
+            var copy = new LocalCopy(request.Key)
+            {
+                AsOf = _reached,
+                IsOfPause = _isPaused,
+                Since = time.GetTimestamp(),
+            };
             Index(copy, CacheSubject.OfKey(request.Key));
             Index(copy, CacheSubject.Everything);
             AddTags(copy, request.Tags);
@@ -65,7 +72,7 @@ internal sealed class LocalCopies(IMemoryCache memory, TimeProvider time)
     {
         lock (_gate)
         {
-            return copy.RemovedAt > copy.AsOf;
+            return copy.IsOfPause || copy.RemovedAt > copy.AsOf;
         }
     }
 
@@ -116,12 +123,25 @@ internal sealed class LocalCopies(IMemoryCache memory, TimeProvider time)
         }
     }
 
-    /// <summary>Begins anew at a revision, which is lower than before if the store was restored.</summary>
-    public void Reset(Revision revision)
+    /// <summary>A pause hides removals, so each place that is reserved before its end is outdated.</summary>
+    public void SetPaused(bool isPaused)
     {
         lock (_gate)
         {
-            _reached = revision;
+            _isPaused = isPaused;
+            if (isPaused)
+            {
+                Outdate(CacheSubject.Everything, AfterAll);
+            }
+        }
+    }
+
+    /// <summary>Begins anew at a revision, which is lower than before if the store was restored.</summary>
+    public void Reset(Revision revision, bool isPaused)
+    {
+        lock (_gate)
+        {
+            (_reached, _isPaused) = (revision, isPaused);
             Outdate(CacheSubject.Everything, AfterAll);
         }
     }

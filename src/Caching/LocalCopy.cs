@@ -21,6 +21,9 @@ internal sealed class LocalCopy(string key)
     /// <summary>The latest removal that has concerned it since its place was reserved.</summary>
     public Revision RemovedAt { get; set; }
 
+    /// <summary>Whether the cache was paused when the place was reserved, which outdates it.</summary>
+    public bool IsOfPause { get; init; }
+
     /// <summary>A timestamp: when the place was reserved, and later when the value came.</summary>
     public long Since { get; set; }
 

@@ -11,7 +11,7 @@ namespace Keelson.Caching;
 /// A watch waits through an outage, so its silence proves nothing. The proof is a linearizable read of the latest
 /// removal, which the watch has reached too.
 /// </remarks>
-internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalCopies copies)
+internal sealed class RemovalFeed(CacheContext context, SharedEntries entries, LocalCopies copies)
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -25,11 +25,17 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
     /// <summary>The revision of the latest removal that has been applied.</summary>
     private long _applied;
 
+    /// <summary>The revision after which the watch began.</summary>
+    private long _start;
+
     /// <summary>A timestamp. All removals that were complete by then have been applied.</summary>
     private long _provenAt = Never;
 
     /// <summary>False from a failed check to the next that succeeds, so that readers do not wait in vain.</summary>
     public bool IsStoreReachable => !_hasFailed;
+
+    /// <summary>All removals up to this revision have been applied.</summary>
+    public Revision Followed => Math.Max(Volatile.Read(ref _start), Volatile.Read(ref _applied));
 
     /// <summary>Whether the memory may be used at a timestamp.</summary>
     public bool IsCurrent(long now) => Volatile.Read(ref _provenAt) is not Never and var provenAt
@@ -95,7 +101,8 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
         long began = context.Time.GetTimestamp();
         RangeResult start = await ReadAsync();
         KeyValue? latest = start.KeyValues.SingleOrDefault();
-        copies.Reset(start.Revision);
+        copies.Reset(start.Revision, isPaused: latest?.Value == SharedEntries.Pause);
+        Volatile.Write(ref _start, start.Revision);
         Advance(latest?.ModRevision ?? default);
         NoteProof(began);
 
@@ -113,7 +120,7 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
     private async Task WatchAsync(Revision after, long count, CancellationToken ending)
     {
         await foreach (WatchBatch batch in
-            context.Store.WatchAsync(KeyRange.Single(removalKey), after.Next(), options: null, ending))
+            context.Store.WatchAsync(KeyRange.Single(entries.RemovalKey), after.Next(), options: null, ending))
         {
             foreach (WatchChange change in batch.Changes)
             {
@@ -122,6 +129,7 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
                     throw Missed($"expected removal number {count}, found {change.KeyValue.Version}");
                 }
 
+                copies.SetPaused(change.KeyValue.Value == SharedEntries.Pause);
                 copies.Remove(CacheSubject.Decode(change.KeyValue.Value), change.KeyValue.ModRevision);
                 Advance(change.KeyValue.ModRevision);
             }
@@ -138,7 +146,12 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
             Revision latest;
             try
             {
-                latest = (await ReadAsync()).KeyValues.SingleOrDefault()?.ModRevision ?? default;
+                KeyValue? removal = (await ReadAsync()).KeyValues.SingleOrDefault();
+                latest = removal?.ModRevision ?? default;
+                if (removal?.Value == SharedEntries.Pause)
+                {
+                    await context.CallBrieflyAsync(entries.TryResumeAsync);
+                }
             }
             catch (Exception exception) when (exception is StoreException or TimeoutException)
             {
@@ -167,8 +180,8 @@ internal sealed class RemovalFeed(CacheContext context, Bytes removalKey, LocalC
 
     private static StoreException Missed(string reason) => new(StoreError.Compacted, new IOException(reason));
 
-    private Task<RangeResult> ReadAsync() =>
-        context.CallBrieflyAsync(timeout => context.Store.RangeAsync(KeyRange.Single(removalKey), timeout).AsTask());
+    private Task<RangeResult> ReadAsync() => context.CallBrieflyAsync(
+        timeout => context.Store.RangeAsync(KeyRange.Single(entries.RemovalKey), timeout).AsTask());
 
     private void Advance(Revision applied)
     {

@@ -9,9 +9,17 @@ namespace Keelson.Caching;
 /// <remarks>
 /// An entry counts only while each of its tags has a key that is not younger than the entry. So deleting that key
 /// removes all entries with the tag at once, and it needs to live no longer than they do.
+/// <para>
+/// A removal adds to the history too. So the first one for which the store has no room pauses the cache: it removes
+/// everything, and no instance keeps a value until the next removal is announced. Meanwhile removals write nothing.
+/// </para>
 /// </remarks>
 internal sealed class SharedEntries(CacheContext context)
 {
+    /// <summary>The value of <see cref="RemovalKey"/> during a pause. As a subject, it means everything.</summary>
+    public static readonly Bytes Pause = "p";
+
+    private readonly CacheSpace _space = new(context);
     private readonly EntryLeases _leases = new(context);
     private readonly string _entries = context.Options.Prefix + "entry/";
     private readonly string _tags = context.Options.Prefix + "tag/";
@@ -41,43 +49,89 @@ internal sealed class SharedEntries(CacheContext context)
     }
 
     /// <summary>Writes an entry, and makes all instances drop what they have for its key.</summary>
-    public async Task<Revision> OverwriteAsync(string key, SharedEntry entry, CancellationToken cancellation)
+    /// <returns>Null if the store has no room for it.</returns>
+    public async Task<Revision?> OverwriteAsync(string key, SharedEntry entry, CancellationToken cancellation)
     {
         Operation[] announcement = Announce(CacheSubject.OfKey(key));
-        TransactionResult written =
+        TransactionResult? written =
             await WriteAsync(key, entry, puts => new Transaction { Then = [.. puts, .. announcement] }, cancellation);
-        return written.Revision;
+        return written?.Revision;
     }
 
     /// <summary>Writes an entry, unless a removal that may concern it has come after a revision.</summary>
+    /// <param name="followed">Up to where the watch has brought the removals.</param>
     /// <param name="announces">Whether all instances are to drop what they have for the key.</param>
-    /// <returns>The revision of the write, or else that of the latest removal.</returns>
-    public async Task<(bool IsWritten, Revision Revision)> OfferAsync(
-        string key, SharedEntry entry, Revision asOf, bool announces, CancellationToken cancellation)
+    /// <returns>The revision of the write, or else that of the latest removal; null if the store has no room.</returns>
+    public async Task<(bool IsWritten, Revision Revision)?> OfferAsync(
+        LocalCopy copy, SharedEntry entry, Revision followed, bool announces, CancellationToken cancellation)
     {
-        CacheSubject own = CacheSubject.OfKey(key);
-        CacheSubject[] subjects = [own, CacheSubject.Everything, .. entry.Tags.Select(CacheSubject.OfTag)];
-        TransactionResult result = await WriteAsync(key, entry, Guard, cancellation);
-        return !result.Succeeded && result.Results[0].KeyValues is [var removal]
-            ? (false, removal.ModRevision)
-            : (result.Succeeded, result.Revision);
+        CacheSubject own = CacheSubject.OfKey(copy.Key);
+        CacheSubject[] subjects = [own, .. entry.Tags.Select(CacheSubject.OfTag)];
+        Revision asOf = copy.AsOf;
+        return await WriteAsync(copy.Key, entry, Guard, cancellation) switch
+        {
+            null => null,
+            { Succeeded: false, Results: [{ KeyValues: [var removal] }] } => (false, removal.ModRevision),
+            var result => (result.Succeeded, result.Revision),
+        };
 
         Transaction Guard(Operation[] puts) => new()
         {
-            When = [.. subjects.Select(each => Condition.Mod(FenceOf(each), Comparison.Less, asOf.Next()))],
+            When =
+            [
+                .. subjects.Select(each => Unremoved(each, asOf)),
+                // A pause hides removals, also if it began before the factory. Only the watch tells of it.
+                Unremoved(CacheSubject.Everything, Math.Min(asOf, followed)),
+            ],
             Then = announces ? [.. puts, .. Announce(own)] : puts,
             Otherwise = [Operation.Get(RemovalKey)],
         };
     }
 
-    public async Task<Revision> RemoveAsync(CacheSubject subject, CancellationToken cancellation)
+    /// <returns>Null if the cache is paused instead.</returns>
+    public async Task<Revision?> RemoveAsync(CacheSubject subject, CancellationToken cancellation)
     {
-        KeyRange[] doomed = subject == CacheSubject.Everything
-            ? [KeyRange.Prefix(_entries), KeyRange.Prefix(_tags)]
-            : [KeyRange.Single((subject.IsTag ? _tags : _entries) + subject.Name)];
-        var removal = new Transaction { Then = [.. doomed.Select(Operation.Delete), .. Announce(subject)] };
+        using SpaceClaim claim = await _space.ClaimRemovalAsync(subject, cancellation);
+        if (claim.Shortage is not null)
+        {
+            await PauseAsync(cancellation);
+            return null;
+        }
+
+        var removal = new Transaction { Then = [.. Delete(subject), .. Announce(subject)] };
         return (await context.Store.TransactAsync(removal, cancellation)).Revision;
     }
+
+    /// <summary>Ends a pause, if the store has room for entries again.</summary>
+    public async Task<bool> TryResumeAsync(CancellationToken cancellation)
+    {
+        using SpaceClaim claim = await _space.ClaimResumptionAsync(cancellation);
+        var resumption = new Transaction { When = [IsPaused()], Then = Announce(CacheSubject.Everything) };
+        return claim.Shortage is null && (await context.Store.TransactAsync(resumption, cancellation)).Succeeded;
+    }
+
+    /// <summary>Instances of release 0.6.0 write entries during a pause. Those make it begin again.</summary>
+    private async Task PauseAsync(CancellationToken cancellation) => await context.Store.TransactAsync(
+        new Transaction
+        {
+            When = [IsPaused(), Condition.Version(KeyRange.Prefix(_entries), Comparison.Equal, 0)],
+            Otherwise =
+            [
+                .. Delete(CacheSubject.Everything),
+                Operation.Put(RemovalKey, Pause),
+                Operation.Put(FenceOf(CacheSubject.Everything).Start, default),
+            ],
+        },
+        cancellation);
+
+    private Condition IsPaused() => Condition.Value(KeyRange.Single(RemovalKey), Comparison.Equal, Pause);
+
+    private Condition Unremoved(CacheSubject subject, Revision after) =>
+        Condition.Mod(FenceOf(subject), Comparison.Less, after.Next());
+
+    private Operation[] Delete(CacheSubject subject) => subject == CacheSubject.Everything
+        ? [Operation.Delete(KeyRange.Prefix(_entries)), Operation.Delete(KeyRange.Prefix(_tags))]
+        : [Operation.Delete(KeyRange.Single((subject.IsTag ? _tags : _entries) + subject.Name))];
 
     private Operation[] Announce(CacheSubject subject) =>
         [Operation.Put(RemovalKey, subject.Encode()), Operation.Put(FenceOf(subject).Start, default)];
@@ -85,9 +139,16 @@ internal sealed class SharedEntries(CacheContext context)
     private KeyRange FenceOf(CacheSubject subject) =>
         KeyRange.Single(_fences + subject.Fence.ToString("x3", CultureInfo.InvariantCulture));
 
-    private async Task<TransactionResult> WriteAsync(
+    /// <returns>Null if the store has no room for the entry.</returns>
+    private async Task<TransactionResult?> WriteAsync(
         string key, SharedEntry entry, Func<Operation[], Transaction> around, CancellationToken cancellation)
     {
+        using SpaceClaim claim = await _space.ClaimEntryAsync(key, entry, cancellation);
+        if (claim.Shortage is not null)
+        {
+            return null;
+        }
+
         long end = _leases.EndOf(entry.Deadline);
         try
         {

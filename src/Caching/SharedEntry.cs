@@ -37,7 +37,9 @@ internal sealed record SharedEntry(long Deadline, string[] Tags, ReadOnlyMemory<
             }
         }
 
-        return reader.Malformed ? null : new SharedEntry(deadline, [.. tags], payload);
+        return reader.Malformed || deadline > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+            ? null
+            : new SharedEntry(deadline, [.. tags], payload);
     }
 
     public byte[] Encode()

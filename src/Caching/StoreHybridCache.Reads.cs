@@ -56,9 +56,8 @@ internal sealed partial class StoreHybridCache
     {
         (bool hasFailed, SharedEntry? entry) =
             request.Has(DisableDistributedCacheRead) ? (false, null) : await ReadAsync(copy);
-        if (entry is not null)
+        if (entry is not null && Decode(entry, _serializers.Of<T>()) is { } read)
         {
-            var read = CachedValue<T>.Read(entry.Payload, _serializers.Of<T>());
             Keep(request, copy, read, entry.Payload.Length, TimeSpan.FromMilliseconds(entry.Deadline - _context.Now));
             return read;
         }
@@ -83,6 +82,20 @@ internal sealed partial class StoreHybridCache
         }
 
         return created;
+    }
+
+    /// <summary>Null if the entry is not of this type, as after a change of the program.</summary>
+    private CachedValue<T>? Decode<T>(SharedEntry entry, IHybridCacheSerializer<T> serializer)
+    {
+        try
+        {
+            return CachedValue<T>.Read(entry.Payload, serializer);
+        }
+        catch (Exception exception)
+        {
+            _context.Logger.EntryNotRead(exception);
+            return null;
+        }
     }
 
     /// <summary>The entry is null if the store has no valid one, or cannot say.</summary>
@@ -126,36 +139,60 @@ internal sealed partial class StoreHybridCache
         bool overwrites = request.Has(DisableLocalCacheRead | DisableDistributedCacheRead);
         try
         {
-            for (int attempt = 0; attempt < AttemptsMax; attempt++)
+            bool hasRoom = !copy.IsOfPause && await OfferAsync(copy, entry, overwrites);
+            if (overwrites && !hasRoom)
             {
-                if (!_feed.IsStoreReachable || _copies.IsOutdated(copy))
+                // The earlier value must not stay in place of one that cannot be stored.
+                await _context.CallBrieflyAsync(async timeout =>
                 {
-                    return;
-                }
-
-                (bool isWritten, Revision revision) = await _context.CallBrieflyAsync(
-                    timeout => _entries.OfferAsync(request.Key, entry, copy.AsOf, overwrites, timeout));
-                if (isWritten)
-                {
-                    if (overwrites)
-                    {
-                        NoteOverwrite(copy, revision);
-                    }
-
-                    return;
-                }
-
-                // Many subjects share a fence. The watch tells whether a removal was about this value.
-                await _context.CallBrieflyAsync(timeout => _feed.ReachAsync(revision, timeout));
-                if (!_copies.IsOutdated(copy))
-                {
-                    _copies.Date(copy, revision);
-                }
+                    await RemoveAsync(request.Key, timeout);
+                    return true;
+                });
             }
         }
         catch (Exception exception)
         {
             _context.Logger.EntryNotWritten(exception);
         }
+    }
+
+    /// <returns>False if the store has no room for the entry.</returns>
+    private async Task<bool> OfferAsync(LocalCopy copy, SharedEntry entry, bool overwrites)
+    {
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            // This comes first: a pause that it includes has outdated the copy by then.
+            Revision followed = _feed.Followed;
+            if (!_feed.IsStoreReachable || _copies.IsOutdated(copy))
+            {
+                break;
+            }
+
+            (bool IsWritten, Revision Revision)? outcome = await _context.CallBrieflyAsync(
+                timeout => _entries.OfferAsync(copy, entry, followed, overwrites, timeout));
+            if (outcome is not (var isWritten, var revision))
+            {
+                return false;
+            }
+
+            if (isWritten)
+            {
+                if (overwrites)
+                {
+                    NoteOverwrite(copy, revision);
+                }
+
+                break;
+            }
+
+            // Many subjects share a fence. The watch tells whether a removal was about this value.
+            await _context.CallBrieflyAsync(timeout => _feed.ReachAsync(revision, timeout));
+            if (!_copies.IsOutdated(copy))
+            {
+                _copies.Date(copy, revision);
+            }
+        }
+
+        return true;
     }
 }

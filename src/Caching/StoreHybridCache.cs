@@ -38,7 +38,7 @@ internal sealed partial class StoreHybridCache : HybridCache, IDisposable
         _serializers = new CacheSerializers(services);
         _copies = new LocalCopies(services.GetRequiredService<IMemoryCache>(), _context.Time);
         _entries = new SharedEntries(_context);
-        _feed = new RemovalFeed(_context, _entries.RemovalKey, _copies);
+        _feed = new RemovalFeed(_context, _entries, _copies);
         _removals = new CacheRemovals(_context, _entries, _copies);
         _loads = new SharedLoads(_context, _copies, _feed);
     }
@@ -73,9 +73,10 @@ internal sealed partial class StoreHybridCache : HybridCache, IDisposable
         LocalCopy copy = _copies.Reserve(request);
         try
         {
-            if (!isLocal)
+            if (!isLocal && !await TryOverwriteAsync(copy, ToEntry(request, bytes), cancellationToken))
             {
-                await OverwriteAsync(copy, ToEntry(request, bytes), cancellationToken);
+                await RemoveAsync(key, cancellationToken);
+                return;
             }
 
             Keep(request, copy, CachedValue<T>.Of(value, bytes, _serializers.Of<T>()), bytes.Length);
@@ -107,11 +108,18 @@ internal sealed partial class StoreHybridCache : HybridCache, IDisposable
     /// <summary>The feed begins by emptying the memory, so nothing is worth keeping before that.</summary>
     private Task StartAsync() => _feed.StartAsync().WaitAsync(_context.Stopping);
 
-    private async Task OverwriteAsync(LocalCopy copy, SharedEntry entry, CancellationToken cancellation)
+    /// <returns>False if the store has no room for the entry.</returns>
+    private async Task<bool> TryOverwriteAsync(LocalCopy copy, SharedEntry entry, CancellationToken cancellation)
     {
         try
         {
-            NoteOverwrite(copy, await _entries.OverwriteAsync(copy.Key, entry, cancellation));
+            if (await _entries.OverwriteAsync(copy.Key, entry, cancellation) is not { } written)
+            {
+                return false;
+            }
+
+            NoteOverwrite(copy, written);
+            return true;
         }
         catch
         {

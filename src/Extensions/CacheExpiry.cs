@@ -22,6 +22,10 @@ internal readonly record struct CacheExpiry(long Deadline, long Absolute, long S
     /// </summary>
     private const int SlackDivisor = 10;
 
+    // The greatest DateTimeOffset and TimeSpan.
+    private const long TimeMax = 253_402_300_799_999;
+    private const long SpanMax = (long.MaxValue / TimeSpan.TicksPerMillisecond) + 1;
+
     /// <summary>
     /// The same rules as in Microsoft's memory cache: the earlier one of two absolute times counts, and a time in the
     /// past is an entry that has expired already.
@@ -43,6 +47,11 @@ internal readonly record struct CacheExpiry(long Deadline, long Absolute, long S
         BinaryPrimitives.ReadInt64LittleEndian(entry),
         BinaryPrimitives.ReadInt64LittleEndian(entry[sizeof(long)..]),
         BinaryPrimitives.ReadInt64LittleEndian(entry[(2 * sizeof(long))..]));
+
+    /// <summary>Whether the bytes begin with an expiry that this cache could have written.</summary>
+    public static bool IsEntry(ReadOnlySpan<byte> bytes) =>
+        bytes.Length >= Length && Read(bytes) is { Absolute: Never or <= TimeMax, Sliding: >= 0 and <= SpanMax } expiry
+        && (expiry.Sliding == 0 ? expiry.Deadline == expiry.Absolute : expiry.Deadline <= expiry.Absolute);
 
     public void Write(Span<byte> entry)
     {

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Keelson.Extensions;
@@ -45,14 +46,17 @@ public static class KeelsonExtensions
 
     /// <summary>
     /// Adds an <see cref="IDistributedCache"/> whose entries outlive the program. Expired entries are deleted by the
-    /// store itself.
+    /// store itself. While the store is short of space, the cache stores nothing, and logs a warning.
     /// </summary>
     /// <param name="services">The services, with a store.</param>
     /// <param name="prefix">What the keys of the entries begin with.</param>
     public static IServiceCollection AddDistributedKeelsonCache(
         this IServiceCollection services, string prefix = "cache/") =>
-        services.AddSingleton<IDistributedCache>(provider =>
-            new StoreCache(provider.GetRequiredService<IKeelsonStore>(), prefix, TimeOf(provider)));
+        services.AddSingleton<IDistributedCache>(provider => new StoreCache(
+            provider.GetRequiredService<IKeelsonStore>(),
+            prefix,
+            TimeOf(provider),
+            provider.GetService<ILoggerFactory>()?.CreateLogger("Keelson.Extensions") ?? NullLogger.Instance));
 
     /// <summary>
     /// Adds a health check that goes through the store's log without changing anything. A store that is full is

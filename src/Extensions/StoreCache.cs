@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 using Microsoft.Extensions.Caching.Distributed;
+using Microsoft.Extensions.Logging;
 
 namespace Keelson.Extensions;
 
@@ -10,9 +12,12 @@ namespace Keelson.Extensions;
 /// A cache in a store. Each entry has its expiry in front of its value, so that it ends to the millisecond, and a lease
 /// that deletes it later.
 /// </summary>
-internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvider time) : IBufferDistributedCache
+internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvider time, ILogger logger)
+    : IBufferDistributedCache
 {
     private readonly CacheLeases _leases = new();
+    private readonly SpaceGuard _space = new(store, time);
+    private readonly RareWarning _shortage = new(time);
 
     /// <summary>Entries whose deadline is being moved, so that only one of many readers does it.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();
@@ -96,6 +101,14 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
             return;
         }
 
+        using SpaceClaim claim = await ClaimAsync(caller, key.Length + value.Length);
+        if (claim.Shortage is not null)
+        {
+            // The earlier value must not stay. Once it is gone, further deletions add nothing to the history.
+            await RemoveAsync(caller, key);
+            return;
+        }
+
         byte[] entry = new byte[CacheExpiry.Length + value.Length];
         expiry.Write(entry);
         value.CopyTo(entry.AsSpan(CacheExpiry.Length));
@@ -144,25 +157,46 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         }
     }
 
-    /// <summary>The entry as the last completed call of any instance left it; null if it has expired.</summary>
+    /// <summary>The entry as the last completed call of any instance left it; null if expired or garbage.</summary>
     private async ValueTask<KeyValue?> ReadAsync(CacheCaller caller, string key)
     {
         ArgumentNullException.ThrowIfNull(key);
         caller.Cancellation.ThrowIfCancellationRequested();
         KeyValue? entry = await caller.GetAsync(prefix + key);
-        return entry is null || CacheExpiry.Read(entry.Value.Span).IsExpired(Now) ? null : entry;
+        return entry is null || !CacheExpiry.IsEntry(entry.Value.Span)
+            || CacheExpiry.Read(entry.Value.Span).IsExpired(Now)
+                ? null
+                : entry;
     }
 
     /// <summary>Moves the deadline of an entry, unless somebody has set or removed it since it was read.</summary>
-    private ValueTask MoveAsync(CacheCaller caller, KeyValue entry, CacheExpiry expiry)
+    private async ValueTask MoveAsync(CacheCaller caller, KeyValue entry, CacheExpiry expiry)
     {
+        using SpaceClaim claim = await ClaimAsync(caller, entry.Key.Length + entry.Value.Length);
+        if (claim.Shortage is not null)
+        {
+            return;
+        }
+
         byte[] moved = entry.Value.Memory.ToArray();
         expiry.Write(moved);
-        return WriteAsync(caller, expiry, options => new Transaction
+        await WriteAsync(caller, expiry, options => new Transaction
         {
             When = [Condition.Unchanged(entry.Key, entry.ModRevision)],
             Then = [Operation.Put(entry.Key, moved, options)],
         });
+    }
+
+    private async ValueTask<SpaceClaim> ClaimAsync(CacheCaller caller, long bytes)
+    {
+        SpaceClaim claim =
+            await _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(caller.Cancellation, caller.Waits));
+        if (claim.Shortage is { } shortage && _shortage.IsDue())
+        {
+            logger.NoRoomForEntries(shortage);
+        }
+
+        return claim;
     }
 
     private async ValueTask WriteAsync(CacheCaller caller, CacheExpiry expiry, Func<PutOptions, Transaction> put)
