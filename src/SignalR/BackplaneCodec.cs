@@ -17,6 +17,7 @@ internal static class BackplaneCodec
     private const int AbandonField = 5;
     private const int AnswerField = 6;
     private const int CompletedField = 7;
+    private const int TurnField = 8;
 
     // The fields of a message.
     private const int IdField = 1;
@@ -55,6 +56,7 @@ internal static class BackplaneCodec
                 Payloads = done.Completion is { } completion ? [completion] : [],
                 Text = done.Error,
             }),
+            Turn turn => (TurnField, new() { Id = turn.Id }),
             _ => throw new UnreachableException(),
         };
         var buffer = new ProtoBuffer();
@@ -65,7 +67,7 @@ internal static class BackplaneCodec
     }
 
     /// <param name="number">Counts the sender's batches.</param>
-    public static byte[] EncodeBatch(long number, List<byte[]> messages)
+    public static byte[] EncodeBatch(long number, IEnumerable<byte[]> messages)
     {
         var buffer = new ProtoBuffer();
         buffer.Int64(NumberField, number);
@@ -86,7 +88,7 @@ internal static class BackplaneCodec
         var reader = new ProtoReader(batch);
         while (reader.Next())
         {
-            if (reader.Field is >= SendField and <= CompletedField)
+            if (reader.Field is >= SendField and <= TurnField)
             {
                 messages.Add(ToMessage(reader.Field, Read(reader.ReadBytes())));
             }
@@ -109,6 +111,7 @@ internal static class BackplaneCodec
         (AbandonField, _) => new Abandon(fields.Id),
         (AnswerField, _) => new Answer(fields.Id, fields.Choice != 0),
         (CompletedField, _) => new Completed(fields.Id, fields.Payloads is [var one] ? one : null, fields.Text),
+        (TurnField, _) => new Turn(fields.Id),
         _ => throw Malformed(),
     };
 

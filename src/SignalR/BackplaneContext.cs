@@ -25,6 +25,8 @@ internal sealed record BackplaneContext(
     /// <summary>What the keys of the hub's instances begin with.</summary>
     public string KeyPrefix { get; } = $"{Options.Prefix}{Hub}/";
 
+    public RangeQuery InstanceKeys => new() { Keys = KeyRange.Prefix(KeyPrefix), KeysOnly = true };
+
     /// <summary>Starts work that must not keep the trace and scopes of the request that happens to start it.</summary>
     public static void Start(Func<Task> work)
     {

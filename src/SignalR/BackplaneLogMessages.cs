@@ -49,4 +49,7 @@ internal static partial class BackplaneLogMessages
         "this instance could not renew its lease for {Hub}. While it cannot reach the store, its clients get no "
         + "messages from other instances")]
     public static partial void InstanceCutOff(this ILogger logger, string hub);
+
+    [LoggerMessage(10, LogLevel.Error, "the sends of {Hub} fail: {Shortage}")]
+    public static partial void NoRoomForMessages(this ILogger logger, string hub, string shortage);
 }

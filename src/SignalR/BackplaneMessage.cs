@@ -30,4 +30,7 @@ internal abstract record BackplaneMessage
     /// <param name="Completion">The client's message in its protocol; null if there is none.</param>
     /// <param name="Error">Why there is none.</param>
     public sealed record Completed(string Id, SerializedMessage? Completion, string Error) : BackplaneMessage;
+
+    /// <summary>The place of one of the sender's <see cref="LocalTurns"/>. Other instances ignore it.</summary>
+    public sealed record Turn(string Id) : BackplaneMessage;
 }

@@ -6,11 +6,15 @@ using static Keelson.SignalR.BackplaneMessage;
 namespace Keelson.SignalR;
 
 /// <summary>
-/// Watches the keys of a hub's instances, and passes their messages on in the store's order. It never waits for a
-/// client. If messages are gone before it has read them, it closes all connections.
+/// Watches the keys of a hub's instances, and passes their messages on in the store's order, also this instance's own.
+/// It never waits for a client. If messages are gone before it has read them, it closes all connections.
 /// </summary>
 internal sealed class BackplaneReader(
-    BackplaneContext context, LocalClients clients, IncomingRequests incoming, OutgoingRequests outgoing)
+    BackplaneContext context,
+    LocalClients clients,
+    IncomingRequests incoming,
+    OutgoingRequests outgoing,
+    ReadProgress progress)
 {
     private readonly HistoryWarning _history = new(context);
 
@@ -61,8 +65,7 @@ internal sealed class BackplaneReader(
 
     private async Task<Revision> ListAsync(Action announce)
     {
-        RangeResult listed = await context.Store.RangeAsync(
-            new RangeQuery { Keys = KeyRange.Prefix(context.KeyPrefix), KeysOnly = true }, context.Stopping);
+        RangeResult listed = await context.Store.RangeAsync(context.InstanceKeys, context.Stopping);
         _instances = [.. listed.KeyValues.Select(InstanceOf)];
         _history.Begin(listed.Revision);
         if (_loss is not null)
@@ -72,6 +75,7 @@ internal sealed class BackplaneReader(
             _loss = null;
         }
 
+        progress.Advance(listed.Revision, _instances.Count);
         if (!_instances.Contains(context.Instance))
         {
             announce();
@@ -106,28 +110,28 @@ internal sealed class BackplaneReader(
                     announce();
                 }
             }
+
+            progress.Advance(_next!.Value - 1, _instances.Count);
         }
     }
 
     private void Read(string instance, Bytes batch)
     {
-        bool isOwn = instance == context.Instance;
-        if (isOwn && outgoing.IsEmpty)
-        {
-            return;
-        }
-
         try
         {
-            foreach (BackplaneMessage message in BackplaneCodec.DecodeBatch(batch.Span))
+            List<BackplaneMessage> messages = BackplaneCodec.DecodeBatch(batch.Span);
+            lock (clients.Turns.Gate)
             {
-                if (isOwn)
+                foreach (BackplaneMessage message in messages)
                 {
-                    NoteOwn(message);
-                }
-                else
-                {
-                    Dispatch(instance, message);
+                    if (instance == context.Instance)
+                    {
+                        DispatchOwn(message);
+                    }
+                    else
+                    {
+                        Dispatch(instance, message);
+                    }
                 }
             }
         }
@@ -137,12 +141,22 @@ internal sealed class BackplaneReader(
         }
     }
 
-    /// <summary>This instance's clients have got its messages when they were sent.</summary>
-    private void NoteOwn(BackplaneMessage message)
+    private void DispatchOwn(BackplaneMessage message)
     {
-        if (((message as Regroup)?.Id ?? (message as Invoke)?.Id) is { } id)
+        switch (message)
         {
-            outgoing.NoteWritten(id, _instances);
+            case Send send:
+                clients.Deliver(send);
+                break;
+            case Turn turn:
+                clients.Turns.Take(turn);
+                break;
+            case Regroup change:
+                outgoing.NoteWritten(change.Id, _instances);
+                break;
+            case Invoke call:
+                outgoing.NoteWritten(call.Id, _instances);
+                break;
         }
     }
 

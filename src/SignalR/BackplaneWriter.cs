@@ -1,20 +1,24 @@
 using Keelson.Base;
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
 
 namespace Keelson.SignalR;
 
 /// <summary>
 /// Writes this instance's messages to the store in the order of their calls. All that come during one write go into the
-/// next.
+/// next. A batch is finished when this instance's own clients have got it.
 /// </summary>
 /// <param name="mayBegin">Completes when this instance reads, since it is asked questions once it has a key.</param>
-internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key, Task mayBegin)
+internal sealed class BackplaneWriter(
+    BackplaneContext context, InstanceKey key, LocalTurns turns, ReadProgress progress, Task mayBegin)
 {
     /// <summary>Well below a server's limit for a request. A larger message is a batch of its own.</summary>
     private const int BatchBytesMax = 256 << 10;
 
     private readonly Lock _gate = new();
     private readonly Queue<WaitingBatch> _waiting = [];
+    private readonly SpaceGuard _space = new(context.Store, context.Time);
+    private readonly RareWarning _shortage = new(context.Time);
 
     /// <summary>The newest batch, while it takes more messages.</summary>
     private WaitingBatch? _open;
@@ -49,8 +53,6 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
                 _last = _open.Written.Task;
             }
 
-            _open.Messages.Add(bytes);
-            _open.Bytes += bytes.Length;
             _bytes += bytes.Length;
             if (!_isWriting)
             {
@@ -58,7 +60,7 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
                 BackplaneContext.Start(WriteAllAsync);
             }
 
-            return _open.WaitForAsync(_open.Messages.Count - 1);
+            return _open.Add(message, bytes);
         }
     }
 
@@ -95,7 +97,7 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
             try
             {
                 await mayBegin.WaitAsync(ending.Token);
-                await WriteAsync(batch, 0, batch.Messages.Count, ending.Token);
+                await PassOnAsync(batch, ending.Token);
                 Finish(batch, failure: null);
             }
             catch (Exception) when (ending.IsCancellationRequested)
@@ -114,12 +116,58 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
         }
     }
 
+    private async Task PassOnAsync(WaitingBatch batch, CancellationToken cancellation)
+    {
+        using SpaceClaim claim = await AdmitAsync(batch, cancellation);
+        if (batch.NeedsWrite)
+        {
+            await WriteAsync(batch, 0, batch.Items.Count, cancellation);
+            await progress.ReachAsync(key.Written, cancellation);
+        }
+        else if (batch.Turns.Any())
+        {
+            await progress.CatchUpAsync(cancellation);
+        }
+    }
+
+    /// <summary>Refuses the program's calls if they would take the space that its own writes need.</summary>
+    private async Task<SpaceClaim> AdmitAsync(WaitingBatch batch, CancellationToken cancellation)
+    {
+        int[] calls = batch.FindCalls();
+        SpaceClaim claim = calls is [] ? default : await ClaimAsync(batch.Bytes, cancellation);
+        if (claim.Shortage is { } shortage)
+        {
+            Array.ForEach(calls, call => batch.Refuse(call, StoreException.Because(StoreError.NoSpace, shortage)));
+            if (_shortage.IsDue())
+            {
+                context.Logger.NoRoomForMessages(context.Hub, shortage);
+            }
+        }
+
+        return claim;
+    }
+
+    private async Task<SpaceClaim> ClaimAsync(long bytes, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            try
+            {
+                return await _space.ClaimAsync(SpaceUse.Messages, bytes, new StoreCaller(cancellation));
+            }
+            catch (StoreException exception) when (exception.IsTransient)
+            {
+                await Task.Delay(RetryDelays.UntilReady, context.Time, cancellation);
+            }
+        }
+    }
+
     /// <summary>A store with a lower limit gets halves, so that only a message that is too large alone fails.</summary>
     private async Task WriteAsync(WaitingBatch batch, int first, int count, CancellationToken cancellation)
     {
         try
         {
-            List<byte[]> messages = batch.Messages.GetRange(first, count);
+            IEnumerable<byte[]> messages = batch.Items.GetRange(first, count).Select(static item => item.Bytes);
             await key.WriteAsync(BackplaneCodec.EncodeBatch(++_batches, messages), cancellation);
             batch.WrittenCount = first + count;
         }
@@ -131,7 +179,7 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
         catch (StoreException refusal) when (refusal.Error == StoreError.RequestTooLarge)
         {
             context.Logger.BatchNotWritten(refusal, 1, context.Hub);
-            (batch.Refusals ??= [])[first] = refusal;
+            batch.Refuse(first, refusal);
         }
     }
 
@@ -157,49 +205,25 @@ internal sealed class BackplaneWriter(BackplaneContext context, InstanceKey key,
             _bytes -= batch.Bytes;
         }
 
+        // Turns that the watch has not brought are taken now: they need no store.
+        foreach (BackplaneMessage.Turn turn in batch.Turns)
+        {
+            turns.Take(turn);
+        }
+
         if (failure is null)
         {
             batch.Written.SetResult();
             return;
         }
 
-        if (batch.Bytes > 0 || !context.Stopping.IsCancellationRequested)
+        int unwritten = batch.Items.Skip(batch.WrittenCount)
+            .Count(static item => item is { Message: not BackplaneMessage.Turn, Bytes.Length: > 0 });
+        if (unwritten > 0 || !context.Stopping.IsCancellationRequested)
         {
-            context.Logger.BatchNotWritten(failure, batch.Messages.Count(static each => each.Length > 0), context.Hub);
+            context.Logger.BatchNotWritten(failure, unwritten, context.Hub);
         }
 
         batch.Written.SetException(failure);
-    }
-
-    private sealed class WaitingBatch
-    {
-        public List<byte[]> Messages { get; } = [];
-
-        public long Bytes { get; set; }
-
-        public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        /// <summary>The messages before this index are written, or were too large.</summary>
-        public int WrittenCount { get; set; }
-
-        /// <summary>For the messages that were too large, by their index.</summary>
-        public Dictionary<int, StoreException>? Refusals { get; set; }
-
-        public async Task WaitForAsync(int message)
-        {
-            try
-            {
-                await Written.Task;
-            }
-            catch (Exception) when (message < WrittenCount)
-            {
-                // Only a later half has failed, and a repetition would deliver this message twice.
-            }
-
-            if (Refusals?.GetValueOrDefault(message) is { } refusal)
-            {
-                throw refusal;
-            }
-        }
     }
 }

@@ -1,3 +1,4 @@
+using Keelson.Store;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
 using static Keelson.SignalR.BackplaneMessage;
@@ -5,9 +6,8 @@ using static Keelson.SignalR.BackplaneMessage;
 namespace Keelson.SignalR;
 
 /// <summary>
-/// One hub in this instance. Its own clients get a message when it is sent, and those of the others through the store
-/// (docs/decisions/0044-order-caches-and-messages-by-revisions.md). So there is one way from each instance to each
-/// client, which keeps the order.
+/// One hub in this instance. All clients get the messages in the store's order, also those of the sender
+/// (docs/decisions/0044-order-caches-and-messages-by-revisions.md).
 /// </summary>
 internal sealed class HubBackplane
 {
@@ -28,9 +28,11 @@ internal sealed class HubBackplane
         _context = context;
         _protocols = protocols;
         _key = new InstanceKey(context);
-        _writer = new BackplaneWriter(context, _key, _reading.Task);
+        var progress = new ReadProgress(context);
+        _writer = new BackplaneWriter(context, _key, _clients.Turns, progress, _reading.Task);
         _outgoing = new OutgoingRequests(context, _writer);
-        _reader = new BackplaneReader(context, _clients, new IncomingRequests(_clients, Results, _writer), _outgoing);
+        var incoming = new IncomingRequests(_clients, Results, _writer);
+        _reader = new BackplaneReader(context, _clients, incoming, _outgoing, progress);
     }
 
     public ClientResults Results { get; } = new();
@@ -64,8 +66,7 @@ internal sealed class HubBackplane
         cancellation.ThrowIfCancellationRequested();
         if (audience == Audience.Connections && names is [var only] && _clients.Find(only) is { } client)
         {
-            // With one receiver the sender can go at its pace, as without a backplane.
-            await client.Enqueue(ForOne(client, call)).WaitAsync(cancellation);
+            await SendToOwnAsync(client, ForOne(client, call)).WaitAsync(cancellation);
             return;
         }
 
@@ -75,20 +76,21 @@ internal sealed class HubBackplane
         }
 
         Start();
-        var send = new Send(audience, names, excluded, _protocols.Write(call));
-        Task written = _writer.Enqueue(send);
-        _clients.Deliver(send);
-        await written.WaitAsync(cancellation);
+        await _writer.Enqueue(new Send(audience, names, excluded, _protocols.Write(call))).WaitAsync(cancellation);
     }
 
     public async Task RegroupAsync(string connection, string group, bool isMember, CancellationToken cancellation)
     {
-        if (!_clients.TryRegroup(connection, group, isMember))
+        if (_clients.Find(connection) is not null)
         {
-            cancellation.ThrowIfCancellationRequested();
-            Start();
-            await _outgoing.RegroupAsync(new Regroup(NextId(), connection, group, isMember), cancellation);
+            // As without a backplane, this is not cancelled: a hub may pass the token of a connection that has ended.
+            await InTurnAsync(() => _clients.TryRegroup(connection, group, isMember));
+            return;
         }
+
+        cancellation.ThrowIfCancellationRequested();
+        Start();
+        await _outgoing.RegroupAsync(new Regroup(NextId(), connection, group, isMember), cancellation);
     }
 
     /// <summary>
@@ -121,12 +123,52 @@ internal sealed class HubBackplane
     private static ClientMessage ForOne(LocalClient client, InvocationMessage call) =>
         new([HubProtocols.Write(call, client.Connection.Protocol)]);
 
+    /// <summary>With one receiver the sender goes at its pace, as without a backplane.</summary>
+    private async Task SendToOwnAsync(LocalClient client, ClientMessage message)
+    {
+        if (!client.TryAdmit(message))
+        {
+            return;
+        }
+
+        try
+        {
+            await await InTurnAsync(() => client.EnqueueAdmitted(message));
+        }
+        catch (StoreException)
+        {
+            client.Withdraw(message);
+            throw;
+        }
+    }
+
+    /// <summary>Takes a step after this instance's earlier calls, and after all sends that have completed.</summary>
+    /// <exception cref="StoreException">TooManyRequests: the queue is full.</exception>
+    private Task<T> InTurnAsync<T>(Func<T> step)
+    {
+        var taken = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Turn turn = _clients.Turns.Add(() => taken.SetResult(step()));
+        try
+        {
+            _ = _writer.Enqueue(turn);
+        }
+        catch (StoreException)
+        {
+            _clients.Turns.Forget(turn);
+            throw;
+        }
+
+        return taken.Task;
+    }
+
     private async Task<CompletionMessage> CallAsync(
         string connection, InvocationMessage call, Type type, CancellationToken cancellation)
     {
         if (_clients.Find(connection) is { } client)
         {
-            return await Results.CallAsync(client, call.InvocationId!, type, ForOne(client, call), cancellation)
+            ClientMessage message = ForOne(client, call);
+            return await InTurnAsync(() => Results.CallAsync(client, call.InvocationId!, type, message, cancellation))
+                    .Unwrap().WaitAsync(cancellation)
                 ?? throw new IOException($"expected a result, but the connection {connection} has ended");
         }
 

@@ -23,6 +23,9 @@ internal sealed class InstanceKey(BackplaneContext context)
     /// <summary>The revision of the last write; 0 while the key is missing.</summary>
     private Revision _written;
 
+    /// <summary>The revision at which the key got its batch.</summary>
+    public Revision Written => _written;
+
     /// <summary>Writes a batch once, however many attempts that takes.</summary>
     /// <param name="batch">It differs from all earlier ones.</param>
     public async Task WriteAsync(Bytes batch, CancellationToken cancellation)

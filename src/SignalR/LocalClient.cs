@@ -28,7 +28,11 @@ internal sealed class LocalClient(HubConnectionContext connection, BackplaneCont
 
     /// <summary>Queues a message before it returns.</summary>
     /// <returns>Completes when the connection has taken the message or is closed. It never fails.</returns>
-    public Task Enqueue(ClientMessage message)
+    public Task Enqueue(ClientMessage message) => TryAdmit(message) ? EnqueueAdmitted(message) : Task.CompletedTask;
+
+    /// <summary>Counts a message against the queue's limit, from now until it is written.</summary>
+    /// <returns>False if the connection is closed, perhaps because of this message.</returns>
+    public bool TryAdmit(ClientMessage message)
     {
         lock (_gate)
         {
@@ -41,13 +45,25 @@ internal sealed class LocalClient(HubConnectionContext connection, BackplaneCont
 
             if (_isClosed)
             {
-                return Task.CompletedTask;
+                return false;
             }
 
             Interlocked.Add(ref _waitingBytes, message.Bytes);
+            return true;
+        }
+    }
+
+    /// <inheritdoc cref="Enqueue"/>
+    public Task EnqueueAdmitted(ClientMessage message)
+    {
+        lock (_gate)
+        {
             return _lastWrite = WriteAsync(_lastWrite, message);
         }
     }
+
+    /// <summary>Undoes <see cref="TryAdmit"/>.</summary>
+    public void Withdraw(ClientMessage message) => Interlocked.Add(ref _waitingBytes, -message.Bytes);
 
     /// <summary>Closes the connection, so that the client knows that it has missed messages.</summary>
     public void Close()

@@ -11,6 +11,8 @@ internal sealed class LocalClients
     private readonly Dictionary<string, HashSet<LocalClient>> _groups = [];
     private readonly Dictionary<string, HashSet<LocalClient>> _users = [];
 
+    public LocalTurns Turns { get; } = new();
+
     public void Add(LocalClient client)
     {
         lock (_gate)

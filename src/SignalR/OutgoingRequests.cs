@@ -18,17 +18,6 @@ internal sealed class OutgoingRequests(BackplaneContext context, BackplaneWriter
         Unknown,
     }
 
-    public bool IsEmpty
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _open.Count == 0;
-            }
-        }
-    }
-
     /// <summary>Completes when the connection's instance has made the change, or when none has it.</summary>
     public async Task RegroupAsync(Regroup change, CancellationToken cancellation)
     {

@@ -66,6 +66,54 @@ public sealed partial class ContractTests
     }
 
     [Test]
+    public async Task HybridCache_WithoutRoomForRemovals_WritesNothingAndServesNothingStale(
+        [Values("set", "key", "tag", "*")] string change)
+    {
+        using CacheInstance one = new(_one), other = new(_other);
+        await other.GetAsync("k", "old", "b");
+        one.Link.Space = other.Link.Space = new StoreSpace(UsedBytes: 900_000, CapacityBytes: 1_000_000);
+
+        await ChangeAsync(one, change);
+        await Patience.UntilAsync(() => other.Peek("k") is null);
+
+        long paused = (await _one.RangeAsync(KeyRange.All)).Revision;
+        for (int round = 0; round < 3; round++)
+        {
+            Assert.That(await other.GetAsync("k", $"{round}", "b"), Is.EqualTo($"{round}"));
+            await ChangeAsync(one, change);
+        }
+
+        Assert.That((await _one.RangeAsync(KeyRange.All)).Revision.Value, Is.EqualTo(paused));
+        Assert.That(one.Log, Does.Contain("the cache is paused"));
+    }
+
+    [Test]
+    public async Task Backplane_InTwoProgramsThatSendAtOnce_GivesAllClientsOneOrder()
+    {
+        await using HubInstance one = await HubInstance.StartAsync(_one), other = await HubInstance.StartAsync(_other);
+        HubListener near = await one.ConnectAsync(), far = await other.ConnectAsync();
+        for (int round = 0; round < 20; round++)
+        {
+            await Task.WhenAll(one.Clients.All.SendAsync("Hear", "left"), other.Clients.All.SendAsync("Hear", "right"));
+        }
+
+        await one.Clients.All.SendAsync("Hear", "all");
+        await other.Clients.Client(far.Id).SendAsync("Hear", "last");
+        await one.Clients.Client(near.Id).SendAsync("Hear", "last");
+
+        Assert.That(
+            await far.HearUntilAsync("last"), Has.Length.EqualTo(41).And.EqualTo(await near.HearUntilAsync("last")));
+    }
+
+    [Test]
+    public async Task Space_OfTheStore_IsKnown()
+    {
+        StoreSpace space = await ((IMeasuredStore)_one).MeasureAsync();
+        Assert.That(space.FindShortage(SpaceUse.Entries, 0), Is.Null);
+        Assert.That(space.CapacityBytes == 2L << 30, Is.EqualTo(_servers is not null), "only servers have a quota");
+    }
+
+    [Test]
     public async Task Backplane_BetweenTwoPrograms_CarriesMessagesGroupsAndResults()
     {
         await using HubInstance one = await HubInstance.StartAsync(_one), other = await HubInstance.StartAsync(_other);

@@ -96,12 +96,12 @@ public sealed class BackplaneTroubleTests : IDisposable
         string[] texts = ["1", "2", "3"];
         (cutsSender ? sender : host).Link.IsCut = true;
         Task sends = Task.WhenAll(texts.Append("last").Select(text => sender.Clients.All.SendAsync("Hear", text)));
-        Assert.That(await near.HearUntilAsync("last"), Is.EqualTo(texts));
         await Patience.UntilAsync(() => cutsSender ? sender.Link.Refused > 0 : sends.IsCompleted);
 
         sender.Link.IsCut = host.Link.IsCut = false;
 
         await sends.WaitAsync(Patience.Limit);
+        Assert.That(await near.HearUntilAsync("last"), Is.EqualTo(texts));
         Assert.That(await far.HearUntilAsync("last"), Is.EqualTo(texts));
     }
 
@@ -129,7 +129,7 @@ public sealed class BackplaneTroubleTests : IDisposable
         sender.Link.IsCut = false;
         await sender.Clients.All.SendAsync("Hear", "last");
         Assert.That(await far.HearUntilAsync("last"), Is.Empty);
-        Assert.That(await near.HearUntilAsync("last"), Has.Length.EqualTo(2), "a refused message reaches nobody");
+        Assert.That(await near.HearUntilAsync("last"), Is.Empty, "what is not written reaches nobody");
     }
 
     [Test]
