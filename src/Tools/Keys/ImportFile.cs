@@ -37,7 +37,9 @@ internal static class ImportFile
         await Console.Error.WriteLineAsync(
             $"imported {KeyProgress.Count(import.Written)}"
             + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had ended")
-            + (import.OfIndexes == 0 ? "" : $"; left out {import.OfIndexes} of indexes, which their programs build"));
+            + (import.OfIndexes == 0 ? "" : $"; left out {import.OfIndexes} of indexes, which their programs build")
+            + (import.OfCachesAndHubs == 0 ? "" : $"; left out {import.OfCachesAndHubs} of caches and hubs")
+            + (import.HasLeftOutPageKey ? "; left out the secret for page tokens, since each store has its own" : ""));
     }
 
     private static FileStream Open(string path) => File.Exists(path)

@@ -45,7 +45,7 @@ internal sealed class KeyPrinter(OpenedStore source, LineOutput output, KeyForma
     }
 
     public Task ListAsync(RangeQuery query, CancellationToken stop) =>
-        WriteAllAsync(query, withLeases: format == KeyFormat.JsonLines, progress: null, stop);
+        WriteAllAsync(query, isExact: format == KeyFormat.JsonLines, progress: null, stop);
 
     /// <summary>Returns what to tell the user.</summary>
     public async Task<string> ExportAsync(RangeQuery query, CancellationToken stop)
@@ -53,15 +53,16 @@ internal sealed class KeyPrinter(OpenedStore source, LineOutput output, KeyForma
         RangeResult all = await source.Store.RangeAsync(query with { CountOnly = true }, stop);
         query = query with { Revision = query.Revision ?? all.Revision };
         var progress = new KeyProgress("exported", all.Count);
-        await WriteAllAsync(query, withLeases: true, progress, stop);
+        await WriteAllAsync(query, isExact: true, progress, stop);
         return $"exported {KeyProgress.Count(progress.Done)} as of revision {query.Revision}";
     }
 
-    private async Task WriteAllAsync(RangeQuery query, bool withLeases, KeyProgress? progress, CancellationToken stop)
+    /// <param name="isExact">Whether the lines are for programs, and have the leases and the exact bytes.</param>
+    private async Task WriteAllAsync(RangeQuery query, bool isExact, KeyProgress? progress, CancellationToken stop)
     {
         await foreach (KeyValue found in source.Store.EnumerateAsync(query, stop))
         {
-            long? ttlSeconds = withLeases ? await FindTtlSecondsAsync(found.Lease, stop) : null;
+            long? ttlSeconds = isExact ? await FindTtlSecondsAsync(found.Lease, stop) : null;
             if (format == KeyFormat.JsonLines)
             {
                 JsonLines.Write(output.Buffer, found, ttlSeconds, withValue: !query.KeysOnly);
@@ -70,9 +71,13 @@ internal sealed class KeyPrinter(OpenedStore source, LineOutput output, KeyForma
             {
                 TextLines.WriteKey(output.Buffer, found.Key);
             }
-            else
+            else if (isExact)
             {
                 TextLines.Write(output.Buffer, found, ttlSeconds);
+            }
+            else
+            {
+                TextLines.Show(output.Buffer, found);
             }
 
             progress?.Add(1);

@@ -1,6 +1,5 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
-using Keelson.Store.Indexes.Layout;
 using Keelson.Tools.Keys.Lines;
 
 namespace Keelson.Tools.Keys;
@@ -27,27 +26,21 @@ internal sealed class RecordImport(IKeelsonStore store, RecordReader records, Ke
     /// <summary>Keys that were left out, because their lease had ended when they were exported.</summary>
     public long Expired { get; private set; }
 
-    /// <summary>
-    /// Keys of indexes, which were left out. Beside other items than they were made for they would be wrong, and the
-    /// next query brings the imported items into the target's own indexes.
-    /// </summary>
+    /// <summary>Keys of indexes, which were left out.</summary>
     public long OfIndexes { get; private set; }
+
+    /// <summary>Keys of caches and hubs, which were left out.</summary>
+    public long OfCachesAndHubs { get; private set; }
+
+    public bool HasLeftOutPageKey { get; private set; }
 
     /// <exception cref="IOException">A line is no record, or the store refuses it.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
         while (await records.ReadAsync(stop) is { } record)
         {
-            if (record.HasExpired)
+            if (LeaveOut(record))
             {
-                Expired++;
-                progress.Add(1);
-                continue;
-            }
-
-            if (record.Key.Span.StartsWith(IndexLayout.Folder))
-            {
-                OfIndexes++;
                 progress.Add(1);
                 continue;
             }
@@ -69,6 +62,33 @@ internal sealed class RecordImport(IKeelsonStore store, RecordReader records, Ke
 
     private static Operation PutOf(KeyRecord record) =>
         Operation.Put(record.Key, record.Value, record.Lease == 0 ? null : new PutOptions { Lease = record.Lease });
+
+    /// <returns>Whether the record is not to be written. It is counted then.</returns>
+    private bool LeaveOut(KeyRecord record)
+    {
+        if (record.HasExpired)
+        {
+            Expired++;
+        }
+        else if (LibraryKeys.IsOfIndex(record))
+        {
+            OfIndexes++;
+        }
+        else if (LibraryKeys.IsOfCacheOrHub(record))
+        {
+            OfCachesAndHubs++;
+        }
+        else if (LibraryKeys.IsPageKey(record))
+        {
+            HasLeftOutPageKey = true;
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
 
     private async Task FlushAsync(CancellationToken stop)
     {

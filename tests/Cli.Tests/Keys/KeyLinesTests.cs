@@ -47,6 +47,20 @@ internal sealed class KeyLinesTests
         Assert.That(text, Does.Not.Match(@"[\p{Cc}\p{Cf}\p{Zl}\p{Zp}-[\t\n]]|\uDB40").And.Contain("😀"));
     }
 
+    [TestCase("""{"l\u0027\u00e9t\u00E9":"\u6771 \uD83D\uDE00"}""", """{"l'été":"東 😀"}""")]
+    [TestCase("""["\u001B[2J\u009B\u202E\u2028"]""", """["\\u001B[2J\\u009B\\u202E\\u2028"]""")]
+    [TestCase("""["\uDB40\uDC41\uD83D\u00C9\uDE00"]""", """["\\uDB40\\uDC41\\uD83DÉ\\uDE00"]""")]
+    [TestCase("""["\u0022\u005C\\u00C9"]""", """["\\u0022\\u005C\\\\u00C9"]""")]
+    [TestCase("[\"\u202E\\u00C9\"]", """["\xe2\x80\xaeÉ"]""")]
+    [TestCase(@"C:\u00C9", @"C:\\u00C9")]
+    [TestCase("""["\u00C9"] \u""", """["\\u00C9"] \\u""")]
+    public void ShownLine_OfJson_HasOnlyHarmlessCharactersInPlaceOfEscapes(string value, string shown)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        TextLines.Show(output, new KeyValue { Key = "k", Value = value });
+        Assert.That(Encoding.UTF8.GetString(output.WrittenSpan), Is.EqualTo($"k\t{shown}\n"));
+    }
+
     [Test]
     public void JsonLine_IsReadByAnotherParser()
     {

@@ -36,6 +36,10 @@ internal static class EscapedText
     public static void WriteJson(IBufferWriter<byte> output, ReadOnlySpan<byte> bytes) =>
         Write(output, bytes, Style.Json);
 
+    /// <summary>Whether a terminal only shows the character.</summary>
+    public static bool IsHarmless(Rune rune) => Rune.GetUnicodeCategory(rune) is not (UnicodeCategory.Control
+        or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator);
+
     /// <summary>For a message.</summary>
     public static string Show(Bytes bytes)
     {
@@ -103,8 +107,7 @@ internal static class EscapedText
         '"' => style != Style.Json,
         '\\' or '\t' or '\n' => style == Style.Lines,
         '\r' => style == Style.Lines && rest.StartsWith("\r\n"u8),
-        _ => Rune.GetUnicodeCategory(rune) is not (UnicodeCategory.Control or UnicodeCategory.Format
-            or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator),
+        _ => IsHarmless(rune),
     };
 
     private static void WriteEscape(IBufferWriter<byte> output, Rune rune, ReadOnlySpan<byte> bytes, Style style)

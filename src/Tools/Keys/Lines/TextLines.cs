@@ -26,6 +26,10 @@ internal static class TextLines
         Encoding.UTF8.GetBytes(ttlSeconds is null ? "\n" : $"\t{found.Lease}\t{ttlSeconds}\n", output);
     }
 
+    /// <summary>For people: the line may not have the value's exact bytes.</summary>
+    public static void Show(IBufferWriter<byte> output, KeyValue found) =>
+        Write(output, found with { Value = ReadableJson.Of(found.Value) }, ttlSeconds: null);
+
     public static void Write(IBufferWriter<byte> output, WatchChange change)
     {
         Encoding.UTF8.GetBytes($"{change.KeyValue.ModRevision}\t{(change.IsDelete ? "delete" : "put")}\t", output);
@@ -35,7 +39,7 @@ internal static class TextLines
         }
         else
         {
-            Write(output, change.KeyValue, ttlSeconds: null);
+            Show(output, change.KeyValue);
         }
     }
 
