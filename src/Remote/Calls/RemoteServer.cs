@@ -37,14 +37,14 @@ internal sealed class RemoteServer : IDisposable
             MaxReceiveMessageSize = options.ResponseBytesMax,
         });
         Invoker = _channel.CreateCallInvoker();
-        Metrics = new MetricsPage(address, options);
+        Metrics = new SizeMetrics(address, options);
     }
 
     public Uri Address { get; }
 
     public CallInvoker Invoker { get; }
 
-    public MetricsPage Metrics { get; }
+    public SizeMetrics Metrics { get; }
 
     /// <summary>The headers of every call; null until the server has responded, and after it has failed.</summary>
     public Metadata? Headers => _headers;

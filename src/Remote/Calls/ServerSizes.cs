@@ -25,7 +25,7 @@ internal readonly record struct ServerSizes(long? UsedBytes, long? QuotaBytes)
     public StoreSpace ToSpace() => (UsedBytes, QuotaBytes) switch
     {
         ({ } used, > 0 and { } quota) => new StoreSpace(used, quota),
-        (<= QuotaBytesDefault and { } used, null) => new StoreSpace(used, QuotaBytesDefault),
+        ({ } used and <= QuotaBytesDefault, null) => new StoreSpace(used, QuotaBytesDefault),
         _ => StoreSpace.Unlimited,
     };
 

@@ -5,7 +5,7 @@ using Keelson.Base.Net;
 namespace Keelson.Remote.Calls;
 
 /// <summary>Reads a server's sizes from <c>/metrics</c> at its client address, which needs no user.</summary>
-internal sealed class MetricsPage(Uri address, RemoteStoreOptions options)
+internal sealed class SizeMetrics(Uri address, RemoteStoreOptions options)
 {
     private const int PageBytesMax = 16 << 20;
 
