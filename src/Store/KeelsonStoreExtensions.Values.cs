@@ -78,7 +78,10 @@ public static partial class KeelsonStoreExtensions
         return await ChangeQueuedAsync(store, key, change, cancellationToken);
     }
 
-    /// <summary>The keys below a prefix, with values of one type that are stored as JSON.</summary>
+    /// <summary>
+    /// The keys below a prefix, with values of one type that are stored as JSON. A write throws
+    /// <see cref="ArgumentException"/> for a value that would not come back as it was put.
+    /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="prefix">What all keys of the collection begin with, for example <c>ships/</c>.</param>
     /// <param name="typeInfo">
@@ -86,12 +89,16 @@ public static partial class KeelsonStoreExtensions
     /// and compiled natively.
     /// </param>
     public static StoreCollection<T> GetCollection<T>(
-        this IKeelsonStore store, Bytes prefix, JsonTypeInfo<T> typeInfo) =>
-        new(store, prefix, new JsonValueSerializer<T>(typeInfo));
+        this IKeelsonStore store, Bytes prefix, JsonTypeInfo<T> typeInfo)
+    {
+        ArgumentNullException.ThrowIfNull(typeInfo);
+        return new StoreCollection<T>(store, prefix, JsonValueSerializer<T>.For(typeInfo));
+    }
 
     /// <summary>
     /// The keys below a prefix, with values of one type that are stored as JSON. It inspects the type by reflection,
-    /// which a trimmed or natively compiled program cannot do.
+    /// which a trimmed or natively compiled program cannot do. A write throws <see cref="ArgumentException"/> for a
+    /// value that would not come back as it was put.
     /// </summary>
     /// <param name="store">The store.</param>
     /// <param name="prefix">What all keys of the collection begin with, for example <c>ships/</c>.</param>
@@ -103,7 +110,10 @@ public static partial class KeelsonStoreExtensions
     /// <summary>A collection whose values become JSON by reflection, with the given options.</summary>
     /// <param name="store">The store.</param>
     /// <param name="prefix">What all keys of the collection begin with, for example <c>ships/</c>.</param>
-    /// <param name="options">How values become JSON. They cannot be changed afterwards.</param>
+    /// <param name="options">
+    /// How values become JSON. They cannot be changed afterwards. The collection also stores public fields and reads
+    /// private setters, which does not affect other uses of the options.
+    /// </param>
     [RequiresUnreferencedCode(ContextNeeded)]
     [RequiresDynamicCode(ContextNeeded)]
     public static StoreCollection<T> GetCollection<T>(

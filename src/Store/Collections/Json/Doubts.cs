@@ -1,0 +1,137 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Keelson.Store.Collections.Json;
+
+/// <summary>
+/// Counts the objects and collections that are written although their type does not prove that they come back whole.
+/// Only a value with such a part is read back and compared, so a doubt costs time but refuses nothing.
+/// </summary>
+[UnconditionalSuppressMessage("Trimming", "IL2072", Justification = "A value of this type exists.")]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = TypeFields.Trimmed)]
+internal static class Doubts
+{
+    /// <summary>Rises while this thread writes a doubtful value.</summary>
+    [field: ThreadStatic]
+    public static long Count { get; private set; }
+
+    public static void WatchObject(ObjectLayout layout)
+    {
+        Type type = layout.Contract.Type;
+        if (!IsProven(layout))
+        {
+            Watch(layout.Contract, static _ => true);
+            return;
+        }
+
+        if (!type.IsSealed)
+        {
+            Watch(layout.Contract, value => value.GetType() != type);
+        }
+
+        foreach (StoredMember member in layout.Members)
+        {
+            JsonPropertyInfo json = member.Json;
+            if (member.IsRead && json.PropertyType == typeof(object))
+            {
+                Watch(layout.Contract, value => json.Get!(value) is not (null or JsonElement));
+            }
+
+            if (member.IsRead && MayBeOmitted(json) && !MayBeMissing(layout, json))
+            {
+                Watch(layout.Contract, value => IsDefault(json, json.Get!(value)));
+            }
+        }
+    }
+
+    public static void WatchCollection(JsonTypeInfo contract)
+    {
+        if (contract.ElementType == typeof(object)
+            || contract.KeyType == typeof(object)
+            || (contract.KeyType is not null && contract.Options.DictionaryKeyPolicy is not null))
+        {
+            Watch(contract, static _ => true);
+        }
+        else if (CollectionAccess.IsList(contract.Type))
+        {
+            Watch(contract, value => value.GetType() != contract.Type);
+        }
+        else if (!contract.Type.IsArray)
+        {
+            var empty = new Lazy<object?>(() => CollectionAccess.ReadEmpty(contract), LazyThreadSafetyMode.PublicationOnly);
+            Watch(contract, value => empty.Value is not { } read || !IsLike(value, read));
+        }
+    }
+
+    private static bool IsLike(object collection, object read)
+    {
+        CollectionAccess access = CollectionAccess.Of(collection.GetType());
+        return access.KeepsOrder
+            && (CollectionAccess.Of(read.GetType()).ComparerOf(read) is not { } comparer
+                || comparer == access.ComparerOf(collection));
+    }
+
+    private static void Watch(JsonTypeInfo contract, Func<object, bool> isDoubtful)
+    {
+        Action<object>? earlier = contract.OnSerializing;
+        contract.OnSerializing = value =>
+        {
+            earlier?.Invoke(value);
+            if (isDoubtful(value))
+            {
+                Count++;
+            }
+        };
+    }
+
+    /// <summary>Whether reading creates the object and puts each stored member into its field unchanged.</summary>
+    private static bool IsProven(ObjectLayout layout)
+    {
+        JsonTypeInfo contract = layout.Contract;
+        bool isCreated = contract.CreateObject is not null
+            || (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length
+                == layout.Members.FindAll(static member => member.IsParameter).Count;
+        JsonObjectCreationHandling handling =
+            contract.PreferredPropertyObjectCreationHandling ?? contract.Options.PreferredObjectCreationHandling;
+        return isCreated
+            && handling == JsonObjectCreationHandling.Replace
+            && layout.HiddenFields.Count == 0
+            && (TypeFields.AreComplete || layout.Members.Count > 0)
+            && layout.Members.TrueForAll(member => IsProven(member, contract));
+    }
+
+    private static bool IsProven(StoredMember member, JsonTypeInfo contract)
+    {
+        // Where fields are not described, a member that is not read may be the only sign of one.
+        if (!member.IsRead)
+        {
+            return TypeFields.AreComplete;
+        }
+
+        // The constructor of a positional record only assigns. Any other may change or refuse its arguments.
+        bool isAssigned = !member.IsParameter
+            || (member.Setter is { IsPublic: true }
+                && (!TypeFields.AreComplete || contract.Type.GetMethod("<Clone>$") is not null));
+        return member.IsPlain && isAssigned && member.Json.ObjectCreationHandling != JsonObjectCreationHandling.Populate;
+    }
+
+    private static bool MayBeOmitted(JsonPropertyInfo json) =>
+        json.ShouldSerialize is not null || json.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
+
+    /// <summary>Whether reading JSON without the member gives null or the default, and not an initial value.</summary>
+    private static bool MayBeMissing(ObjectLayout layout, JsonPropertyInfo json) =>
+        !json.IsRequired
+        && (json.AssociatedParameter is null || !json.Options.RespectRequiredConstructorParameters)
+        && layout.CreateSample() is { } sample
+        && IsDefault(json, json.Get!(sample));
+
+    private static bool IsDefault(JsonPropertyInfo json, object? value) =>
+        value is null
+        || (value is ValueType
+            && value.GetType() == json.PropertyType
+            && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType())));
+}

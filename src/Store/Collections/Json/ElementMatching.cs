@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Keelson.Store.Collections.Json;
+
+/// <summary>
+/// Finds the stored element that each written element of a list stems from. A position proves nothing, since elements
+/// are inserted, removed and sorted. Where the content leaves a doubt, an element has no match.
+/// </summary>
+internal static class ElementMatching
+{
+    /// <returns>For each written element, its stored element or an undefined one.</returns>
+    public static JsonElement[] Match(JsonElement[] stored, JsonElement[] written, KnownMembers known)
+    {
+        var matches = new JsonElement[written.Length];
+        var isTaken = new bool[stored.Length];
+        void MatchBy(Func<JsonElement, KnownMembers, string?> keyOf, Func<int[], int[], bool> isCertain)
+        {
+            ILookup<string?, int> sources = Enumerable.Range(0, stored.Length).ToLookup(at => keyOf(stored[at], known));
+            foreach (IGrouping<string?, int> group in Enumerable.Range(0, written.Length)
+                .GroupBy(at => keyOf(written[at], known)))
+            {
+                (int[] from, int[] to) = ([.. sources[group.Key]], [.. group]);
+                for (int at = group.Key is not null && isCertain(from, to) ? 0 : to.Length;
+                    at < Math.Min(from.Length, to.Length);
+                    at++)
+                {
+                    if (!isTaken[from[at]] && matches[to[at]].ValueKind == JsonValueKind.Undefined)
+                    {
+                        (matches[to[at]], isTaken[from[at]]) = (stored[from[at]], true);
+                    }
+                }
+            }
+        }
+
+        static bool IsUnique(int[] from, int[] to) => from.Length == 1 && to.Length == 1;
+
+        // If one of several equal elements is gone, it matters which, unless their unknown members are equal too.
+        MatchBy(IdOf, IsUnique);
+        MatchBy(
+            ContentOf,
+            (from, to) => from.Length <= to.Length
+                || Array.TrueForAll(from, at => JsonElement.DeepEquals(stored[at], stored[from[0]])));
+        MatchBy(NamesOf, IsUnique);
+        return matches;
+    }
+
+    /// <summary>Whether one entity has replaced another.</summary>
+    public static bool HaveOtherIds(JsonElement stored, JsonElement written, KnownMembers? known) =>
+        known is not null && IdOf(stored, known) is { } one && IdOf(written, known) is { } other && one != other;
+
+    private static string? IdOf(JsonElement value, KnownMembers declared)
+    {
+        KnownMembers known = declared.For(value);
+        return MembersOf(value, known).TryGetValue(known.IdPlace, out JsonElement id)
+            ? ContentOf(id, known.At(known.IdPlace))
+            : null;
+    }
+
+    /// <summary>
+    /// The texts and the references to other entities, if the object begins with one. They say what an element is
+    /// about, such as the product of an order's line, while its numbers and flags change.
+    /// </summary>
+    private static string? NamesOf(JsonElement value, KnownMembers declared)
+    {
+        KnownMembers known = declared.For(value);
+        KeyValuePair<int, JsonElement>[] names =
+        [
+            .. MembersOf(value, known).Where(
+                each => each.Value.ValueKind == JsonValueKind.String || known.IsReferenceToAnother(each.Key)),
+        ];
+        return names is [{ Key: 0 }, ..] ? Join(names, known) : null;
+    }
+
+    /// <summary>A text that is equal for two values if all that the contract knows of them is equal.</summary>
+    private static string ContentOf(JsonElement value, KnownMembers? known)
+    {
+        switch (value.ValueKind)
+        {
+            case JsonValueKind.Object when known is { Kind: JsonTypeInfoKind.Object }:
+                string type = value.TryGetProperty(known.Discriminator, out JsonElement name) ? name.ToString() : "";
+                return type + Join(MembersOf(value, known.For(value)), known.For(value));
+            case JsonValueKind.Object:
+                KnownMembers? values = known is { Kind: JsonTypeInfoKind.Enumerable } ? known : known?.Elements;
+                IEnumerable<string> entries = value.EnumerateObject()
+                    .Where(entry => known?.IsMetadata(entry.Name) != true || entry.Name == "$values")
+                    .Select(entry => $"{entry.Name.Length}'{entry.Name}{ContentOf(entry.Value, values)}");
+                return $"{{{string.Join(',', entries.Order(StringComparer.Ordinal))}}}";
+            case JsonValueKind.Array:
+                return $"[{string.Join(',', value.EnumerateArray().Select(each => ContentOf(each, known?.Elements)))}]";
+            case JsonValueKind.String:
+                string text = value.GetString()!;
+                return $"{text.Length}'{text}";
+            default:
+                return value.GetRawText();
+        }
+    }
+
+    private static string Join(IEnumerable<KeyValuePair<int, JsonElement>> members, KnownMembers known) =>
+        $"{{{string.Join(',', members.Select(each => $"{each.Key}:{ContentOf(each.Value, known.At(each.Key))}"))}}}";
+
+    /// <summary>The known members by their places. Null counts as absent, since a writer may omit it.</summary>
+    private static SortedList<int, JsonElement> MembersOf(JsonElement value, KnownMembers known)
+    {
+        var members = new SortedList<int, JsonElement>();
+        if (value.ValueKind == JsonValueKind.Object)
+        {
+            foreach (JsonProperty member in value.EnumerateObject())
+            {
+                if (known.PlaceOf(member.Name) is >= 0 and var place && member.Value.ValueKind != JsonValueKind.Null)
+                {
+                    members[place] = member.Value;
+                }
+            }
+        }
+
+        return members;
+    }
+}

@@ -1,0 +1,123 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Keelson.Store.Collections.Json;
+
+/// <summary>The JSON names that a contract knows, and what it knows of the values below them.</summary>
+internal sealed class KnownMembers
+{
+    private static readonly ConditionalWeakTable<JsonTypeInfo, KnownMembers> Known = [];
+
+    private readonly JsonTypeInfo _contract;
+    private readonly JsonPropertyInfo[] _members;
+    private readonly byte[][] _names;
+    private readonly Dictionary<string, int> _places;
+
+    /// <summary>Filled on first use, since a type can contain itself. The last is for elements.</summary>
+    private readonly KnownMembers?[] _below;
+
+    private KnownMembers(JsonTypeInfo contract)
+    {
+        _contract = contract;
+        JsonSerializerOptions options = contract.Options;
+        _members = new JsonPropertyInfo[contract.Properties.Count];
+        contract.Properties.CopyTo(_members, 0);
+        _names = Array.ConvertAll(_members, static member => Encoding.UTF8.GetBytes(member.Name));
+        _below = new KnownMembers?[_members.Length + 1];
+        _places = new(options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal);
+        for (int place = 0; place < _members.Length; place++)
+        {
+            _places[_members[place].Name] = place;
+        }
+
+        // Extension data carries other members itself, and a contract that forbids them could not read the result.
+        KeepsOthers = !Array.Exists(_members, static member => member.IsExtensionData)
+            && (contract.UnmappedMemberHandling ?? options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip;
+        Discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
+    }
+
+    public JsonTypeInfoKind Kind => _contract.Kind;
+
+    public bool KeepsOthers { get; }
+
+    public string Discriminator { get; }
+
+    public bool HasSubclasses => _contract.PolymorphismOptions is not null;
+
+    public bool HasReferences => _contract.Options.ReferenceHandler is not null;
+
+    public KnownMembers? Elements => _contract.ElementType is { } type ? Below(_members.Length, type) : null;
+
+    /// <summary>The place of the member that identifies an object by Entity Framework's conventions, or -1.</summary>
+    public int IdPlace => Array.FindIndex(_members, static member => member.AttributeProvider is MemberInfo declaration
+        && declaration.CustomAttributes.Any(static each => each.AttributeType.Name == "KeyAttribute")) is >= 0 and var key
+        ? key
+        : Array.FindIndex(_members, member => IsNamed(member, "Id") || IsNamed(member, $"{_contract.Type.Name}Id"));
+
+    public static KnownMembers Of(JsonTypeInfo contract) => Known.GetValue(
+        Nullable.GetUnderlyingType(contract.Type) is { } inner && contract.Kind != JsonTypeInfoKind.None
+            ? contract.Options.GetTypeInfo(inner)
+            : contract,
+        static contract => new KnownMembers(contract));
+
+    /// <summary>The place of a member, or -1.</summary>
+    public int PlaceOf(string name) => _places.GetValueOrDefault(name, -1);
+
+    /// <summary>The place of the reader's member, or -1. It is usually the expected place or soon after it.</summary>
+    public int PlaceOf(ref Utf8JsonReader reader, int expected)
+    {
+        for (int place = expected; place < _names.Length; place++)
+        {
+            if (reader.ValueTextEquals(_names[place]))
+            {
+                return place;
+            }
+        }
+
+        return PlaceOf(reader.GetString()!);
+    }
+
+    /// <summary>Null if the member is not written, or has a converter of its own.</summary>
+    public KnownMembers? At(int place) => _below[place]
+        ?? (_members[place] is { Get: not null, CustomConverter: null, IsExtensionData: false } member
+            ? Below(place, member.PropertyType)
+            : null);
+
+    public bool IsReferenceToAnother(int place) => DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
+
+    /// <summary>Whether the serializer itself gives a meaning to a name.</summary>
+    public bool IsMetadata(string name) => name == Discriminator || (HasReferences && name is "$id" or "$ref" or "$values");
+
+    /// <summary>The subclass that a discriminator names, or null if this program does not have it.</summary>
+    public KnownMembers? Subclass(object discriminator)
+    {
+        foreach (JsonDerivedType derived in _contract.PolymorphismOptions?.DerivedTypes ?? [])
+        {
+            if (discriminator.Equals(derived.TypeDiscriminator))
+            {
+                return Of(_contract.Options.GetTypeInfo(derived.DerivedType));
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>What is known of an object, whose discriminator may name a subclass.</summary>
+    public KnownMembers For(JsonElement value) =>
+        HasSubclasses && value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Discriminator, out JsonElement name)
+            ? Subclass(name.ValueKind == JsonValueKind.Number && name.TryGetInt32(out int number) ? number : name.ToString())
+                ?? this
+            : this;
+
+    private static string DeclaredName(JsonPropertyInfo member) =>
+        (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
+
+    private static bool IsNamed(JsonPropertyInfo member, string name) =>
+        DeclaredName(member).Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    private KnownMembers Below(int place, Type type) => _below[place] ??= Of(_contract.Options.GetTypeInfo(type));
+}

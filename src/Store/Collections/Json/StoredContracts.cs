@@ -1,0 +1,90 @@
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Keelson.Store.Collections.Json;
+
+/// <summary>
+/// Derives the contracts that store objects whole from the program's own. They belong to a copy of its options, so the
+/// program's other uses of JSON stay as they are.
+/// </summary>
+internal static class StoredContracts
+{
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
+
+    /// <summary>Null if no contract can be derived, and the given one must be used as it is.</summary>
+    public static JsonTypeInfo<T>? Derive<T>(JsonTypeInfo<T> given)
+    {
+        // A contract that was put together by hand cannot be had a second time from its options.
+        JsonSerializerOptions options = given.Options;
+        if (!options.IsReadOnly || !options.TryGetTypeInfo(typeof(T), out JsonTypeInfo? known) || known != given)
+        {
+            return null;
+        }
+
+        try
+        {
+            return (JsonTypeInfo<T>)Copies.GetValue(options, Copy).GetTypeInfo(typeof(T));
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException)
+        {
+            // For example, a public field has the JSON name of a property. The items must still be readable.
+            return null;
+        }
+    }
+
+    private static JsonSerializerOptions Copy(JsonSerializerOptions given)
+    {
+        var copy = new JsonSerializerOptions(given)
+        {
+            IncludeFields = true,
+            TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(contract => Complete(contract, given)),
+        };
+        copy.MakeReadOnly();
+        return copy;
+    }
+
+    private static void Complete(JsonTypeInfo contract, JsonSerializerOptions given)
+    {
+        if (contract.Kind == JsonTypeInfoKind.None || Nullable.GetUnderlyingType(contract.Type) is not null)
+        {
+            return;
+        }
+
+        if (contract.Kind != JsonTypeInfoKind.Object)
+        {
+            Doubts.WatchCollection(contract);
+            return;
+        }
+
+        ObjectLayout layout = ObjectLayout.Of(contract);
+        if (!given.IncludeFields)
+        {
+            RemoveNeedlessFields(layout);
+        }
+
+        var setters = new MemberSetters(layout, given);
+        ObjectCreation.Choose(layout, setters);
+        setters.AddAll();
+        Doubts.WatchObject(layout);
+    }
+
+    /// <summary>A public field is added to the JSON only if it holds state that no property stores.</summary>
+    private static void RemoveNeedlessFields(ObjectLayout layout)
+    {
+        bool IsNeedless(StoredMember member) =>
+            member.Declaration is FieldInfo field
+            && !field.IsDefined(typeof(JsonIncludeAttribute))
+            && field.IsPublic
+            && (TypeFields.IsTransient(field)
+                || layout.Members.Exists(other => other != member && other.IsRead && other.IsBackedBy(field)));
+
+        foreach (StoredMember member in layout.Members.FindAll(IsNeedless))
+        {
+            layout.Members.Remove(member);
+            layout.Contract.Properties.Remove(member.Json);
+        }
+    }
+}
