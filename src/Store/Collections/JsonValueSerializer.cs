@@ -49,7 +49,9 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         }
 
         bool isDoubtful = _checksEveryValue || Doubts.Count != doubts;
-        ValueFault? fault = HasEscapedReplacement(json) ? new FaultSearch(FindLoneSurrogate).Find(value, TypeInfo) : null;
+        ValueFault? fault = HasEscapedReplacement(json)
+            ? new FaultSearch(FindLoneSurrogate).Find(value, TypeInfo)
+            : null;
         fault ??= isDoubtful ? ReadBack(value, json) : null;
         return fault is null ? json : throw new ArgumentException(fault.Describe(typeof(T)), nameof(value));
     }

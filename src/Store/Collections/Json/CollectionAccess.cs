@@ -51,7 +51,10 @@ internal sealed class CollectionAccess
 
     /// <summary>Whether .NET or the compiler made the type. Such a collection is its elements and comparer.</summary>
     public static bool IsStandard(Type type) =>
-        type.IsArray || type.Name.StartsWith('<') || $"{type.Namespace}.".StartsWith("System.", StringComparison.Ordinal);
+        type.IsArray
+        || type.Name.StartsWith('<')
+        || type.Namespace == "System"
+        || type.Namespace?.StartsWith("System.", StringComparison.Ordinal) == true;
 
     public static bool IsList(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(List<>);
 
@@ -62,9 +65,9 @@ internal sealed class CollectionAccess
         {
             return JsonSerializer.Deserialize(contract.Kind == JsonTypeInfoKind.Dictionary ? "{}"u8 : "[]"u8, contract);
         }
-        catch (NotSupportedException)
+        catch (Exception)
         {
-            // Null is the answer.
+            // A put reports the reason, when it reads such a collection back.
             return null;
         }
     }

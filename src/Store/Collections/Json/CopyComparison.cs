@@ -72,7 +72,8 @@ internal sealed class CopyComparison
     private ValueFault? CompareContent(object value, object copy, JsonTypeInfo? contract)
     {
         Type type = value.GetType();
-        if (contract is { Kind: JsonTypeInfoKind.None } && (value, copy) is (JsonElement, JsonElement) or (JsonNode, JsonNode))
+        if (contract is { Kind: JsonTypeInfoKind.None }
+            && (value, copy) is (JsonElement, JsonElement) or (JsonNode, JsonNode))
         {
             return null;
         }
@@ -103,14 +104,16 @@ internal sealed class CopyComparison
         {
             if (CompareMember(value, copy, member) is { } fault)
             {
-                return (!member.IsRead && fault.IsUnexplained && !IsPopulated(member) ? ValueFault.NotRead : fault)
-                    .In($".{member.Name}");
+                bool isSkipped = !member.IsRead && fault.IsUnexplained && !IsPopulated(member);
+                return isSkipped && CollectionAccess.IsStandard(value.GetType())
+                    ? ValueFault.Opaque(value.GetType())
+                    : (isSkipped ? ValueFault.NotRead : fault).In($".{member.Name}");
             }
         }
 
         if (!TypeFields.AreComplete && layout.Members.Count == 0 && value is ValueType && !value.Equals(copy))
         {
-            return ValueFault.Hidden(value.GetType());
+            return ValueFault.Opaque(value.GetType());
         }
 
         return CompareFields(value, copy, layout.HiddenFields, layout);
@@ -142,10 +145,13 @@ internal sealed class CopyComparison
     }
 
     /// <summary>What a program's own collection class has besides its elements.</summary>
-    private ValueFault? CompareOwnFields(object value, object copy) => CollectionAccess.IsStandard(value.GetType())
-        ? null
-        : CompareFields(
-            value, copy, StateOf(value.GetType()).FindAll(static each => !CollectionAccess.IsStandard(each.DeclaringType!)));
+    private ValueFault? CompareOwnFields(object value, object copy)
+    {
+        static bool IsOwn(FieldInfo field) => !CollectionAccess.IsStandard(field.DeclaringType!);
+
+        Type type = value.GetType();
+        return CollectionAccess.IsStandard(type) ? null : CompareFields(value, copy, StateOf(type).FindAll(IsOwn));
+    }
 
     private ValueFault? CompareFields(object value, object copy, List<FieldInfo> fields, ObjectLayout? layout = null)
     {
@@ -153,10 +159,14 @@ internal sealed class CopyComparison
         {
             // What a stored member returns was compared by its contract, which knows converters.
             object? part = field.GetValue(value);
-            if (Compare(part, field.GetValue(copy), null) is not null
-                && (part is null || layout?.Members.Exists(each => each.IsRead && each.Json.Get!(value) == part) != true))
+            object? copied = field.GetValue(copy);
+            if (Compare(part, copied, null) is not null
+                && layout?.Members.Exists(
+                    each => each.IsRead && each.Json.Get!(value) == part && each.Json.Get(copy) == copied) != true)
             {
-                return ValueFault.Hidden(value.GetType()).In($".{TypeFields.NameOf(field)}");
+                return CollectionAccess.IsStandard(value.GetType())
+                    ? ValueFault.Opaque(value.GetType())
+                    : ValueFault.Hidden(value.GetType()).In($".{TypeFields.NameOf(field)}");
             }
         }
 
@@ -195,7 +205,8 @@ internal sealed class CopyComparison
             // A set may come back in another order.
             object? each = elements[index];
             if (Compare(each, copies[index], element) is { } fault
-                && (copysComparer is null || !copies.Exists(other => new CopyComparison().Compare(each, other, element) is null)))
+                && (copysComparer is null
+                    || !copies.Exists(other => new CopyComparison().Compare(each, other, element) is null)))
             {
                 bool isStack = copy.GetType().Name.Contains("Stack", StringComparison.Ordinal);
                 return isStack ? ValueFault.Reversed : fault.In($"[{index}]");

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -19,10 +18,10 @@ internal static class Doubts
     [field: ThreadStatic]
     public static long Count { get; private set; }
 
-    public static void WatchObject(ObjectLayout layout)
+    public static void WatchObject(ObjectLayout layout, bool isCreated)
     {
         Type type = layout.Contract.Type;
-        if (!IsProven(layout))
+        if (!isCreated || !IsProven(layout))
         {
             Watch(layout.Contract, static _ => true);
             return;
@@ -62,7 +61,8 @@ internal static class Doubts
         }
         else if (!contract.Type.IsArray)
         {
-            var empty = new Lazy<object?>(() => CollectionAccess.ReadEmpty(contract), LazyThreadSafetyMode.PublicationOnly);
+            var empty = new Lazy<object?>(
+                () => CollectionAccess.ReadEmpty(contract), LazyThreadSafetyMode.PublicationOnly);
             Watch(contract, value => empty.Value is not { } read || !IsLike(value, read));
         }
     }
@@ -88,17 +88,13 @@ internal static class Doubts
         };
     }
 
-    /// <summary>Whether reading creates the object and puts each stored member into its field unchanged.</summary>
+    /// <summary>Whether reading puts each stored member into its field unchanged.</summary>
     private static bool IsProven(ObjectLayout layout)
     {
         JsonTypeInfo contract = layout.Contract;
-        bool isCreated = contract.CreateObject is not null
-            || (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length
-                == layout.Members.FindAll(static member => member.IsParameter).Count;
         JsonObjectCreationHandling handling =
             contract.PreferredPropertyObjectCreationHandling ?? contract.Options.PreferredObjectCreationHandling;
-        return isCreated
-            && handling == JsonObjectCreationHandling.Replace
+        return handling == JsonObjectCreationHandling.Replace
             && layout.HiddenFields.Count == 0
             && (TypeFields.AreComplete || layout.Members.Count > 0)
             && layout.Members.TrueForAll(member => IsProven(member, contract));
@@ -116,7 +112,9 @@ internal static class Doubts
         bool isAssigned = !member.IsParameter
             || (member.Setter is { IsPublic: true }
                 && (!TypeFields.AreComplete || contract.Type.GetMethod("<Clone>$") is not null));
-        return member.IsPlain && isAssigned && member.Json.ObjectCreationHandling != JsonObjectCreationHandling.Populate;
+        return member.IsPlain
+            && isAssigned
+            && member.Json.ObjectCreationHandling != JsonObjectCreationHandling.Populate;
     }
 
     private static bool MayBeOmitted(JsonPropertyInfo json) =>

@@ -16,14 +16,15 @@ internal static class ElementMatching
         var isTaken = new bool[stored.Length];
         void MatchBy(Func<JsonElement, KnownMembers, string?> keyOf, Func<int[], int[], bool> isCertain)
         {
-            ILookup<string?, int> sources = Enumerable.Range(0, stored.Length).ToLookup(at => keyOf(stored[at], known));
-            foreach (IGrouping<string?, int> group in Enumerable.Range(0, written.Length)
-                .GroupBy(at => keyOf(written[at], known)))
+            ILookup<string?, int> PlacesIn(JsonElement[] list) =>
+                Enumerable.Range(0, list.Length).ToLookup(at => keyOf(list[at], known));
+
+            ILookup<string?, int> sources = PlacesIn(stored);
+            foreach (IGrouping<string?, int> group in PlacesIn(written))
             {
                 (int[] from, int[] to) = ([.. sources[group.Key]], [.. group]);
-                for (int at = group.Key is not null && isCertain(from, to) ? 0 : to.Length;
-                    at < Math.Min(from.Length, to.Length);
-                    at++)
+                int pairs = group.Key is not null && isCertain(from, to) ? Math.Min(from.Length, to.Length) : 0;
+                for (int at = 0; at < pairs; at++)
                 {
                     if (!isTaken[from[at]] && matches[to[at]].ValueKind == JsonValueKind.Undefined)
                     {
@@ -35,8 +36,9 @@ internal static class ElementMatching
 
         static bool IsUnique(int[] from, int[] to) => from.Length == 1 && to.Length == 1;
 
-        // If one of several equal elements is gone, it matters which, unless their unknown members are equal too.
         MatchBy(IdOf, IsUnique);
+
+        // If one of several equal elements is gone, it matters which, unless their unknown members are equal too.
         MatchBy(
             ContentOf,
             (from, to) => from.Length <= to.Length
@@ -66,10 +68,11 @@ internal static class ElementMatching
         KnownMembers known = declared.For(value);
         KeyValuePair<int, JsonElement>[] names =
         [
-            .. MembersOf(value, known).Where(
-                each => each.Value.ValueKind == JsonValueKind.String || known.IsReferenceToAnother(each.Key)),
+            .. MembersOf(value, known).Where(each => each.Value.ValueKind == JsonValueKind.String
+                || each.Key == known.IdPlace
+                || known.IsReferenceToAnother(each.Key)),
         ];
-        return names is [{ Key: 0 }, ..] ? Join(names, known) : null;
+        return names is [{ Key: 0 }, ..] ? TypeOf(value, declared) + Join(names, known) : null;
     }
 
     /// <summary>A text that is equal for two values if all that the contract knows of them is equal.</summary>
@@ -78,8 +81,7 @@ internal static class ElementMatching
         switch (value.ValueKind)
         {
             case JsonValueKind.Object when known is { Kind: JsonTypeInfoKind.Object }:
-                string type = value.TryGetProperty(known.Discriminator, out JsonElement name) ? name.ToString() : "";
-                return type + Join(MembersOf(value, known.For(value)), known.For(value));
+                return TypeOf(value, known) + Join(MembersOf(value, known.For(value)), known.For(value));
             case JsonValueKind.Object:
                 KnownMembers? values = known is { Kind: JsonTypeInfoKind.Enumerable } ? known : known?.Elements;
                 IEnumerable<string> entries = value.EnumerateObject()
@@ -95,6 +97,9 @@ internal static class ElementMatching
                 return value.GetRawText();
         }
     }
+
+    private static string TypeOf(JsonElement value, KnownMembers declared) =>
+        value.TryGetProperty(declared.Discriminator, out JsonElement name) ? name.ToString() : "";
 
     private static string Join(IEnumerable<KeyValuePair<int, JsonElement>> members, KnownMembers known) =>
         $"{{{string.Join(',', members.Select(each => $"{each.Key}:{ContentOf(each.Value, known.At(each.Key))}"))}}}";

@@ -68,8 +68,8 @@ internal sealed class FaultSearch(Func<object?, JsonTypeInfo, ValueFault?> test)
                 .FirstOrDefault(static fault => fault is not null);
         }
 
-        IEnumerable? elements = value is IDictionary dictionary ? dictionary.Values : value as IEnumerable;
-        if (contract.ElementType is null || elements is null || (contract.KeyType is not null && value is not IDictionary))
+        IEnumerable? elements = contract.KeyType is null ? value as IEnumerable : (value as IDictionary)?.Values;
+        if (contract.ElementType is null || elements is null)
         {
             return null;
         }

@@ -16,6 +16,7 @@ internal sealed class KnownMembers
     private readonly JsonPropertyInfo[] _members;
     private readonly byte[][] _names;
     private readonly Dictionary<string, int> _places;
+    private readonly Lazy<int> _idPlace;
 
     /// <summary>Filled on first use, since a type can contain itself. The last is for elements.</summary>
     private readonly KnownMembers?[] _below;
@@ -37,6 +38,7 @@ internal sealed class KnownMembers
         // Extension data carries other members itself, and a contract that forbids them could not read the result.
         KeepsOthers = !Array.Exists(_members, static member => member.IsExtensionData)
             && (contract.UnmappedMemberHandling ?? options.UnmappedMemberHandling) == JsonUnmappedMemberHandling.Skip;
+        _idPlace = new Lazy<int>(FindId, LazyThreadSafetyMode.PublicationOnly);
         Discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
     }
 
@@ -53,10 +55,7 @@ internal sealed class KnownMembers
     public KnownMembers? Elements => _contract.ElementType is { } type ? Below(_members.Length, type) : null;
 
     /// <summary>The place of the member that identifies an object by Entity Framework's conventions, or -1.</summary>
-    public int IdPlace => Array.FindIndex(_members, static member => member.AttributeProvider is MemberInfo declaration
-        && declaration.CustomAttributes.Any(static each => each.AttributeType.Name == "KeyAttribute")) is >= 0 and var key
-        ? key
-        : Array.FindIndex(_members, member => IsNamed(member, "Id") || IsNamed(member, $"{_contract.Type.Name}Id"));
+    public int IdPlace => _idPlace.Value;
 
     public static KnownMembers Of(JsonTypeInfo contract) => Known.GetValue(
         Nullable.GetUnderlyingType(contract.Type) is { } inner && contract.Kind != JsonTypeInfoKind.None
@@ -87,10 +86,12 @@ internal sealed class KnownMembers
             ? Below(place, member.PropertyType)
             : null);
 
-    public bool IsReferenceToAnother(int place) => DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
+    public bool IsReferenceToAnother(int place) =>
+        DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
 
     /// <summary>Whether the serializer itself gives a meaning to a name.</summary>
-    public bool IsMetadata(string name) => name == Discriminator || (HasReferences && name is "$id" or "$ref" or "$values");
+    public bool IsMetadata(string name) =>
+        name == Discriminator || (HasReferences && name is "$id" or "$ref" or "$values");
 
     /// <summary>The subclass that a discriminator names, or null if this program does not have it.</summary>
     public KnownMembers? Subclass(object discriminator)
@@ -107,17 +108,35 @@ internal sealed class KnownMembers
     }
 
     /// <summary>What is known of an object, whose discriminator may name a subclass.</summary>
-    public KnownMembers For(JsonElement value) =>
-        HasSubclasses && value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Discriminator, out JsonElement name)
-            ? Subclass(name.ValueKind == JsonValueKind.Number && name.TryGetInt32(out int number) ? number : name.ToString())
-                ?? this
-            : this;
+    public KnownMembers For(JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(Discriminator, out JsonElement name))
+        {
+            return this;
+        }
+
+        return Subclass(name.ValueKind == JsonValueKind.Number ? name.GetInt32() : name.ToString()) ?? this;
+    }
 
     private static string DeclaredName(JsonPropertyInfo member) =>
         (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
 
     private static bool IsNamed(JsonPropertyInfo member, string name) =>
         DeclaredName(member).Equals(name, StringComparison.OrdinalIgnoreCase);
+
+    private int FindId()
+    {
+        static bool IsKey(JsonPropertyInfo member) => member.AttributeProvider is MemberInfo declaration
+            && declaration.CustomAttributes.Any(static each => each.AttributeType.Name == "KeyAttribute");
+
+        // One part of a composite key identifies nothing.
+        return Array.FindAll(_members, IsKey) switch
+        {
+            [] => Array.FindIndex(_members, each => IsNamed(each, "Id") || IsNamed(each, $"{_contract.Type.Name}Id")),
+            [var key] => Array.IndexOf(_members, key),
+            _ => -1,
+        };
+    }
 
     private KnownMembers Below(int place, Type type) => _below[place] ??= Of(_contract.Options.GetTypeInfo(type));
 }

@@ -13,13 +13,17 @@ namespace Keelson.Store.Collections.Json;
 /// <param name="given">The program's own options, which describe the types of the members.</param>
 internal sealed class MemberSetters(ObjectLayout layout, JsonSerializerOptions given)
 {
+    private const int NestingMax = 4;
+
     private JsonTypeInfo Contract => layout.Contract;
 
     /// <summary>
     /// A generated contract uses no private field or constructor even where it could, so that a program reads the same
-    /// before and after it is compiled natively.
+    /// before and after it is compiled natively. The classes of .NET have invariants that their properties do not show.
     /// </summary>
-    public bool UsesReflection => Contract.OriginatingResolver is DefaultJsonTypeInfoResolver;
+    public static bool MayUsePrivateState(JsonTypeInfo contract) =>
+        contract.OriginatingResolver is DefaultJsonTypeInfoResolver
+        && (contract.Type.IsValueType || !CollectionAccess.IsStandard(contract.Type));
 
     public void AddAll()
     {
@@ -90,7 +94,8 @@ internal sealed class MemberSetters(ObjectLayout layout, JsonSerializerOptions g
         JsonObjectCreationHandling handling = member.Json.ObjectCreationHandling
             ?? Contract.PreferredPropertyObjectCreationHandling
             ?? given.PreferredObjectCreationHandling;
-        bool omitsReadOnly = member.Declaration is FieldInfo ? given.IgnoreReadOnlyFields : given.IgnoreReadOnlyProperties;
+        bool omitsReadOnly =
+            member.Declaration is FieldInfo ? given.IgnoreReadOnlyFields : given.IgnoreReadOnlyProperties;
         return (handling == JsonObjectCreationHandling.Populate && IsCollection(member.Json.PropertyType))
             || (omitsReadOnly && member.Json.Set is null && !IsCollection(member.Json.PropertyType));
     }
@@ -99,7 +104,7 @@ internal sealed class MemberSetters(ObjectLayout layout, JsonSerializerOptions g
 
     private bool CanSetField(StoredMember member)
     {
-        if (member.Field is not { } field || !(UsesReflection || member.Declaration is FieldInfo))
+        if (member.Field is not { } field || !(MayUsePrivateState(Contract) || member.Declaration is FieldInfo))
         {
             return false;
         }
@@ -186,11 +191,11 @@ internal sealed class MemberSetters(ObjectLayout layout, JsonSerializerOptions g
     {
         null => false,
         { Kind: JsonTypeInfoKind.None } or { PolymorphismOptions: not null } => true,
-        { Kind: JsonTypeInfoKind.Object } json =>
-            !TypeFields.IsLazy(type) && (!type.IsAbstract || json.CreateObject is not null),
+        { Kind: JsonTypeInfoKind.Object } json => !TypeFields.IsLazy(type) && ObjectCreation.MayCreate(json),
 
         // A collection can be its own element type.
-        var json => CollectionAccess.ReadEmpty(json) is not null && (depth == 4 || CanRead(json.ElementType!, depth + 1)),
+        var json => CollectionAccess.ReadEmpty(json) is not null
+            && (depth == NestingMax || CanRead(json.ElementType!, depth + 1)),
     };
 
     private JsonTypeInfo? Describe(Type type) =>

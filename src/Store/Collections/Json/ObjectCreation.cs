@@ -12,36 +12,66 @@ namespace Keelson.Store.Collections.Json;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = TypeFields.Trimmed)]
 internal static class ObjectCreation
 {
-    public static void Choose(ObjectLayout layout, MemberSetters setters)
+    /// <returns>Whether reading can create the object.</returns>
+    public static bool Choose(ObjectLayout layout, MemberSetters setters)
     {
         JsonTypeInfo contract = layout.Contract;
-        if (contract.CreateObject is not null || contract.Type.IsAbstract || !setters.UsesReflection)
+        if (contract.CreateObject is null && MayBeReplaced(contract) && Replacement(layout, setters) is { } create)
         {
-            return;
+            contract.CreateObject = create;
         }
 
-        var chosen = contract.ConstructorAttributeProvider as ConstructorInfo;
-        bool isUsable = chosen?.GetParameters().Length
-            == contract.Properties.Count(static json => json.AssociatedParameter is not null);
-        ConstructorInfo? parameterless = contract.Type.GetConstructor(TypeFields.Declared, Type.EmptyTypes);
-        if ((isUsable && (parameterless is null || chosen!.IsDefined(typeof(JsonConstructorAttribute))))
-            || HasNamedInstances(contract.Type))
+        if (IsUsable(contract))
         {
-            return;
+            return true;
+        }
+
+        // The serializer's own exception for this could not be told from one that a setter throws.
+        if (contract.ConstructorAttributeProvider is not null && !contract.Type.IsAbstract)
+        {
+            contract.CreateObject = () => throw new NotSupportedException(
+                $"expected a member of {contract.Type.Name} for each parameter of its constructor");
+        }
+
+        return false;
+    }
+
+    /// <summary>False if no contract that is derived from this one can create an object.</summary>
+    public static bool MayCreate(JsonTypeInfo given) => IsUsable(given) || MayBeReplaced(given);
+
+    private static bool IsUsable(JsonTypeInfo contract) =>
+        contract.CreateObject is not null
+        || (!contract.Type.IsAbstract
+            && (contract.ConstructorAttributeProvider as ConstructorInfo)?.GetParameters().Length
+            == contract.Properties.Count(static json => json.AssociatedParameter is { IsMemberInitializer: false }));
+
+    private static bool MayBeReplaced(JsonTypeInfo contract) =>
+        MemberSetters.MayUsePrivateState(contract) && !contract.Type.IsAbstract && !HasNamedInstances(contract.Type);
+
+    private static Func<object>? Replacement(ObjectLayout layout, MemberSetters setters)
+    {
+        JsonTypeInfo contract = layout.Contract;
+        bool isUsable = IsUsable(contract);
+        ConstructorInfo? parameterless = contract.Type.GetConstructor(TypeFields.Declared, Type.EmptyTypes);
+        if (isUsable
+            && (parameterless is null
+                || contract.ConstructorAttributeProvider!.IsDefined(typeof(JsonConstructorAttribute), false)))
+        {
+            return null;
         }
 
         // A constructor has nothing to add if every field is read, and it might change or refuse what was stored.
         bool readsEveryField = layout.Fields.TrueForAll(
             field => layout.Members.Exists(member => member.IsBackedBy(field) && setters.CanSet(member)));
-        if (parameterless is not null && (readsEveryField || !isUsable))
+        if (parameterless is not null)
         {
             ConstructorInvoker constructor = ConstructorInvoker.Create(parameterless);
-            contract.CreateObject = () => constructor.Invoke();
+            return readsEveryField || !isUsable ? () => constructor.Invoke() : null;
         }
-        else if (readsEveryField && TypeFields.AreComplete)
-        {
-            contract.CreateObject = () => RuntimeHelpers.GetUninitializedObject(contract.Type);
-        }
+
+        return readsEveryField && TypeFields.AreComplete
+            ? () => RuntimeHelpers.GetUninitializedObject(contract.Type)
+            : null;
     }
 
     /// <summary>A copy of <c>Status.Paid</c> is not <c>Status.Paid</c>, unless the class defines equality.</summary>

@@ -72,5 +72,7 @@ internal sealed class ObjectLayout
 
     /// <summary>Whether the program's resolver has taken a public property out of the contract.</summary>
     private bool IsLeftOut(PropertyInfo property) =>
-        property.GetMethod is { IsPublic: true } && !Members.Exists(member => member.Name == property.Name);
+        property.GetMethod is { IsPublic: true }
+        && property.GetIndexParameters().Length == 0
+        && !Members.Exists(member => member.Name == property.Name);
 }

@@ -66,9 +66,9 @@ internal static class StoredContracts
         }
 
         var setters = new MemberSetters(layout, given);
-        ObjectCreation.Choose(layout, setters);
+        bool isCreated = ObjectCreation.Choose(layout, setters);
         setters.AddAll();
-        Doubts.WatchObject(layout);
+        Doubts.WatchObject(layout, isCreated);
     }
 
     /// <summary>A public field is added to the JSON only if it holds state that no property stores.</summary>

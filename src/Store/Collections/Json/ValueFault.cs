@@ -50,6 +50,9 @@ internal sealed record ValueFault(string Found, string Remedy, string Path = "")
         "mark it with [JsonInclude] (a generated context needs it to be internal), or with [JsonIgnore] if it is a "
         + $"cache or need not be stored; {OrConvert}");
 
+    public static ValueFault Opaque(Type type) => new(
+        $"is a {NameOf(type)}, whose state JSON does not restore", $"store a text or a number instead, {OrConvert}");
+
     public static ValueFault OtherType(Type actual, Type declared)
     {
         string remedy = declared == typeof(object) ? "declare it with its real type, or as JsonElement"
@@ -70,8 +73,7 @@ internal sealed record ValueFault(string Found, string Remedy, string Path = "")
                 + "[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)]");
         }
 
-        if (part is not null && contract.Kind == JsonTypeInfoKind.Object && part.GetType() != contract.Type
-            && !contract.Type.IsValueType)
+        if (part is not null && contract.Kind == JsonTypeInfoKind.Object && part.GetType() != contract.Type)
         {
             return OtherType(part.GetType(), contract.Type);
         }
