@@ -45,7 +45,9 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         catch (Exception failure)
             when (failure is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
         {
-            throw new ArgumentException(Locate(value, TryWrite, failure).Describe(typeof(T)), nameof(value), failure);
+            ValueFault cause = new FaultSearch(TryWrite).Find(value, TypeInfo)
+                ?? ValueFault.Failed(value, TypeInfo, failure);
+            throw new ArgumentException(cause.Describe(typeof(T)), nameof(value), failure);
         }
 
         bool isDoubtful = _checksEveryValue || Doubts.Count != doubts;
@@ -124,11 +126,11 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
 
             // Writing has called the computed members of the value, which may have filled caches that the copy lacks.
             ValueFault? fault = new CopyComparison().Compare(value, WithFilledCaches(copy), TypeInfo);
-            return fault is not null && obstacle is not null ? Locate(value, TryWriteAndRead, obstacle) : fault;
+            return fault is not null && obstacle is not null ? FindUnreadable(value, obstacle) : fault;
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
-            return Locate(value, TryWriteAndRead, failure);
+            return FindUnreadable(value, failure);
         }
     }
 
@@ -146,8 +148,9 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         return copy;
     }
 
-    private ValueFault Locate(T value, Func<object?, JsonTypeInfo, ValueFault?> test, Exception failure) =>
-        new FaultSearch(test).Find(value, TypeInfo) ?? ValueFault.Failed(value, TypeInfo, failure);
+    private ValueFault FindUnreadable(T value, Exception failure) =>
+        new FaultSearch(TryWriteAndRead, testsReading: true).Find(value, TypeInfo)
+        ?? ValueFault.Failed(value, TypeInfo, failure);
 
     private static ValueFault? TryWrite(object? part, JsonTypeInfo contract)
     {

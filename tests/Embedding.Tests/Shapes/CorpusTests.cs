@@ -21,6 +21,7 @@ internal sealed class CorpusTests : StoreFixture
     /// <summary>What LiteDB returns whole and a collection refuses. LiteDB stores the names of classes.</summary>
     private static readonly string[] WholeOnlyInLiteDb =
     [
+        "subclass without a discriminator",
         "undeclared subclass", "undeclared subclass as the item", "undeclared subclass in a list",
         "subclass beside declared ones", "interface", "object", "dictionary of anything", "constructor that changes",
         "doubled list", "NaN", "omitted default",
@@ -31,7 +32,7 @@ internal sealed class CorpusTests : StoreFixture
     {
         ["readonly struct"] = "Percent.Value",
         ["complex number"] = "Complex",
-        ["private constructor and views"] = "Invoice.Lines",
+        ["private constructor and views"] = "Invoice",
         ["entity with a protected constructor"] = "Blog",
         ["get-only identifier"] = "Ticket.Id",
         ["constructor with other parameters"] = "Period",

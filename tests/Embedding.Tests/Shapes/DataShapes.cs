@@ -196,3 +196,16 @@ internal sealed record Square(double Side) : IOutline
 internal interface IHappening;
 
 internal sealed record Shipped(string Carrier) : IHappening;
+
+[JsonDerivedType(typeof(Truck))]
+internal class Vehicle;
+
+internal sealed class Truck : Vehicle
+{
+    public int Axles { get; set; }
+}
+
+internal sealed class Badge
+{
+    public required int Number;
+}

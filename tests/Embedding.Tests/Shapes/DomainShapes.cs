@@ -278,3 +278,19 @@ internal sealed class LiteProduct
     public int Id { get; }
     public string Name { get; }
 }
+
+internal sealed class Route
+{
+    [JsonInclude]
+    internal readonly List<string> Places = ["home"];
+
+    [JsonConstructor]
+    internal Route()
+    {
+    }
+
+    [JsonIgnore]
+    public IReadOnlyList<string> Stops => Places;
+
+    public static Route Through(string place) => new() { Places = { place } };
+}

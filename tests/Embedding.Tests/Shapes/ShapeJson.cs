@@ -84,4 +84,7 @@ namespace Keelson.Embedding.Tests.Shapes;
 [JsonSerializable(typeof(Box<Type>))]
 [JsonSerializable(typeof(Holder<Position>))]
 [JsonSerializable(typeof(Switch))]
+[JsonSerializable(typeof(Box<Vehicle>))]
+[JsonSerializable(typeof(Badge))]
+[JsonSerializable(typeof(Route))]
 internal sealed partial class ShapeJson : JsonSerializerContext;

@@ -93,6 +93,7 @@ public sealed class UnknownMemberTests
         Is.EqualTo("{'Content':{'PostId':2,'Title':null}}"));
 
     [TestCase("{'$type':'dog','Tricks':1,'N':1}", ",'N':1")]
+    [TestCase("{'N':1,'$type':'dog','$other':1}", ",'N':1")]
     [TestCase("{'$type':2,'N':1}", "")]
     [TestCase("{'$type':'wolf','N':1}", "")]
     [TestCase("{'Name':'a','N':1}", "")]

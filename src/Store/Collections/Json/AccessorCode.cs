@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Keelson.Store.Collections.Json;
 
@@ -20,6 +21,9 @@ internal static class AccessorCode
     private const byte New = 0x73;
     private const byte LoadField = 0x7B;
     private const byte StoreField = 0x7D;
+
+    /// <summary>A native program has no such instructions.</summary>
+    public static bool IsAvailable => RuntimeFeature.IsDynamicCodeSupported;
 
     /// <summary>How a debug build returns from a block: stloc.0, br.s, ldloc.0, ret.</summary>
     private static ReadOnlySpan<byte> DebugReturn => [0x0A, 0x2B, 0x00, 0x06, Return];
@@ -66,7 +70,7 @@ internal static class AccessorCode
 
     private static ReadOnlySpan<byte> CodeOf(MethodInfo? accessor)
     {
-        ReadOnlySpan<byte> code = TypeFields.AreComplete ? accessor?.GetMethodBody()?.GetILAsByteArray() : null;
+        ReadOnlySpan<byte> code = IsAvailable ? accessor?.GetMethodBody()?.GetILAsByteArray() : null;
         return code is [Nop, ..] ? code[1..] : code;
     }
 

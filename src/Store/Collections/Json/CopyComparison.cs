@@ -116,7 +116,10 @@ internal sealed class CopyComparison
             return ValueFault.Opaque(value.GetType());
         }
 
-        return CompareFields(value, copy, layout.HiddenFields, layout);
+        return CompareFields(value, copy, layout.HiddenFields, layout)
+            ?? (value.GetType() == layout.Contract.Type && layout.HasUndescribedFields
+                ? ValueFault.Undescribed(value.GetType())
+                : null);
     }
 
     private static bool IsPopulated(StoredMember member) =>
@@ -150,7 +153,9 @@ internal sealed class CopyComparison
         static bool IsOwn(FieldInfo field) => !CollectionAccess.IsStandard(field.DeclaringType!);
 
         Type type = value.GetType();
-        return CollectionAccess.IsStandard(type) ? null : CompareFields(value, copy, StateOf(type).FindAll(IsOwn));
+        return CollectionAccess.IsStandard(type) ? null
+            : !TypeFields.AreComplete && ObjectSize.ExceedsBase(type) ? ValueFault.Undescribed(type)
+            : CompareFields(value, copy, StateOf(type).FindAll(IsOwn));
     }
 
     private ValueFault? CompareFields(object value, object copy, List<FieldInfo> fields, ObjectLayout? layout = null)

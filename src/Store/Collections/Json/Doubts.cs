@@ -27,9 +27,9 @@ internal static class Doubts
             return;
         }
 
-        if (!type.IsSealed)
+        if (!type.IsSealed || !TypeFields.AreComplete)
         {
-            Watch(layout.Contract, value => value.GetType() != type);
+            Watch(layout.Contract, value => value.GetType() != type || layout.HasUndescribedFields);
         }
 
         foreach (StoredMember member in layout.Members)
@@ -109,9 +109,10 @@ internal static class Doubts
         }
 
         // The constructor of a positional record only assigns. Any other may change or refuse its arguments.
+        // A record has a clone method, but a native program shows only the modifier of its init accessors.
         bool isAssigned = !member.IsParameter
-            || (member.Setter is { IsPublic: true }
-                && (!TypeFields.AreComplete || contract.Type.GetMethod("<Clone>$") is not null));
+            || (member.Setter?.ReturnParameter.GetRequiredCustomModifiers().Length > 0
+                && (!AccessorCode.IsAvailable || contract.Type.GetMethod("<Clone>$") is not null));
         return member.IsPlain
             && isAssigned
             && member.Json.ObjectCreationHandling != JsonObjectCreationHandling.Populate;

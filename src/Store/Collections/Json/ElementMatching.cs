@@ -85,7 +85,7 @@ internal static class ElementMatching
             case JsonValueKind.Object:
                 KnownMembers? values = known is { Kind: JsonTypeInfoKind.Enumerable } ? known : known?.Elements;
                 IEnumerable<string> entries = value.EnumerateObject()
-                    .Where(entry => known?.IsMetadata(entry.Name) != true || entry.Name == "$values")
+                    .Where(entry => entry.Name != "$id" || known is not { HasReferences: true })
                     .Select(entry => $"{entry.Name.Length}'{entry.Name}{ContentOf(entry.Value, values)}");
                 return $"{{{string.Join(',', entries.Order(StringComparer.Ordinal))}}}";
             case JsonValueKind.Array:

@@ -7,7 +7,8 @@ namespace Keelson.Store.Collections.Json;
 
 /// <summary>Finds the innermost part of a value that fails a test, since the serializer often gives no path.</summary>
 /// <param name="test">Gives the fault of a part, or null. It may also throw.</param>
-internal sealed class FaultSearch(Func<object?, JsonTypeInfo, ValueFault?> test)
+/// <param name="testsReading">Whether members that are only written cannot be at fault.</param>
+internal sealed class FaultSearch(Func<object?, JsonTypeInfo, ValueFault?> test, bool testsReading = false)
 {
     /// <summary>The serializer's default limit. It also ends the search in a value that never ends.</summary>
     private const int DepthMax = 64;
@@ -64,6 +65,7 @@ internal sealed class FaultSearch(Func<object?, JsonTypeInfo, ValueFault?> test)
         if (contract.Kind == JsonTypeInfoKind.Object)
         {
             return ObjectLayout.Of(contract).Members
+                .Where(member => member.IsRead || !testsReading)
                 .Select(member => FindInMember(value, member)?.In($".{member.Name}"))
                 .FirstOrDefault(static fault => fault is not null);
         }

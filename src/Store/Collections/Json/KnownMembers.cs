@@ -89,9 +89,9 @@ internal sealed class KnownMembers
     public bool IsReferenceToAnother(int place) =>
         DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
 
-    /// <summary>Whether the serializer itself gives a meaning to a name.</summary>
+    /// <summary>Whether a name is the serializer's own. Beside its metadata, it refuses any name with $.</summary>
     public bool IsMetadata(string name) =>
-        name == Discriminator || (HasReferences && name is "$id" or "$ref" or "$values");
+        name == Discriminator || ((HasReferences || HasSubclasses) && name.StartsWith('$'));
 
     /// <summary>The subclass that a discriminator names, or null if this program does not have it.</summary>
     public KnownMembers? Subclass(object discriminator)

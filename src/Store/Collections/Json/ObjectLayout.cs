@@ -9,6 +9,8 @@ internal sealed class ObjectLayout
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, ObjectLayout> Known = [];
 
+    private bool? _hasUndescribedFields;
+
     private ObjectLayout(JsonTypeInfo contract)
     {
         Contract = contract;
@@ -37,6 +39,10 @@ internal sealed class ObjectLayout
     /// them. Ask only once the contract has all its setters.
     /// </summary>
     public List<FieldInfo> HiddenFields => field ??= Fields.FindAll(IsHidden);
+
+    /// <summary>Whether the type has state that cannot be compared. Ask only when a value of it exists.</summary>
+    public bool HasUndescribedFields =>
+        !TypeFields.AreComplete && (_hasUndescribedFields ??= ObjectSize.ExceedsMembers(this));
 
     public static ObjectLayout Of(JsonTypeInfo contract) =>
         Known.GetValue(contract, static contract => new ObjectLayout(contract));

@@ -53,6 +53,7 @@ internal static class StoredContracts
             return;
         }
 
+        RemoveUnnamedSubclasses(contract);
         if (contract.Kind != JsonTypeInfoKind.Object)
         {
             Doubts.WatchCollection(contract);
@@ -62,7 +63,7 @@ internal static class StoredContracts
         ObjectLayout layout = ObjectLayout.Of(contract);
         if (!given.IncludeFields)
         {
-            RemoveNeedlessFields(layout);
+            LimitAddedFields(layout);
         }
 
         var setters = new MemberSetters(layout, given);
@@ -71,20 +72,46 @@ internal static class StoredContracts
         Doubts.WatchObject(layout, isCreated);
     }
 
-    /// <summary>A public field is added to the JSON only if it holds state that no property stores.</summary>
-    private static void RemoveNeedlessFields(ObjectLayout layout)
+    /// <summary>A subclass without a discriminator would be read as its base, so it counts as undeclared.</summary>
+    private static void RemoveUnnamedSubclasses(JsonTypeInfo contract)
     {
-        bool IsNeedless(StoredMember member) =>
-            member.Declaration is FieldInfo field
-            && !field.IsDefined(typeof(JsonIncludeAttribute))
-            && field.IsPublic
-            && (TypeFields.IsTransient(field)
-                || layout.Members.Exists(other => other != member && other.IsRead && other.IsBackedBy(field)));
-
-        foreach (StoredMember member in layout.Members.FindAll(IsNeedless))
+        if (contract.PolymorphismOptions?.DerivedTypes is not { } subclasses)
         {
-            layout.Members.Remove(member);
-            layout.Contract.Properties.Remove(member.Json);
+            return;
+        }
+
+        foreach (JsonDerivedType unnamed in subclasses.Where(static each => each.TypeDiscriminator is null).ToList())
+        {
+            subclasses.Remove(unnamed);
+        }
+
+        if (subclasses.Count == 0)
+        {
+            contract.PolymorphismOptions = null;
+        }
+    }
+
+    /// <summary>
+    /// A public field is added to the JSON only if it holds state that no property stores. It is never required, since
+    /// earlier releases have not written it.
+    /// </summary>
+    private static void LimitAddedFields(ObjectLayout layout)
+    {
+        foreach (StoredMember member in layout.Members.ToArray())
+        {
+            if (member.Declaration is not FieldInfo { IsPublic: true } field
+                || field.IsDefined(typeof(JsonIncludeAttribute)))
+            {
+                continue;
+            }
+
+            member.Json.IsRequired = false;
+            if (TypeFields.IsTransient(field)
+                || layout.Members.Exists(other => other != member && other.IsRead && other.IsBackedBy(field)))
+            {
+                layout.Members.Remove(member);
+                layout.Contract.Properties.Remove(member.Json);
+            }
         }
     }
 }

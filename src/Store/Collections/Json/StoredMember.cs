@@ -11,7 +11,7 @@ internal sealed class StoredMember
         Json = json;
         Declaration = json.AttributeProvider as MemberInfo;
         Field = TypeFields.Behind(Declaration);
-        IsPlain = !TypeFields.AreComplete
+        IsPlain = !AccessorCode.IsAvailable
             || Declaration is FieldInfo
             || (Declaration is PropertyInfo property && AccessorCode.IsPlain(property));
     }

@@ -15,8 +15,12 @@ internal static class TypeFields
     public const BindingFlags Declared =
         BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    /// <summary>False in a native program, which describes only the fields that its code names.</summary>
-    public static bool AreComplete => RuntimeFeature.IsDynamicCodeSupported;
+    /// <summary>
+    /// False in a native program, which describes only the fields that its code asks for by name, unless it was built
+    /// with IlcTrimMetadata off. Any class of this library shows which is the case.
+    /// </summary>
+    public static bool AreComplete { get; } =
+        RuntimeFeature.IsDynamicCodeSupported || Of(typeof(StoredMember)).Count > 0;
 
     /// <summary>The instance fields of a type and its base types.</summary>
     public static List<FieldInfo> Of(Type type)

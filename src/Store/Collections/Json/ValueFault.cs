@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace Keelson.Store.Collections.Json;
 
 /// <summary>Why a value would not come back whole, where in the value, and what the programmer can do.</summary>
-/// <param name="Found">What is wrong at the path. It quotes no data, which may be secret.</param>
+/// <param name="Found">What is wrong at the path.</param>
 /// <param name="Remedy">What to change.</param>
 /// <param name="Path">From the value to the member, such as <c>.Lines[2].Price</c>.</param>
 internal sealed record ValueFault(string Found, string Remedy, string Path = "")
@@ -50,8 +50,13 @@ internal sealed record ValueFault(string Found, string Remedy, string Path = "")
         "mark it with [JsonInclude] (a generated context needs it to be internal), or with [JsonIgnore] if it is a "
         + $"cache or need not be stored; {OrConvert}");
 
+    public static ValueFault Undescribed(Type type) => new(
+        $"has private fields of {NameOf(type)} that this native program does not describe",
+        "add <IlcTrimMetadata>false</IlcTrimMetadata> to the project so that they can be checked, " + OrConvert);
+
     public static ValueFault Opaque(Type type) => new(
-        $"is a {NameOf(type)}, whose state JSON does not restore", $"store a text or a number instead, {OrConvert}");
+        $"has the type {NameOf(type)}, whose state JSON does not restore",
+        $"store a text or a number instead, {OrConvert}");
 
     public static ValueFault OtherType(Type actual, Type declared)
     {
