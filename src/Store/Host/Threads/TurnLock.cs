@@ -2,7 +2,7 @@ namespace Keelson.Store.Host.Threads;
 
 /// <summary>
 /// An asynchronous lock that admits callers in order of arrival. Unlike <see cref="FifoLock"/> it also does while
-/// callers block every thread of the pool, and so it cannot run in a simulation.
+/// callers block every thread of the pool.
 /// </summary>
 internal sealed class TurnLock
 {
@@ -24,7 +24,11 @@ internal sealed class TurnLock
                 return;
             }
 
-            _waiting.Enqueue(turn = new TaskCompletionSource());
+            // A caller on a task scheduler of its own, as in a simulation, needs no thread of the pool.
+            turn = new TaskCompletionSource(TaskScheduler.Current == TaskScheduler.Default
+                ? TaskCreationOptions.None
+                : TaskCreationOptions.RunContinuationsAsynchronously);
+            _waiting.Enqueue(turn);
         }
 
         using CancellationTokenRegistration leaving =
@@ -40,7 +44,11 @@ internal sealed class TurnLock
             _isHeld = _waiting.TryDequeue(out next);
         }
 
-        if (next is not null)
+        if (next?.Task.CreationOptions == TaskCreationOptions.RunContinuationsAsynchronously)
+        {
+            Admit(next);
+        }
+        else if (next is not null)
         {
             PooledSteps.AddTurn(() => Admit(next));
         }
