@@ -1,5 +1,6 @@
 // An order service with the store as its only database. Open http://127.0.0.1:5000/?ada, and watch the page:
 //   dotnet run -- --urls http://127.0.0.1:5000
+//   curl -X POST 'http://127.0.0.1:5000/stock/sextant?count=3'
 //   curl -X POST 'http://127.0.0.1:5000/orders/1001?customer=ada&item=sextant'
 //   curl -X POST http://127.0.0.1:5000/orders/1001/ship
 //   keelson keys list ./data --prefix orders/
@@ -20,17 +21,36 @@ builder.Services.AddSignalR().AddKeelsonBackplane();
 
 var app = builder.Build();
 HybridCache cache = app.Services.GetRequiredService<HybridCache>();
-StoreCollection<Order> orders = app.Services.GetRequiredService<IKeelsonStore>().GetCollection<Order>("orders/");
+IKeelsonStore store = app.Services.GetRequiredService<IKeelsonStore>();
+StoreCollection<int> stock = store.GetCollection<int>("stock/");
+StoreCollection<Order> orders = store.GetCollection<Order>("orders/");
 var byNumber = orders.AddIndex("number", order => order.Number, isUnique: true);
 var byCustomer = orders.AddIndex("customer", order => (order.Customer, order.Placed));
 var open = orders.AddIndex("open", order => order.IsOpen ? order.Customer : null);
+
+app.MapPost("/stock/{item}", (string item, int count) => stock.ChangeAsync(item, left => left + count));
 
 app.MapPost("/orders/{number:int}", async (int number, string customer, string item, IHubContext<WarehouseHub> hub) =>
 {
     var order = new Order(number, customer, item, DateTimeOffset.UtcNow, IsOpen: true);
     try
     {
-        await orders.CreateAsync($"{Guid.CreateVersion7()}", order);
+        // The order and the stock change together, so the last item is sold only once.
+        bool isInStock = await store.TransactAsync(async tx =>
+        {
+            int left = await tx.GetAsync(stock, item);
+            if (left > 0)
+            {
+                tx.Put(stock, item, left - 1);
+                tx.Create(orders, $"{Guid.CreateVersion7()}", order);
+            }
+
+            return left > 0;
+        });
+        if (!isInStock)
+        {
+            return Results.Conflict($"no {item} is in stock");
+        }
     }
     catch (UniqueIndexException)
     {

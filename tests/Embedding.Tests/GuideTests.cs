@@ -47,7 +47,8 @@ public sealed class GuideTests
         {
             "docs/embedding.md", "src/Cluster/README.md", "src/Extensions/README.md", "src/Store/README.md",
             "docs/sharing.md", "src/Remote/README.md", "docs/scale-out.md", "src/Caching/README.md",
-            "src/SignalR/README.md", "docs/inspecting.md", "docs/queries.md",
+            "src/SignalR/README.md", "docs/inspecting.md", "docs/queries.md", "docs/values.md",
+            "docs/transactions.md", "docs/migrations.md",
         }.SelectMany(static page =>
             File.ReadAllText(Path.Combine(Root(), page)).Split("```csharp\n").Skip(1).Select((part, index) =>
                 new TestCaseData(part.Split("```")[0]).SetArgDisplayNames($"{page}, {index + 1}")));

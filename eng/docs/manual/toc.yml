@@ -4,8 +4,14 @@
   items:
   - name: Embedding
     href: ../../../docs/embedding.md
+  - name: Values in collections
+    href: ../../../docs/values.md
   - name: Querying collections
     href: ../../../docs/queries.md
+  - name: Transactions on collections
+    href: ../../../docs/transactions.md
+  - name: Changing a collection's type
+    href: ../../../docs/migrations.md
   - name: Sharing a store among programs
     href: ../../../docs/sharing.md
   - name: A shared cache and SignalR

@@ -58,8 +58,11 @@ public sealed class SampleTests : IDisposable
         async Task<string> NextAsync() => await states.MoveNextAsync() ? states.Current.Data : "the end";
         Assert.That((await NextAsync(), await client.GetStringAsync("/customers/ada/count")), Is.EqualTo(("[]", "0")));
 
+        await Task.WhenAll(PostAsync("/stock/sextant?count=1"), PostAsync("/stock/rope?count=1"));
         Assert.That(await PostAsync("/orders/7?customer=ada&item=sextant"), Is.EqualTo(200));
+        Assert.That(await PostAsync("/orders/8?customer=bob&item=sextant"), Is.EqualTo(409));
         Assert.That(await PostAsync("/orders/7?customer=bob&item=rope"), Is.EqualTo(409));
+        Assert.That(await PostAsync("/orders/9?customer=bob&item=rope"), Is.EqualTo(200));
         Assert.That(await NextAsync(), Does.Contain("sextant"));
         Assert.That(await PostAsync("/orders/7/ship"), Is.EqualTo(200));
         Assert.That((await NextAsync(), await client.GetStringAsync("/customers/ada/count")), Is.EqualTo(("[]", "1")));
