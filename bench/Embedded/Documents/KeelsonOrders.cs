@@ -19,13 +19,7 @@ internal sealed class KeelsonOrders : IOrderStore
         _byCustomer = _orders.AddIndex("customer", static order => (order.Customer, order.Placed));
     }
 
-    public async Task LoadAsync(IEnumerable<BenchOrder> orders)
-    {
-        await _store.ImportAsync(
-            orders.Select(order => KeyValuePair.Create(_orders.KeyOf(order.Id), _orders.ValueOf(order))));
-        await _byNumber.BuildAsync();
-        await _byCustomer.BuildAsync();
-    }
+    public Task LoadAsync(IEnumerable<BenchOrder> orders) => _orders.LoadAsync(orders, static order => order.Id);
 
     public async Task InsertAsync(BenchOrder order) => await _orders.CreateAsync(order.Id, order);
 

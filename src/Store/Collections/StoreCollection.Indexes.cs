@@ -110,7 +110,7 @@ public sealed partial class StoreCollection<T>
     {
         IndexSet set = _declarations.Open(Prefix).Indexes;
         set.Layout.RequireRoomFor(name);
-        source = SelectorText.Normalize(source ?? "");
+        source = SelectorSource.Normalize(source ?? "");
         IEnumerable<string> members = _json is null ? [] : SelectorTypes.Describe(_json.TypeInfo, source);
         string text = string.Join("; ", members.Prepend($"{IndexKeys.Describe(typeof(TKey))} by {source}"));
         lock (_adding)

@@ -18,7 +18,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
     private const int Samples = 12;
 
     private readonly TurnLock _binding = new();
-    private volatile Bound _bound = new(default, IsOwn: false);
+    private volatile BoundIndex _bound = new(default, IsOwn: false);
 
     /// <summary>An item for which a stored index has had other keys; null if none has shown.</summary>
     private volatile byte[]? _differing;
@@ -62,7 +62,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
     /// <returns>False if that cannot help, because it has happened before.</returns>
     public bool TryLeave(IndexId id, Bytes name)
     {
-        Bound bound = _bound;
+        BoundIndex bound = _bound;
         if (bound.Id != id)
         {
             return true;
@@ -74,7 +74,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
         }
 
         _differing = name.Span.ToArray();
-        Interlocked.CompareExchange(ref _bound, new Bound(default, IsOwn: false), bound);
+        Interlocked.CompareExchange(ref _bound, new BoundIndex(default, IsOwn: false), bound);
         return true;
     }
 
@@ -93,7 +93,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
             {
                 if (await FindDifferingAsync(listed.Number, known, revision, cancellation) is not { } differing)
                 {
-                    _bound = new Bound(new IndexId(catalog.Seal, listed.Number), IsOwn: _differing is not null);
+                    _bound = new BoundIndex(new IndexId(catalog.Seal, listed.Number), IsOwn: _differing is not null);
                     return;
                 }
 
@@ -123,7 +123,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
         if (await index.Set.ReplaceAsync(catalog, kept.With(index.Definition, sample), cancellation))
         {
-            _bound = new Bound(new IndexId(catalog.Seal, catalog.Next), IsOwn: _differing is not null);
+            _bound = new BoundIndex(new IndexId(catalog.Seal, catalog.Next), IsOwn: _differing is not null);
         }
     }
 
@@ -172,5 +172,5 @@ internal sealed class IndexBinding(DeclaredIndex index)
     }
 
     /// <param name="IsOwn">Whether it was chosen after another had shown a difference.</param>
-    private sealed record Bound(IndexId Id, bool IsOwn);
+    private sealed record BoundIndex(IndexId Id, bool IsOwn);
 }

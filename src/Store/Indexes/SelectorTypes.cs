@@ -13,7 +13,7 @@ internal static class SelectorTypes
     /// <summary>For example <c>Status: enum {Closed=1 Open=0}</c>.</summary>
     public static IEnumerable<string> Describe(JsonTypeInfo value, string selector)
     {
-        HashSet<string> words = [.. SelectorText.WordsOf(selector).Select(Simplify)];
+        HashSet<string> words = [.. SelectorSource.WordsOf(selector).Select(Simplify)];
         SortedSet<string> found = new(StringComparer.Ordinal);
         HashSet<Type> visited = [];
         Visit("item", value.Type);

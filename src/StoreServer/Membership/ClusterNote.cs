@@ -2,7 +2,7 @@ using Keelson.Base.Identity;
 
 namespace Keelson.StoreServer.Membership;
 
-/// <summary>The file "cluster": the cluster of etcd's files, for a member that joins without taking them over.</summary>
+/// <summary>The file "cluster": the cluster of etcd's files, for a member that joins without them.</summary>
 internal static class ClusterNote
 {
     public const string FileName = "cluster";

@@ -77,18 +77,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             stopped?.Record(stoppedHere);
             // A machine whose own restore was killed must not release those that now wait for this one.
             await masters.HoldAsync(held, stop);
-            if (serving.Length > 0)
-            {
-                await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
-                if (grows)
-                {
-                    string? member = present is null ? null : MachineFile.Find(_directory)?.PeerUrl;
-                    await masters.CollectWritesAsync(serving, member, stop);
-                }
-
-                await masters.HoldAsync(serving, stop);
-            }
-
+            await StopAsync(masters, serving, grows, isMember: present is not null, stop);
             if (grows)
             {
                 backup.DropStore();
@@ -106,6 +95,24 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         {
             throw new IOException($"{exception.Message.TrimEnd('.')}. {Continuation}", exception);
         }
+    }
+
+    /// <param name="grows">Whether the backup still takes their writes, so that it must get the last ones.</param>
+    private async Task StopAsync(
+        OldMasters masters, OldMaster[] serving, bool grows, bool isMember, CancellationToken stop)
+    {
+        if (serving.Length == 0)
+        {
+            return;
+        }
+
+        await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
+        if (grows)
+        {
+            await masters.CollectWritesAsync(serving, isMember ? MachineFile.Find(_directory)?.PeerUrl : null, stop);
+        }
+
+        await masters.HoldAsync(serving, stop);
     }
 
     /// <summary>Null if this machine does not know the cluster's present flags.</summary>

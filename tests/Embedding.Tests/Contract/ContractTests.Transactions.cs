@@ -102,7 +102,10 @@ public sealed partial class ContractTests
                     "count" => await tx.CountAsync(book.ByCustomer.WithFirst("ada")),
                     _ => (await tx.ListAsync(book.Orders.ByKey.StartingWith("a"))).Count,
                 });
-                await (++runs == 1 ? write() : Task.CompletedTask);
+                if (++runs == 1)
+                {
+                    await write();
+                }
             });
 
             Assert.That(runs, Is.EqualTo(expected));

@@ -44,9 +44,9 @@ public sealed class NodePluginsTests
     public void Choice_OfANodeWhoseOtherPluginComesAndGoes_ReturnsOnlyAfterItHasWaited()
     {
         var facts = new PluginFacts(PodNetworkMode.Auto, "n1", [NodeOf("m1:calico:"), NodeOf("n1:keelson:")]);
-        PluginChoice left = new PluginChoice().After(facts with { Other = "calico" }) with { HasLeft = true };
-        PluginChoice waiting = left.After(facts);
-        PluginChoice back = waiting.After(facts with { MayReturn = true });
+        PodPluginChoice left = new PodPluginChoice().After(facts with { Other = "calico" }) with { HasLeft = true };
+        PodPluginChoice waiting = left.After(facts);
+        PodPluginChoice back = waiting.After(facts with { MayReturn = true });
 
         Assert.That((left.IsOurs, left.Plugins), Is.EqualTo((false, new NodePlugins("calico"))));
         Assert.That((waiting.IsOurs, waiting.HasLeft), Is.EqualTo((false, true)));
@@ -57,7 +57,7 @@ public sealed class NodePluginsTests
     public void Choice_BeforeTheClusterIsKnown_KeepsTheInstalledPlugin_AndNamesNone()
     {
         var facts = new PluginFacts(PodNetworkMode.Auto, "m1", []) { Other = "calico", IsInstalled = true };
-        PluginChoice choice = new PluginChoice().After(facts);
+        PodPluginChoice choice = new PodPluginChoice().After(facts);
         Assert.That((choice.IsOurs, choice.Plugins), Is.EqualTo((true, (NodePlugins?)null)));
     }
 

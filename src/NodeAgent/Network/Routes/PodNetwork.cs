@@ -38,7 +38,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     private RoutePlan? _written;
 
     private volatile bool _needsFullSync;
-    private volatile PluginChoice _choice = new();
+    private volatile PodPluginChoice _choice = new();
     private volatile bool _hasOther;
     private volatile RouteSettings? _vxlan;
     private bool _hasWritten;
@@ -285,7 +285,7 @@ internal sealed class PodNetwork : IObjectHandler<Node>
         CniFile? found = FindOther();
         _hasOther = found is not null;
         _otherGoneAt = found is null ? _otherGoneAt ?? _clock.Now : null;
-        PluginChoice before = _choice;
+        PodPluginChoice before = _choice;
         _choice = before.After(ReadFacts(found, nodes));
         _isSucceeded = before.HasLeft && _choice.HasSuccessor;
         if (_choice != before)

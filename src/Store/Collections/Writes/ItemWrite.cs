@@ -26,4 +26,4 @@ internal sealed record ItemWrite(
 
 /// <param name="Revision">That of the write, or of the read if nothing was written.</param>
 /// <param name="Before">The first item as it was.</param>
-internal readonly record struct WriteOutcome(bool IsWritten, Revision Revision, KeyValue? Before);
+internal readonly record struct ItemOutcome(bool IsWritten, Revision Revision, KeyValue? Before);

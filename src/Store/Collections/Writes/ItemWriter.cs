@@ -18,7 +18,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
     private readonly List<OpenIndexes> _open = [];
 
     /// <summary>This program's writes of one item keep their order, and do not make each other fail.</summary>
-    public static async ValueTask<WriteOutcome> QueueAsync(
+    public static async ValueTask<ItemOutcome> QueueAsync(
         IKeelsonStore store, ItemWrite write, CancellationToken cancellation)
     {
         using KeyUpdateQueues.KeyTicket ticket = KeyUpdateQueues.Join(store, write.Key);
@@ -28,7 +28,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
 
     /// <exception cref="UniqueIndexException">Another item has one of their keys.</exception>
     /// <exception cref="StaleReadException">The reads no longer hold.</exception>
-    public async ValueTask<WriteOutcome> WriteAsync(CancellationToken cancellation)
+    public async ValueTask<ItemOutcome> WriteAsync(CancellationToken cancellation)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -98,7 +98,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
     }
 
     /// <returns>Null if another write has come in between.</returns>
-    private async ValueTask<WriteOutcome?> TryWriteAsync(bool isFirst, CancellationToken cancellation)
+    private async ValueTask<ItemOutcome?> TryWriteAsync(bool isFirst, CancellationToken cancellation)
     {
         var write = new GuardedWrite();
         _open.Clear();
@@ -123,7 +123,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
         }
         else if (write.Operations == 0)
         {
-            return new WriteOutcome(IsWritten: false, seen, found[0]);
+            return new ItemOutcome(IsWritten: false, seen, found[0]);
         }
 
         // Conditions that are merged must allow the entries that exist, so those have to be read.
@@ -151,7 +151,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
             }
         }
 
-        return new WriteOutcome(IsWritten: true, result.Revision, found[0]);
+        return new ItemOutcome(IsWritten: true, result.Revision, found[0]);
     }
 
     private OpenIndexes? FindOpen(IndexSet set) => _open.Find(open => open.Layout == set.Layout);

@@ -58,9 +58,9 @@ internal sealed class TransactionReads(IKeelsonStore store, CancellationToken ca
             var cursor = new QueryCursor<T>(plan, place: null)
             {
                 Moment = Moment,
-                Amend = (range, page) =>
+                Amend = (rest, page) =>
                 {
-                    range = page.Last is { } last ? range.UpTo(last) : range;
+                    QueryRange range = page.Last is { } last ? rest.UpTo(last) : rest;
                     covered = covered?.Span(range) ?? range;
                     Note(page.Rows);
                     IEnumerable<QueryRow> rows = page.Rows.Where(row => !written.ContainsKey(row.Item.Key))

@@ -3,7 +3,7 @@ using System.Text;
 namespace Keelson.Store.Indexes.Layout;
 
 /// <summary>The source of an index's selector, without what cannot change its results.</summary>
-internal static class SelectorText
+internal static class SelectorSource
 {
     private const string Parameter = "item";
 

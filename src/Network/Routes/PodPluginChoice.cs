@@ -21,7 +21,7 @@ internal sealed record PluginFacts(PodNetworkMode Mode, string NodeName, IReadOn
 }
 
 /// <summary>Which plugin connects a node's pods. Pure.</summary>
-internal sealed record PluginChoice
+internal sealed record PodPluginChoice
 {
     /// <summary>Whether new pods get their interfaces from Keelson's plugin.</summary>
     public bool IsOurs { get; private init; }
@@ -35,7 +35,7 @@ internal sealed record PluginChoice
     /// <summary>What the node's annotations should name; null until it knows which plugin it uses.</summary>
     public NodePlugins? Plugins { get; private init; }
 
-    public PluginChoice After(PluginFacts facts)
+    public PodPluginChoice After(PluginFacts facts)
     {
         bool hasSuccessor = facts.Other is not null && !KeepsOwn(facts);
         bool awaitsOther = facts.Other is null && !(IsOurs && facts.IsInstalled)
@@ -44,7 +44,7 @@ internal sealed record PluginChoice
         bool isOurs = facts.Mode != PodNetworkMode.None && !hasSuccessor && !hasLeft && !awaitsOther;
         // A master that named a new plugin too early would change the whole cluster's.
         bool isKnown = facts.Nodes.Count > 0 || facts is { Other: null, IsInstalled: true };
-        return new PluginChoice
+        return new PodPluginChoice
         {
             IsOurs = isOurs,
             HasSuccessor = hasSuccessor,
