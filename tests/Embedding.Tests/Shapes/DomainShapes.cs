@@ -2,10 +2,49 @@ using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using static Keelson.Embedding.Tests.Shapes.Corpus;
 
 namespace Keelson.Embedding.Tests.Shapes;
 
-// Aggregates, entities, value objects and view models, which guard their state.
+/// <summary>Aggregates, entities, value objects and view models, which guard their state.</summary>
+internal static class DomainShapes
+{
+    public static Shape[] All =>
+    [
+        Of("private setters", Account.Open("one@example.com", 50)),
+        Of("aggregate with a private list", Purchase.Of(Tea)),
+        Of("private constructor and views", new Invoice("Ann", Tea)),
+        Of("entity with a protected constructor", new Blog("a") { Posts = { new Post { PostId = 1, Title = "b" } } }),
+        Of("get-only identifier", new Ticket { Subject = "a" }),
+        Of("value object", new Money(5, "EUR")),
+        Of("constructor with other parameters", new Period(new DateOnly(2030, 5, 1), 3)),
+        Of("factory method", Mailbox.Parse("a@example.com")),
+        Of("internal constructor and field", Route.Through("Oslo")),
+        Of("required field", new Badge { Number = 4 }),
+        Of("included private field", Driven()),
+        Of("accessors with code", new Temperature { Celsius = 20, Place = "Oslo" }),
+        Of("caches and a lock", new Report { Figures = [1, 2] }),
+        Of("view model", Observed()),
+        Of("constant members", new Drawing()),
+        Of("LiteDB's ObjectId", LiteCustomer.Named("Ann")),
+        Of("LiteDB's constructor", new LiteProduct(1, "tea")),
+    ];
+
+    private static Odometer Driven()
+    {
+        var odometer = new Odometer();
+        odometer.Drive(5);
+        return odometer;
+    }
+
+    private static Contact Observed()
+    {
+        var contact = new Contact { Name = "Ann", Notes = { "call" } };
+        contact.PropertyChanged += static (_, _) => { };
+        return contact;
+    }
+}
+
 internal sealed class Account
 {
     public string? Mail { get; private set; }

@@ -197,7 +197,11 @@ internal sealed class CopyComparison
         }
 
         // Without the interface above, the elements of a dictionary are pairs, which have no contract here.
-        element = contract?.KeyType is null ? element : null;
+        if (contract?.KeyType is not null)
+        {
+            element = null;
+        }
+
         List<object?> elements = [.. value.Cast<object?>()];
         List<object?> copies = [.. copy.Cast<object?>()];
         if (elements.Count != copies.Count)

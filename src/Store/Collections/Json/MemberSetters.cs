@@ -27,11 +27,16 @@ internal sealed class MemberSetters(ObjectLayout layout, JsonSerializerOptions g
 
     public void AddAll()
     {
+        bool isGenerated = Contract.OriginatingResolver is JsonSerializerContext;
         foreach (StoredMember member in layout.Members)
         {
-            // The generator's setter for a private accessor with [JsonInclude] only throws.
-            bool lacksSetter = member.Json.Set is null
-                || (Contract.OriginatingResolver is JsonSerializerContext && member.Setter is { IsPublic: false });
+            // For a member with [JsonInclude] that it cannot set, the generator writes a setter that only throws.
+            if (isGenerated && member.Declaration is FieldInfo { IsInitOnly: true } or PropertyInfo { CanWrite: false })
+            {
+                member.Json.Set = null;
+            }
+
+            bool lacksSetter = member.Json.Set is null || (isGenerated && member.Setter is { IsPublic: false });
             if (lacksSetter && member.Json.AssociatedParameter is null && !IsLeftToTheProgram(member))
             {
                 Add(member);

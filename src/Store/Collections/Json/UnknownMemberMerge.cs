@@ -72,7 +72,11 @@ internal sealed class UnknownMemberMerge
 
         // A member that came first may be a discriminator that only the newer program knows, which must stay first.
         // The written object's own metadata comes before everything.
-        leading = written.EnumerateObject().Any(member => declared.IsMetadata(member.Name)) ? 0 : leading;
+        if (written.EnumerateObject().Any(member => declared.IsMetadata(member.Name)))
+        {
+            leading = 0;
+        }
+
         _output.Write("{"u8);
         unknown[..leading].ForEach(WriteUnknown);
         foreach (JsonProperty member in written.EnumerateObject())
