@@ -158,6 +158,7 @@ public sealed class PackageTests
             new("dotnet", ["out/Program.dll", "--urls=http://127.0.0.1:0"]) { WorkingDirectory = program });
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         client.BaseAddress = new Uri((await running.WaitForLineAsync(Listens)).Split(Listens)[1]);
+        (await client.PostAsync("/stock/sextant?count=1", content: null)).EnsureSuccessStatusCode();
         (await client.PostAsync("/orders/7?customer=ada&item=sextant", content: null)).EnsureSuccessStatusCode();
         Assert.That(await client.GetStringAsync("/customers/ada/orders"), Does.Contain("sextant"));
     }
