@@ -1,0 +1,61 @@
+using Keelson.Store;
+
+namespace Keelson.Embedding.Tests.Workshop;
+
+internal enum PartOrder
+{
+    Name,
+    Group,
+    Number,
+    Tag,
+}
+
+/// <summary>A random query, which the model answers with LINQ.</summary>
+/// <param name="Text">Names and tags begin with it, and groups equal it. Null for all.</param>
+/// <param name="Low">The first of <see cref="Numbers"/> numbers.</param>
+internal sealed record PartQuery(PartOrder Order, string? Text, int Low)
+{
+    public const int Numbers = 8;
+
+    public bool IsDescending { get; init; }
+
+    /// <summary>For a predicate on the rank; null for none.</summary>
+    public int? RankMin { get; init; }
+
+    public int Skipped { get; init; }
+
+    public int? Taken { get; init; }
+
+    public CollectionQuery<T, TKey> Narrow<T, TKey>(CollectionQuery<T, TKey> query, Func<T, Part> show)
+    {
+        query = IsDescending ? query.Descending() : query;
+        query = RankMin is null ? query : query.Where(value => show(value).Rank >= RankMin);
+        query = Skipped == 0 ? query : query.Skip(Skipped);
+        return Taken is { } taken ? query.Take(taken) : query;
+    }
+
+    /// <param name="parts">In the order of their names.</param>
+    public IEnumerable<StoredPart> Answer(IEnumerable<StoredPart> parts, Edition edition)
+    {
+        IEnumerable<StoredPart> sorted = parts
+            .SelectMany(part => KeysOf(part, edition), static (part, key) => (Part: part, Key: key))
+            .OrderBy(static each => each.Key.Text, StringComparer.Ordinal).ThenBy(static each => each.Key.Number)
+            .Select(static each => each.Part);
+        return (IsDescending ? sorted.Reverse() : sorted)
+            .Where(part => !(part.Value.Rank < RankMin)).Skip(Skipped).Take(Taken ?? int.MaxValue);
+    }
+
+    private IEnumerable<(string Text, int Number)> KeysOf(StoredPart stored, Edition edition)
+    {
+        Part part = stored.Value;
+        bool Begins(string text) => text.StartsWith(Text ?? "", StringComparison.Ordinal);
+        string group = edition == Edition.Second ? part.Group.ToUpperInvariant() : part.Group;
+        return Order switch
+        {
+            PartOrder.Name => Begins(stored.Name) ? [("", 0)] : [],
+            PartOrder.Group => Text is null || group == Text ? [(group, edition == Edition.Second ? 0 : part.Rank)] : [],
+            PartOrder.Number => part.Number >= Low && part.Number < Low + Numbers ? [("", part.Number.Value)] : [],
+            _ => part.ListTags().Distinct().Where(Begins).Select(static tag => (tag, 0)),
+        };
+    }
+}
