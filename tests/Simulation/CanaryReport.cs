@@ -1,6 +1,7 @@
 using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.Histories;
+using Keelson.Simulation.Indexes;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Watches;
 
@@ -43,6 +44,11 @@ internal static class CanaryReport
         foreach (WatchFault fault in Enum.GetValues<WatchFault>().Except([WatchFault.None]))
         {
             areFound &= Report($"{fault} (watches)", seed => new WatchRun(seed, fault).Run().Violation);
+        }
+
+        foreach (IndexFault fault in Enum.GetValues<IndexFault>().Except([IndexFault.None]))
+        {
+            areFound &= Report($"{fault} (indexes)", seed => new IndexRun(seed, fault).Run().Violation);
         }
 
         return areFound ? 0 : 1;

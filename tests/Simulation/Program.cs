@@ -2,6 +2,7 @@ using System.Globalization;
 using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.Histories;
+using Keelson.Simulation.Indexes;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Users;
 using Keelson.Simulation.Watches;
@@ -26,6 +27,7 @@ internal static class Program
         ["machines"] = static seed => new ControlPlaneRun(seed) { IsAboutMachines = true }.Run(),
         ["devices"] = static seed => new ControlPlaneRun(seed) { IsAboutDevices = true }.Run(),
         ["histories"] = static seed => new HistoryRun(seed).Run(),
+        ["indexes"] = static seed => new IndexRun(seed).Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
         ["watches"] = static seed => new WatchRun(seed).Run(),
