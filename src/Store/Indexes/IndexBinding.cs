@@ -28,10 +28,14 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
     private IndexLayout Layout => index.Layout;
 
+    /// <summary>After a restore, the catalog may have given that number to another index.</summary>
+    public bool IsListed(IndexId id, IndexCatalog? catalog) =>
+        catalog?.Seal == id.Seal && catalog.Find(id.Number)?.Definition == index.Definition;
+
     /// <summary>The index's latest state.</summary>
     public async ValueTask<IndexState> OpenAsync(CancellationToken cancellation)
     {
-        if (Id != default && (await index.Set.ReadAsync(revision: null, cancellation)).Of(Id) is { } known)
+        if (Id != default && StateIn(await index.Set.ReadAsync(revision: null, cancellation)) is { } known)
         {
             return known;
         }
@@ -42,7 +46,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
             while (true)
             {
                 CatalogState state = await index.Set.ReadAsync(revision: null, cancellation);
-                if (state.Of(Id) is { } open)
+                if (StateIn(state) is { } open)
                 {
                     return open;
                 }
@@ -81,6 +85,9 @@ internal sealed class IndexBinding(DeclaredIndex index)
     public InvalidOperationException Mismatch(Bytes name) => new(
         $"{index} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
         + "and not on the time or on other state. Once it does, call DropIndexAsync to build the index anew");
+
+    private IndexState? StateIn(CatalogState state) =>
+        Id is var id && IsListed(id, state.Catalog) ? state.Of(id) : null;
 
     private async ValueTask BindAsync(IndexCatalog catalog, Revision revision, CancellationToken cancellation)
     {

@@ -83,7 +83,7 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
         var open = new List<(DeclaredIndex, int)>(_declared.Length);
         foreach (DeclaredIndex index in _declared)
         {
-            if (index.Binding.Id is var id && catalog.Has(id))
+            if (index.Binding.Id is var id && index.Binding.IsListed(id, catalog))
             {
                 open.Add((index, id.Number));
             }

@@ -1,0 +1,35 @@
+using Keelson.Store;
+
+namespace Keelson.Simulation.Indexes;
+
+/// <summary>Goal: the rare orders of events that have once made an index wrong no longer do.</summary>
+public sealed class IndexScenarios
+{
+    private const string Prefix = "shop/parts/";
+
+    [Test]
+    public void Restore_AfterWhichAnotherIndexGetsTheNumber_IsNoticed() => IndexRun.Play(static async run =>
+    {
+        await WriteAsync(Open(run), "1", new Box(1, 2));
+        StoreCollection<Box> boxes = Open(run);
+        await boxes.AddIndex("area", static box => box.Width * box.Height).BuildAsync();
+        long backup = run.Timeline.Revision;
+        var byWidth = boxes.AddIndex("width", static box => box.Width);
+        await byWidth.BuildAsync();
+
+        run.Restore(backup, reusesRevisions: false);
+        var byHeight = Open(run).AddIndex("height", static box => box.Height);
+        await byHeight.BuildAsync();
+        await WriteAsync(boxes, "2", new Box(1, 2));
+
+        Assert.That(await byWidth.EqualTo(1).CountAsync(), Is.EqualTo(2));
+        Assert.That(await byHeight.EqualTo(2).CountAsync(), Is.EqualTo(2));
+    });
+
+    private static StoreCollection<Box> Open(IndexRun run) => new ProgramLink(run).GetCollection<Box>(Prefix);
+
+    private static async Task WriteAsync(StoreCollection<Box> boxes, string name, Box box) =>
+        await boxes.ChangeAsync(name, _ => box);
+
+    private sealed record Box(int Width, int Height);
+}
