@@ -252,7 +252,9 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         if (!goesOn)
         {
             _changes.Stop();
-            (_recent, _past) = ([], null);
+
+            // If this check fails, the next must not take its new watch for one that goes on from the last check.
+            (_latest, _recent, _past) = (null, [], null);
         }
 
         if (await _changes.ListAsync(after, state.Revision, cancellation) is not { } keys)

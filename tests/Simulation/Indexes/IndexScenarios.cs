@@ -26,6 +26,26 @@ public sealed class IndexScenarios
         Assert.That(await byHeight.EqualTo(2).CountAsync(), Is.EqualTo(2));
     });
 
+    [Test]
+    public void Restore_WhoseFirstCheckFails_IsNotForgotten([Range(1, 3)] int lostRequest) => IndexRun.Play(async run =>
+    {
+        var link = new ProgramLink(run);
+        var byWidth = link.GetCollection<Box>(Prefix).AddIndex("width", static box => box.Width);
+        await byWidth.BuildAsync();
+        await WriteAsync(Open(run), "1", new Box(1, 1));
+        long backup = run.Timeline.Revision;
+        await byWidth.BuildAsync();
+        await byWidth.CountAsync();
+
+        run.Restore(backup, reusesRevisions: false);
+        await WriteAsync(Open(run), "2", new Box(2, 2));
+        int requests = 0;
+        link.Arriving = () => ++requests == lostRequest ? throw new IOException("lost") : Task.CompletedTask;
+        Assert.That(await VirtualThread.CatchAsync(byWidth.CountAsync().AsTask()), Is.TypeOf<IOException>());
+
+        Assert.That(await byWidth.CountAsync(), Is.EqualTo(2));
+    });
+
     private static StoreCollection<Box> Open(IndexRun run) => new ProgramLink(run).GetCollection<Box>(Prefix);
 
     private static async Task WriteAsync(StoreCollection<Box> boxes, string name, Box box) =>
