@@ -19,13 +19,25 @@ internal sealed class ChangedKeys(IKeelsonStore store, KeyRange keys)
     /// <summary>A watch that is behind ignores a request for its progress, so the request is repeated.</summary>
     private static readonly ExponentialBackoff Requests = new(RetryDelays.UntilThreadActs, RetryDelays.AfterFailure);
 
-    private Recording? _recording;
+    private volatile Recording? _recording;
 
     /// <summary>
     /// Whether the store's history is known to go on from a revision that the caller has seen. Servers may have been
     /// restored whenever no watch was connected to them.
     /// </summary>
     public bool GoesOnFrom(Revision seen) => store is KeyValueStore || _recording?.TryResume(seen) == true;
+
+    /// <summary>Whether the history is still followed. Any caller may ask at any time.</summary>
+    public bool IsFollowing() => store is KeyValueStore || _recording?.TryProlong() == true;
+
+    /// <summary>Begins a watch if none runs, so that the next question need not begin at an earlier revision.</summary>
+    public void FollowFrom(Revision seen)
+    {
+        if (!IsFollowing())
+        {
+            Begin(seen);
+        }
+    }
 
     /// <summary>It may name keys that have changed later, too.</summary>
     /// <returns>Null if the store does not say: its history is compacted, or the keys are too many.</returns>
@@ -48,17 +60,19 @@ internal sealed class ChangedKeys(IKeelsonStore store, KeyRange keys)
             return recent;
         }
 
-        if (_recording?.TryResume(after) != true)
-        {
-            _recording?.Stop();
-            _recording = new Recording(after);
-            _ = _recording.RunAsync(store, keys);
-        }
-
-        return await _recording.ListAsync(through, cancellation);
+        Recording recording = _recording is { } running && running.TryResume(after) ? running : Begin(after);
+        return await recording.ListAsync(through, cancellation);
     }
 
     public void Stop() => _recording?.Stop();
+
+    private Recording Begin(Revision after)
+    {
+        Stop();
+        Recording recording = _recording = new Recording(after);
+        _ = recording.RunAsync(store, keys);
+        return recording;
+    }
 
     /// <summary>One watch, and the keys that it has seen since <paramref name="start"/>.</summary>
     [SuppressMessage("Design", "CA1001", Justification = "The source ends by its timer, and is used afterwards.")]
@@ -78,13 +92,19 @@ internal sealed class ChangedKeys(IKeelsonStore store, KeyRange keys)
 
         public void Stop() => _stop.Cancel();
 
+        /// <summary>False if the watch has ended.</summary>
+        public bool TryProlong()
+        {
+            _stop.CancelAfter(IdleMax);
+            return !Volatile.Read(ref _hasEnded) && !_stop.IsCancellationRequested;
+        }
+
         /// <summary>Forgets the changes up to a revision. False if it does not have all later ones.</summary>
         public bool TryResume(Revision after)
         {
             lock (_lock)
             {
-                _stop.CancelAfter(IdleMax);
-                if (_hasEnded || _stop.IsCancellationRequested || after < _start)
+                if (!TryProlong() || after < _start)
                 {
                     return false;
                 }

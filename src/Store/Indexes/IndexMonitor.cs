@@ -134,7 +134,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         IndexCheck? before = _latest;
         IndexState state = await index.Binding.OpenAsync(cancellation);
         IndexCheck? FindServing() =>
-            _latest is { } check && CheckRules.Serves(check.Memory, ReferenceEquals(check, before), state)
+            _latest is { } check
+            && CheckRules.Serves(check.Memory, ReferenceEquals(check, before), _changes.IsFollowing(), state)
                 ? check
                 : null;
         if (FindServing() is { } known)
@@ -154,6 +155,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             // A check of the newest revision also serves those who wait behind this caller.
             IndexState newest = waits ? await index.Binding.OpenAsync(cancellation) : state;
             IndexCheck check = await CheckAloneAsync(newest, count, cancellation);
+            _changes.FollowFrom(check.Revision);
             _recent = [.. _recent.AsSpan(_recent.Length < RecentMax ? 0 : 1), check.Memory];
             return _latest = check;
         }

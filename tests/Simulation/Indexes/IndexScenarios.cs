@@ -27,6 +27,22 @@ public sealed class IndexScenarios
     });
 
     [Test]
+    public void Restore_AfterWhichTheStoreIsAtTheCheckedRevisionAgain_IsNoticed() => IndexRun.Play(static async run =>
+    {
+        StoreCollection<Box> boxes = Open(run);
+        var byWidth = boxes.AddIndex("width", static box => box.Width);
+        await byWidth.BuildAsync();
+        long backup = run.Timeline.Revision;
+        await WriteAsync(boxes, "1", new Box(1, 1));
+        await byWidth.CountAsync();
+
+        run.Restore(backup, reusesRevisions: true);
+        await WriteAsync(Open(run), "2", new Box(2, 2));
+
+        Assert.That(await byWidth.CountAsync(), Is.EqualTo(1));
+    });
+
+    [Test]
     public void Restore_WhoseFirstCheckFails_IsNotForgotten([Range(1, 3)] int lostRequest) => IndexRun.Play(async run =>
     {
         var link = new ProgramLink(run);

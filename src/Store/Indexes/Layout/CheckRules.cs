@@ -27,8 +27,12 @@ internal static class CheckRules
     /// <param name="wasKnown">
     /// Whether it had ended before the state was read. If it is ahead all the same, the store was restored.
     /// </param>
-    public static bool Serves(CheckMemory check, bool wasKnown, IndexState state) => check.Index == state.Id
-        && (wasKnown ? check.Revision == state.Revision : check.Revision >= state.Revision);
+    /// <param name="goesOn">
+    /// As in <see cref="Choose"/>. Otherwise a restored etcd may have reached the same revision with other writes.
+    /// </param>
+    public static bool Serves(CheckMemory check, bool wasKnown, bool goesOn, IndexState state) =>
+        check.Index == state.Id
+        && (wasKnown ? goesOn && check.Revision == state.Revision : check.Revision >= state.Revision);
 
     /// <param name="last">Null before the first check.</param>
     /// <param name="goesOn">Whether the store's history is known to continue that of the last check.</param>
