@@ -62,6 +62,30 @@ public sealed class IndexScenarios
         Assert.That(await byWidth.CountAsync(), Is.EqualTo(2));
     });
 
+    /// <summary>The other version's write keeps the item's key in its own index.</summary>
+    [Test]
+    public void Range_IntoWhichAnotherVersionWrites_Conflicts([Range(1, 8)] int request) => IndexRun.Play(async run =>
+    {
+        var link = new ProgramLink(run);
+        (StoreCollection<Box> boxes, StoreCollection<Box> other) = (link.GetCollection<Box>(Prefix), Open(run));
+        var bySize = boxes.AddIndex("size", static box => box.Width);
+        await other.AddIndex("size", static box => box.Height).BuildAsync();
+        await WriteAsync(other, "1", new Box(1, 1));
+        await bySize.BuildAsync();
+
+        int requests = 0;
+        link.Arriving = () => ++requests == request ? WriteAsync(other, "1", new Box(5, 1)) : Task.CompletedTask;
+        async Task CountAsync(CollectionTransaction tx) =>
+            tx.Put(boxes, "seen", new Box(0, (int)await tx.CountAsync(bySize.EqualTo(5))));
+
+        await link.TransactAsync(CountAsync, attempts: 2);
+
+        link.Arriving = null;
+        CollectionItem<Box> moved = (await other.FindAsync("1"))!, seen = (await other.FindAsync("seen"))!;
+        bool wasInRange = moved.Value.Width == 5 && moved.ModRevision < seen.ModRevision;
+        Assert.That(seen.Value.Height, Is.EqualTo(wasInRange ? 1 : 0));
+    });
+
     private static StoreCollection<Box> Open(IndexRun run) => new ProgramLink(run).GetCollection<Box>(Prefix);
 
     private static async Task WriteAsync(StoreCollection<Box> boxes, string name, Box box) =>

@@ -52,7 +52,8 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
                 write.Touch(layout.NewerOf(index));
             }
 
-            if (ChangesItem && part.IsCurrent && added.Length > 0 && catalog.SiblingsOf(index).Length > 0)
+            // The item may get a new key in a sibling although it keeps its keys here.
+            if (ChangesItem && part.IsCurrent && catalog.SiblingsOf(index).Length > 0)
             {
                 write.Touch(layout.GrowthOf(index));
             }
