@@ -93,7 +93,7 @@ internal sealed class IndexLayout
     /// <summary>Exists once the index has had an item that is too new for its program.</summary>
     public Bytes NewerOf(int index) => Below($"~n{index}");
 
-    /// <summary>Put with each new entry, while the catalog has another index of the same name.</summary>
+    /// <summary>Put with each item, while the catalog has another index of the same name.</summary>
     public Bytes GrowthOf(int index) => Below($"^{index}");
 
     /// <summary>All keys of one index, but for its parts of the receipts.</summary>
