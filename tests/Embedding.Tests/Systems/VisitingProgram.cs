@@ -15,7 +15,8 @@ internal static class VisitingProgram
 
     /// <param name="arguments">
     /// The system, the visit's number, "kill" or "close", and for a cluster the addresses of its members. Or only a
-    /// connection string, whose store it keeps open until it is killed; after "queries", it builds indexes there.
+    /// connection string, whose store it keeps open until it is killed; after "queries", it builds indexes there,
+    /// and between "bank" and a seed, it makes transfers.
     /// </param>
     private static async Task Main(string[] arguments)
     {
@@ -28,6 +29,12 @@ internal static class VisitingProgram
         if (arguments is ["queries", var replica])
         {
             await SharedQueryModelTests.WorkUntilKilledAsync(replica);
+            return;
+        }
+
+        if (arguments is ["bank", var branch, var seed])
+        {
+            await Bank.ServeAsync(branch, int.Parse(seed, CultureInfo.InvariantCulture));
             return;
         }
 
