@@ -57,7 +57,8 @@ internal sealed class WorkshopModel(int seed, IKeelsonStore store, Func<IKeelson
         LeaseId lease = (await store.GrantLeaseAsync(TimeSpan.FromHours(1))).Id;
         IEnumerable<Task> callers =
             from program in programs
-            from draws in Enumerable.Range(0, CallersPerProgram).Select(_ => new PartDraws(_draws.Below(1 << 30), Names))
+            from caller in Enumerable.Range(0, CallersPerProgram)
+            let draws = new PartDraws(_draws.Below(int.MaxValue), Names)
             select Task.Run(() => CallAsync(program, draws, calls, lease));
         await Task.WhenAll([.. callers, Task.Run(beside ?? (static () => Task.CompletedTask))]);
         await store.RevokeLeaseAsync(lease);

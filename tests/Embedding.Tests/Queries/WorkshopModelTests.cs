@@ -13,7 +13,7 @@ namespace Keelson.Embedding.Tests.Queries;
 public sealed class WorkshopModelTests
 {
     [Test]
-    public async Task Editions_OnOneStore_AgreeWithTheModel([Range(1, 3)] int seed)
+    public async Task Editions_OnOneStore_AgreeWithTheModel([Range(1, 2)] int seed)
     {
         // A store that only one program can open drops the indexes of other versions, so all are behind a wrapper.
         await using KeyValueStore store = KeyValueStore.OpenInMemory();

@@ -4,7 +4,7 @@ using Keelson.Store;
 
 namespace Keelson.Embedding.Tests.Workshop;
 
-/// <summary>An item as the model sees it, in whichever version it is stored. The second edition has this type.</summary>
+/// <summary>An item as the model sees it, however it is stored. The second edition has this type.</summary>
 /// <param name="Number">Unique where it is not null.</param>
 /// <param name="Note">The first edition does not know it.</param>
 internal sealed record Part(string Group, int Rank, int? Number, string Tags, Stamp Stamp, string? Note)

@@ -42,7 +42,7 @@ internal sealed class PartDraws(int seed, int names)
     public PartQuery DrawQuery(Edition edition)
     {
         PartOrder order = edition == Edition.Plain ? PartOrder.Name : (PartOrder)Math.Abs(Below(7) - 3);
-        string text = order switch { PartOrder.Name => $"{Below(10)}", PartOrder.Group => Pick(Groups), _ => Pick(Tags) };
+        string text = order == PartOrder.Name ? $"{Below(10)}" : Pick(order == PartOrder.Group ? Groups : Tags);
         return new PartQuery(order, Below(3) == 0 ? null : text, Below(Numbers))
         {
             IsDescending = Below(2) == 0,

@@ -43,7 +43,8 @@ internal sealed class PartProgram<T>(PartShelf<T> shelf, PartJournal journal) : 
                 shelf.Format(query.Answer(history.At(revision).Values, Edition).Distinct());
 
             string found = string.Join('\n', state.Items.Select(item => shelf.Format($"{item.Key}", item.Value)));
-            journal.Add("states", history => RequireEqual(found, Expect(history, state.Revision), query, state.Revision));
+            journal.Add(
+                "states", history => RequireEqual(found, Expect(history, state.Revision), query, state.Revision));
             shown((history, revision) => found == Expect(history, revision));
         }
     }

@@ -49,11 +49,12 @@ internal sealed record PartQuery(PartOrder Order, string? Text, int Low)
     {
         Part part = stored.Value;
         bool Begins(string text) => text.StartsWith(Text ?? "", StringComparison.Ordinal);
-        string group = edition == Edition.Second ? part.Group.ToUpperInvariant() : part.Group;
+        (string Text, int) group =
+            edition == Edition.Second ? (part.Group.ToUpperInvariant(), 0) : (part.Group, part.Rank);
         return Order switch
         {
             PartOrder.Name => Begins(stored.Name) ? [("", 0)] : [],
-            PartOrder.Group => Text is null || group == Text ? [(group, edition == Edition.Second ? 0 : part.Rank)] : [],
+            PartOrder.Group => Text is null || group.Text == Text ? [group] : [],
             PartOrder.Number => part.Number >= Low && part.Number < Low + Numbers ? [("", part.Number.Value)] : [],
             _ => part.ListTags().Distinct().Where(Begins).Select(static tag => (tag, 0)),
         };

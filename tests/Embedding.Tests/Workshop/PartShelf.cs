@@ -37,9 +37,11 @@ internal sealed record PartShelf<T>(
     public string Format(IEnumerable<StoredPart> parts) =>
         string.Join('\n', parts.Select(part => Format(part.Name, Make(part.Value))));
 
-    public string Format(string name, T value) => Show(value) is var part
-        ? $"{name}: {part.Group} {part.Rank} #{part.Number} [{part.Tags}] {part.Note} by {part.Stamp.Id}"
-        : "";
+    public string Format(string name, T value)
+    {
+        Part part = Show(value);
+        return $"{name}: {part.Group} {part.Rank} #{part.Number} [{part.Tags}] {part.Note} by {part.Stamp.Id}";
+    }
 
     private ShelfQuery<T> Over<TKey>(CollectionQuery<T, TKey> range, PartQuery asked)
     {

@@ -159,8 +159,15 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
 
         await Task.WhenAll(work);
 
-        // Without faults, every program must answer. Some are spared, and begin the next round with an old check.
+        // The queries below repair these writes, and a restore may then undo just the repairs.
         _isDisturbed = false;
+        IPartProgram plain = PartEditions.Start(Edition.Plain, new ProgramLink(this), Journal);
+        for (int call = _random.Below(CallsPerRound); call > 0; call--)
+        {
+            await plain.CallAsync(Draws, _lease);
+        }
+
+        // Without faults, every program must answer. Some are spared, and begin the next round with an old check.
         foreach ((IPartProgram program, _) in _programs.Where(_ => _random.Below(3) > 0))
         {
             foreach (PartOrder order in program.Edition == Edition.Plain ? [] : Enum.GetValues<PartOrder>()[1..])

@@ -78,7 +78,8 @@ public sealed class IndexScenarios
         async Task CountAsync(CollectionTransaction tx) =>
             tx.Put(boxes, "seen", new Box(0, (int)await tx.CountAsync(bySize.EqualTo(5))));
 
-        await link.TransactAsync(CountAsync, attempts: 2);
+        // The second attempt conflicts with its own repair of the item.
+        await link.TransactAsync(CountAsync, attempts: 3);
 
         link.Arriving = null;
         CollectionItem<Box> moved = (await other.FindAsync("1"))!, seen = (await other.FindAsync("seen"))!;

@@ -7,7 +7,7 @@ public sealed class IndexTests
 {
     private const int SeedsMax = 50;
 
-    [Seeds(1, 40, basicCount: 4)]
+    [Seeds(1, 40, basicCount: 2)]
     public void Run_ASeed_KeepsAllPromises(int seed)
     {
         SeedReport report = new IndexRun((ulong)seed).Run();

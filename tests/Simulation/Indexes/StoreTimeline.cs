@@ -156,7 +156,7 @@ internal sealed class StoreTimeline
     }
 
     private WatchChange Deletion(KeyValue gone) =>
-        new(new() { Key = gone.Key, Value = default, ModRevision = Revision + Jump + 1 }, IsDelete: true, Previous: null);
+        new(new() { Key = gone.Key, Value = default, ModRevision = Revision + Jump + 1 }, IsDelete: true, null);
 
     private void Commit(List<WatchChange> changes)
     {
