@@ -14,6 +14,9 @@ internal interface IPartProgram
     /// <summary>Reads all pages of a query.</summary>
     Task QueryAsync(PartQuery query, int pageSize);
 
+    /// <summary>Tries to give an item a unique key.</summary>
+    Task ClaimAsync(string name, int number);
+
     Task MigrateAsync();
 
     Task DropIndexAsync(string name);

@@ -22,6 +22,9 @@ internal sealed class PartProgram<T>(PartShelf<T> shelf, PartJournal journal) : 
     public Task QueryAsync(PartQuery query, int pageSize) =>
         ExcuseAsync(stamp => ReadAsync(query, pageSize, stamp.Began));
 
+    public Task ClaimAsync(string name, int number) =>
+        ExcuseAsync(stamp => PutAsync(name, new Part("a", 0, number, "", stamp, Note: null), lease: default));
+
     public Task MigrateAsync() => ExcuseAsync(async stamp =>
     {
         await shelf.Parts.MigrateAsync();

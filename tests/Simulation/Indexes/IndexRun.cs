@@ -78,6 +78,7 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
         return !_isDisturbed || _random.Below(400) > 0;
     }
 
+    /// <summary>The programs go on running, but no call may be under way.</summary>
     public void Restore(long revision, bool reusesRevisions)
     {
         long reached = Timeline.Revision + Timeline.Jump;
@@ -114,10 +115,14 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
 
             bool migrates = round == Rounds - 1 && _random.Below(2) == 0;
             await RunRoundAsync(migrates);
-            Journal.Check(new PartHistory(Timeline.ListChanges(KeyRange.Prefix(PartHistory.Root), after: 0)));
+            long unrepaired = Timeline.Revision;
+            await QueryAllAsync();
             if (_random.Below(2) == 0)
             {
-                RestoreAny();
+                long backup = _random.Below(2) == 0 ? unrepaired : DrawRevision();
+                Note($"restore {backup}");
+                Restore(backup, ReusesRevisions);
+                await QueryAllAsync();
             }
         }
     }
@@ -150,6 +155,10 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
             work.Add(TolerateAsync(_programs[^1].Program.MigrateAsync));
         }
 
+        // Random calls seldom want the same free key at the same time.
+        int number = -1 - _random.Below(int.MaxValue);
+        await Task.WhenAll(
+            _programs.Select((each, at) => TolerateAsync(() => each.Program.ClaimAsync($"{at}", number))));
         work.AddRange(Enumerable.Range(0, CallersPerProgram * _programs.Count).Select(CallAsync));
         while (!work.TrueForAll(static task => task.IsCompleted))
         {
@@ -159,22 +168,27 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
 
         await Task.WhenAll(work);
 
-        // The queries below repair these writes, and a restore may then undo just the repairs.
+        // The next queries repair these writes, and a restore may then undo just the repairs.
         _isDisturbed = false;
         IPartProgram plain = PartEditions.Start(Edition.Plain, new ProgramLink(this), Journal);
         for (int call = _random.Below(CallsPerRound); call > 0; call--)
         {
             await plain.CallAsync(Draws, _lease);
         }
+    }
 
-        // Without faults, every program must answer. Some are spared, and begin the next round with an old check.
-        foreach ((IPartProgram program, _) in _programs.Where(_ => _random.Below(3) > 0))
+    /// <summary>Without faults, programs must answer. Some are not asked, and go on with an old check.</summary>
+    private async Task QueryAllAsync()
+    {
+        foreach ((IPartProgram program, _) in _programs.Where(_ => _random.Below(2) == 0))
         {
             foreach (PartOrder order in program.Edition == Edition.Plain ? [] : Enum.GetValues<PartOrder>()[1..])
             {
                 await program.QueryAsync(new PartQuery(order, Text: null, Low: 0), pageSize: 1000);
             }
         }
+
+        Journal.Check(new PartHistory(Timeline.ListChanges(KeyRange.Prefix(PartHistory.Root), after: 0)));
     }
 
     private async Task CallAsync(int caller)
@@ -244,14 +258,11 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
         return Task.CompletedTask;
     }
 
-    /// <summary>The programs go on running, but no call is under way.</summary>
-    private void RestoreAny()
+    private long DrawRevision()
     {
         List<long> revisions =
             [1, .. Timeline.ListChanges(KeyRange.All, 0).Select(static each => each.KeyValue.ModRevision).Distinct()];
-        int lost = _random.Below(_random.Below(2) == 0 ? revisions.Count : Math.Min(4, revisions.Count));
-        Note($"restore {revisions[^(lost + 1)]}");
-        Restore(revisions[^(lost + 1)], ReusesRevisions);
+        return revisions[^(1 + _random.Below(Math.Min(_random.Below(3) == 0 ? 4 : int.MaxValue, revisions.Count)))];
     }
 
     private void Note(string step)
