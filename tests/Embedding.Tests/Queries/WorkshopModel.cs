@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
-using Keelson.Embedding.Tests.Workshop;
 using Keelson.Store;
+using Keelson.Workshop;
 
 namespace Keelson.Embedding.Tests.Queries;
 

@@ -1,8 +1,8 @@
-using Keelson.Embedding.Tests.Workshop;
 using Keelson.Simulation.World;
 using Keelson.Store;
 using Keelson.Store.Collections;
 using Keelson.Store.Indexes.Layout;
+using Keelson.Workshop;
 
 namespace Keelson.Simulation.Indexes;
 

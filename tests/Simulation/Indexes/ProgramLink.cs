@@ -2,9 +2,9 @@ using System.Text;
 using Google.Protobuf;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
-using Keelson.Embedding.Tests.Workshop;
 using Keelson.Etcd;
 using Keelson.Store;
+using Keelson.Workshop;
 using KeyValue = Keelson.Store.KeyValue;
 
 namespace Keelson.Simulation.Indexes;
@@ -108,7 +108,11 @@ internal sealed class ProgramLink(IndexRun run) : IServerStore
 
     private async ValueTask<T> CallAsync<T>(Func<T> call)
     {
-        await (Arriving?.Invoke() ?? Task.CompletedTask);
+        if (Arriving is not null)
+        {
+            await Arriving();
+        }
+
         await TravelAsync();
         T result = call();
         run.NoteCall();

@@ -1,6 +1,6 @@
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 internal enum PartOrder
 {
@@ -28,10 +28,17 @@ internal sealed record PartQuery(PartOrder Order, string? Text, int Low)
 
     public CollectionQuery<T, TKey> Narrow<T, TKey>(CollectionQuery<T, TKey> query, Func<T, Part> show)
     {
-        query = IsDescending ? query.Descending() : query;
-        query = RankMin is null ? query : query.Where(value => show(value).Rank >= RankMin);
-        query = Skipped == 0 ? query : query.Skip(Skipped);
-        return Taken is { } taken ? query.Take(taken) : query;
+        if (IsDescending)
+        {
+            query = query.Descending();
+        }
+
+        if (RankMin is not null)
+        {
+            query = query.Where(value => show(value).Rank >= RankMin);
+        }
+
+        return Taken is { } taken ? query.Skip(Skipped).Take(taken) : query.Skip(Skipped);
     }
 
     /// <param name="parts">In the order of their names.</param>
@@ -48,15 +55,20 @@ internal sealed record PartQuery(PartOrder Order, string? Text, int Low)
     private IEnumerable<(string Text, int Number)> KeysOf(StoredPart stored, Edition edition)
     {
         Part part = stored.Value;
-        bool Begins(string text) => text.StartsWith(Text ?? "", StringComparison.Ordinal);
         (string Text, int) group =
             edition == Edition.Second ? (part.Group.ToUpperInvariant(), 0) : (part.Group, part.Rank);
-        return Order switch
+        IEnumerable<(string Text, int Number)> keys = Order switch
         {
-            PartOrder.Name => Begins(stored.Name) ? [("", 0)] : [],
-            PartOrder.Group => Text is null || group.Text == Text ? [group] : [],
-            PartOrder.Number => part.Number >= Low && part.Number < Low + Numbers ? [("", part.Number.Value)] : [],
-            _ => part.ListTags().Distinct().Where(Begins).Select(static tag => (tag, 0)),
+            PartOrder.Name => [(stored.Name, 0)],
+            PartOrder.Group => [group],
+            PartOrder.Number => [("", part.Number ?? int.MinValue)],
+            _ => part.ListTags().Distinct().Select(static tag => (tag, 0)),
         };
+        return keys.Where(key => Order switch
+        {
+            PartOrder.Group => Text is null || key.Text == Text,
+            PartOrder.Number => key.Number >= Low && key.Number < Low + Numbers,
+            _ => key.Text.StartsWith(Text ?? "", StringComparison.Ordinal),
+        });
     }
 }

@@ -1,7 +1,7 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <inheritdoc cref="IPartProgram"/>
 internal sealed class PartProgram<T>(PartShelf<T> shelf, PartJournal journal) : IPartProgram

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Keelson.Base.Identity;
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>An item as the model sees it, however it is stored. The second edition has this type.</summary>
 /// <param name="Number">Unique where it is not null.</param>

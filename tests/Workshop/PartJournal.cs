@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>Keeps what all programs have observed, until the history is there to compare it with.</summary>
 /// <param name="now">The revision of all completed writes.</param>

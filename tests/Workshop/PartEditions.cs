@@ -1,6 +1,6 @@
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>What each edition of the program declares.</summary>
 internal static class PartEditions

@@ -1,4 +1,4 @@
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>Draws from so few names and keys that calls collide.</summary>
 internal sealed class PartDraws(int seed, int names)

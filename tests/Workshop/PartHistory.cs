@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>
 /// The model: the parts at each revision, from the store's own changes. It checks each write as it is added.

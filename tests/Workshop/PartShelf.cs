@@ -1,6 +1,6 @@
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>The ways to run one query, whatever the type of its keys.</summary>
 /// <param name="Count">Outside a transaction if it gets none.</param>

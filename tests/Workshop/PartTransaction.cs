@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Keelson.Store;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>
 /// A random transaction. It is serializable if the model, which makes the same steps alone just before the commit's

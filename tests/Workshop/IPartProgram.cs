@@ -1,6 +1,6 @@
 using Keelson.Base.Identity;
 
-namespace Keelson.Embedding.Tests.Workshop;
+namespace Keelson.Workshop;
 
 /// <summary>A running program of any edition. It notes what it observes in a <see cref="PartJournal"/>.</summary>
 internal interface IPartProgram
