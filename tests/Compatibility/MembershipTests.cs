@@ -119,6 +119,26 @@ public sealed class MembershipTests
         Assert.That(cluster.Etcdctl([0], "get", "k").RequireSuccess(), Is.Empty);
     }
 
+    /// <summary>Only its log has the moves then, and its new URL gives the ID of the member that has left it.</summary>
+    [Test]
+    [RetryOnTakenPort]
+    public void Member_ThatTakesAnothersFormerUrl_StartsAfterACrash()
+    {
+        string[] peers = ClusterProcesses.FreeEndpoints(4);
+        using ClusterProcesses cluster = ClusterProcesses.StartKeelson(peers[..3]);
+        void Move(int member, string peer)
+        {
+            string url = $"http://{peer}";
+            cluster.Persist(member, "member", "update", cluster.IdOf(0, member), "--peer-urls", url).RequireSuccess();
+            cluster.Kill(member);
+            cluster.Start(member, "--listen-peer-urls", url, "--initial-advertise-peer-urls", url);
+        }
+
+        Move(1, peers[3]);
+        Move(2, peers[1]);
+        cluster.Persist(2, "put", "k", "v").RequireSuccess();
+    }
+
     /// <summary>It would vote in the other's name, perhaps while the other runs.</summary>
     [Test]
     [RetryOnTakenPort]

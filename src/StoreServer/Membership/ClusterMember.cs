@@ -325,9 +325,11 @@ internal sealed class ClusterMember : IAsyncDisposable
             return known is null ? null : new MemberId(known.ID);
         }
 
-        // No members are recorded yet, so none can have changed: ids still follow from the initial flags.
+        // The state has no members yet, so IDs follow from the initial flags. But the log may have moved that member.
         MemberId computed = NodeIdentity.MemberOf(urls, _options.InitialClusterToken);
-        return _start.Origin.FirstMembers.Contains(computed) ? computed : null;
+        bool isThere = _start.Known.Count == 0
+            || _start.Known.Any(peer => peer.Id == computed && peer.Urls.All(url => urls.Contains($"{url}")));
+        return isThere && _start.Origin.FirstMembers.Contains(computed) ? computed : null;
     }
 
     /// <summary>

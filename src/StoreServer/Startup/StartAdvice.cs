@@ -137,7 +137,8 @@ internal static class StartAdvice
     }
 
     public static string NobodyResponds(MemberFacts facts, Survey survey) =>
-        $"no member of its cluster responds ({string.Join("; ", survey.Failures)}). "
+        "no member of its cluster responds"
+        + (survey.Failures.Count == 0 ? ". " : $" ({string.Join("; ", survey.Failures)}). ")
         + (facts.Options.IsUnattended ? "" : $"Name a running one in {facts.Options.Names.Members}. ")
         + $"If most members are lost, {facts.Options.Names.Rescue}{Undo(facts)}";
 
