@@ -112,11 +112,11 @@ internal sealed class MachineService : INodeAdministration
             case [RestoreHold.Path, RestoreHold.Pause]:
                 Volatile.Write(ref _pausedAt, _context.Time.GetTimestamp());
                 return [];
-            case [RestoreHold.Path, RestoreHold.Begin, var restorer]:
-                RestoreHold.Write(_directory, Finding.Printable(restorer));
-                _context.RequestRestart($"{Finding.Printable(restorer)} restores the cluster from a backup");
+            case [RestoreHold.Path, RestoreHold.Begin, var hold]:
+                RestoreHold.Add(_directory, Finding.Printable(hold));
+                _context.RequestRestart($"{RestoreHold.FindRestorer(_directory)} restores the cluster from a backup");
                 return [];
-            case [RestoreHold.Path, RestoreHold.End] when RestoreHold.Find(_directory) is null:
+            case [RestoreHold.Path, RestoreHold.End, ..] when RestoreHold.Find(_directory) is null:
                 // The request to stop has not arrived. One that is stopping is released once it is held.
                 Volatile.Write(ref _pausedAt, 0);
                 return [];

@@ -52,10 +52,10 @@ internal sealed record HintFile(string Name)
     /// <summary>The IDs of the tokens for which this machine has set its state aside, or must not do so.</summary>
     public static HintFile Rejoined { get; } = new("rejoined");
 
-    /// <summary>The machine for whose restore this master or arbiter has stopped serving.</summary>
+    /// <summary>The restores for which this master or arbiter has stopped serving.</summary>
     public static HintFile Held { get; } = new("held");
 
-    /// <summary>This machine's name, and the peer URLs of the masters that it has stopped for a restore.</summary>
+    /// <summary>A restore's hold, and the peer URLs of the masters that this machine has stopped with it.</summary>
     public static HintFile Stopped { get; } = new("stopped-masters");
 
     /// <summary>The entries that <see cref="ReplacedState"/> is exchanging.</summary>

@@ -1,11 +1,13 @@
+using System.Security.Cryptography;
 using Keelson.Base.Tasks;
 
 namespace Keelson.Hosting.Local;
 
 /// <summary>
-/// A master or arbiter that is held serves nothing, also after a reboot, until the restoring machine releases it or
-/// lets it rejoin. Time alone never ends that: the restored cluster may be running by then.
+/// A master or arbiter that is held serves nothing, also after a reboot, until every restore that holds it has released
+/// it, or one lets it rejoin. Time alone never ends that: the restored cluster may be running by then.
 /// </summary>
+/// <remarks>A hold is named NAME#ID. The machine's name is for people, and only the ID tells restores apart.</remarks>
 internal static class RestoreHold
 {
     /// <summary>The first part of the paths of a restore. The next is one of the words below.</summary>
@@ -14,9 +16,10 @@ internal static class RestoreHold
     /// <summary>The API takes no more writes, while the member still passes the last ones on.</summary>
     public const string Pause = "pause";
 
-    /// <summary>The restoring machine's name follows.</summary>
+    /// <summary>The hold follows.</summary>
     public const string Begin = "hold";
 
+    /// <summary>The hold follows. Release 0.6.0 has one at most, and names none.</summary>
     public const string End = "release";
 
     /// <summary>The address, token, hash and key of the restored cluster follow.</summary>
@@ -25,19 +28,48 @@ internal static class RestoreHold
     /// <summary>For a node. The restored master's ADDRESS:PORT follows, and when its cluster began.</summary>
     public const string Follow = "follow";
 
-    /// <summary>The restoring machine; null if this one is not held.</summary>
-    public static string? Find(string directory) =>
-        HintFile.Held.IsIn(directory) ? HintFile.Held.Read(directory).FirstOrDefault("another machine") : null;
+    private const int IdLength = 16;
 
-    public static void Write(string directory, string restorer)
+    private static readonly Lock Changing = new();
+
+    public static string Create(string machine) => $"{machine}#{RandomNumberGenerator.GetHexString(IdLength)}";
+
+    /// <summary>The holds, with commas between them; null if this machine is not held.</summary>
+    public static string? Find(string directory) => HintFile.Held.IsIn(directory)
+        ? string.Join(',', HintFile.Held.Read(directory).DefaultIfEmpty("another machine"))
+        : null;
+
+    /// <summary>The machine whose restore has come last; null if this one is not held.</summary>
+    public static string? FindRestorer(string directory) => Find(directory)?.Split(',')[^1].Split('#')[0];
+
+    public static void Add(string directory, string hold)
     {
-        HintFile.Held.Write(directory, [restorer]);
-        DurableFiles.SyncDirectory(directory);
+        lock (Changing)
+        {
+            HintFile.Held.Write(directory, [.. HintFile.Held.Read(directory).Except([hold]), hold]);
+            DurableFiles.SyncDirectory(directory);
+        }
     }
 
-    public static void Release(string directory)
+    /// <param name="hold">Null for all.</param>
+    /// <returns>Whether no hold is left.</returns>
+    public static bool Release(string directory, string? hold)
     {
-        File.Delete(HintFile.Held.PathIn(directory));
-        DurableFiles.SyncDirectory(directory);
+        lock (Changing)
+        {
+            string path = HintFile.Held.PathIn(directory);
+            string[] left = hold is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Except([hold])];
+            if (left.Length > 0)
+            {
+                HintFile.Held.Write(directory, left);
+            }
+            else
+            {
+                File.Delete(path);
+            }
+
+            DurableFiles.SyncDirectory(directory);
+            return left.Length == 0;
+        }
     }
 }

@@ -48,7 +48,7 @@ internal sealed record MachineFacts
     /// <summary>Why this machine's store member does not run as who it was; null if it may.</summary>
     internal (string Reason, bool StaysOut)? Verdict { get; init; }
 
-    /// <inheritdoc cref="RestoreHold.Find"/>
+    /// <inheritdoc cref="RestoreHold.FindRestorer"/>
     public string? HeldBy { get; init; }
 
     /// <summary>The election leases that should have a holder.</summary>

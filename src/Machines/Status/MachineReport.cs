@@ -20,7 +20,7 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Why its member would not help to commit a write now; null if it would, or if it has none.</summary>
     public string? VoteObstacle { get; init; }
 
-    /// <summary>The machine for whose restore it has stopped serving; null if it has not.</summary>
+    /// <inheritdoc cref="RestoreHold.Find"/>
     public string? HeldBy { get; init; }
 
     /// <summary>Why a machine that is held did not rejoin; null unless it has tried and failed.</summary>

@@ -32,7 +32,7 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
     public static async Task<int?> TryRunAsync(string directory, IPEndPoint listen)
     {
         _ = StoppedMasters.ReleaseAbandonedAsync(directory);
-        if (RestoreHold.Find(directory) is not { } restorer || MachineFile.Find(directory) is not { } machine)
+        if (RestoreHold.FindRestorer(directory) is not { } restorer || MachineFile.Find(directory) is not { } machine)
         {
             return null;
         }
@@ -60,12 +60,15 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
         {
             case [MachineReport.Path]:
                 return (await ReportAsync()).ToPage();
-            case [RestoreHold.Path, RestoreHold.Begin, var restorer]:
-                RestoreHold.Write(directory, Finding.Printable(restorer));
+            case [RestoreHold.Path, RestoreHold.Begin, var hold]:
+                RestoreHold.Add(directory, Finding.Printable(hold));
                 return [];
-            case [RestoreHold.Path, RestoreHold.End]:
-                RestoreHold.Release(directory);
-                _ = RestartAfterResponseAsync();
+            case [RestoreHold.Path, RestoreHold.End, .. var named]:
+                if (RestoreHold.Release(directory, named.FirstOrDefault()))
+                {
+                    _ = RestartAfterResponseAsync();
+                }
+
                 return [];
             case [RestoreHold.Path, RestoreHold.Rejoin, var server, var token, var hash, var key]
                 when IPText.TryParseEndPoint(server, out _) && JoinTokens.IsToken(token) && Digest().IsMatch(hash)
@@ -108,7 +111,13 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
 
         if (await IsRejoiningAsync())
         {
-            return;
+            if (_hasBegunRejoin)
+            {
+                return;
+            }
+
+            // That setup is for an earlier restore, and waits for a cluster that has stopped.
+            await _systemd.StopAsync(RejoinUnit);
         }
 
         var own = new UnitPlan("join", []);

@@ -22,5 +22,7 @@ internal sealed record OldMaster(string Url, MachineResponse Response)
     public bool KnowsUs => (Report?.Peers ?? []).Any(
         static url => Uri.TryCreate(url, UriKind.Absolute, out Uri? peer) && AddressChoice.IsOwn(peer.IdnHost));
 
+    public bool WaitsFor(string hold) => Report?.HeldBy?.Split(',').Contains(hold) == true;
+
     public override string ToString() => Report is null ? Address : Finding.Printable(Report.Name);
 }

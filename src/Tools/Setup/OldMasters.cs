@@ -58,19 +58,19 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
         }
     }
 
-    /// <summary>Returns once none of them serves, and all wait for this machine.</summary>
+    /// <summary>Returns once none of them serves, and all wait for this restore.</summary>
     /// <exception cref="IOException">One does not stop.</exception>
-    public Task HoldAsync(IEnumerable<OldMaster> masters, CancellationToken stop) =>
-        Task.WhenAll(masters.Select(master => HoldAsync(master, stop)));
+    public Task HoldAsync(IEnumerable<OldMaster> masters, string hold, CancellationToken stop) =>
+        Task.WhenAll(masters.Select(master => HoldAsync(master, hold, stop)));
 
-    /// <summary>Lets masters serve again. It names those that it could not tell.</summary>
-    public async Task ReleaseAsync(OldMaster[] masters)
+    /// <summary>Lets masters serve again, unless another restore holds them. It names those that it missed.</summary>
+    public async Task ReleaseAsync(OldMaster[] masters, string hold)
     {
-        string?[] errors = await Task.WhenAll(masters.Select(ReleaseAsync));
+        string?[] errors = await Task.WhenAll(masters.Select(master => ReleaseAsync(master, hold)));
         foreach ((OldMaster master, string? error) in masters.Zip(errors))
         {
             await Console.Error.WriteLineAsync(error is null
-                ? $"{master} serves the former cluster again"
+                ? $"{master} no longer waits for this restore"
                 : $"{master} may stay stopped ({error}): `keelson status` there says what to do");
         }
     }
@@ -132,13 +132,12 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
         new(url, await MachineResponse.AskAsync(RequestTimeout, Time, end => ask(url, MachineReport.Path, end)));
 
     /// <summary>The response to the request may be lost as the master stops, so only its report counts.</summary>
-    private async Task HoldAsync(OldMaster master, CancellationToken stop)
+    private async Task HoldAsync(OldMaster master, string hold, CancellationToken stop)
     {
-        string restorer = Finding.Printable(MachineSettings.HostName);
-        string path = $"{RestoreHold.Path}/{RestoreHold.Begin}/{restorer}";
+        string path = $"{RestoreHold.Path}/{RestoreHold.Begin}/{hold}";
         long started = Time.GetTimestamp();
         string? error = await TellAsync(master, path);
-        while (await AskAsync(master.Url).WaitAsync(stop) is var now && now.Report?.HeldBy != restorer)
+        while (await AskAsync(master.Url).WaitAsync(stop) is var now && !now.WaitsFor(hold))
         {
             if (Time.GetElapsedTime(started) > StopTimeout)
             {
@@ -157,12 +156,20 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
     }
 
     /// <summary>A master that is still stopping cannot be told yet.</summary>
-    private async Task<string?> ReleaseAsync(OldMaster master)
+    private async Task<string?> ReleaseAsync(OldMaster master, string hold)
     {
+        const string Path = $"{RestoreHold.Path}/{RestoreHold.End}";
         long started = Time.GetTimestamp();
         while (true)
         {
-            string? error = await TellAsync(master, $"{RestoreHold.Path}/{RestoreHold.End}");
+            string? error = await TellAsync(master, $"{Path}/{hold}");
+            if (error is not null && (await AskAsync(master.Url)).Report is { } report
+                && (report.HeldBy ?? hold) == hold)
+            {
+                // A master of release 0.6.0 does not take the name of a hold.
+                error = await TellAsync(master, Path);
+            }
+
             if (error is null || Time.GetElapsedTime(started) > RequestTimeout * 2)
             {
                 return error;

@@ -2,11 +2,13 @@ using System.Security.Cryptography;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
+using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Store.Host.Backups;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Startup;
 using Keelson.Tools.Processes;
+using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Setup;
 
@@ -71,13 +73,14 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
         await ConfirmAsync(replacesOthers && !isCopy, backup.Manifest, stop);
         OldMaster[] held = isCopy ? [] : Array.FindAll(all, static master => master.IsHeld);
-        OldMaster[] stoppedHere = [.. serving, .. held.Where(master => stopped?.Has(master) == true)];
+        string hold = RestoreHold.Create(Finding.Printable(MachineSettings.HostName));
+        hold = stopped?.Record([.. serving, .. held], hold) ?? hold;
         try
         {
-            stopped?.Record(stoppedHere);
-            // A machine whose own restore was killed must not release those that now wait for this one.
-            await masters.HoldAsync(held, stop);
-            await StopAsync(masters, serving, grows, isMember: present is not null, stop);
+            // Those that wait for another restore must stay stopped if that one releases them.
+            await masters.HoldAsync(held, hold, stop);
+            await PauseAsync(masters, serving, grows, isMember: present is not null, stop);
+            await masters.HoldAsync(serving, hold, stop);
             if (grows)
             {
                 backup.DropStore();
@@ -88,7 +91,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         }
         catch when (!_restore.IsDone)
         {
-            await masters.ReleaseAsync(stoppedHere);
+            await masters.ReleaseAsync([.. serving, .. held], hold);
             throw;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -98,7 +101,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     }
 
     /// <param name="grows">Whether the backup still takes their writes, so that it must get the last ones.</param>
-    private async Task StopAsync(
+    private async Task PauseAsync(
         OldMasters masters, OldMaster[] serving, bool grows, bool isMember, CancellationToken stop)
     {
         if (serving.Length == 0)
@@ -111,8 +114,6 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         {
             await masters.CollectWritesAsync(serving, isMember ? MachineFile.Find(_directory)?.PeerUrl : null, stop);
         }
-
-        await masters.HoldAsync(serving, stop);
     }
 
     /// <summary>Null if this machine does not know the cluster's present flags.</summary>

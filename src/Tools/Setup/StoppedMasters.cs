@@ -1,9 +1,7 @@
 using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
-using Keelson.Machines.Status;
 using Keelson.StoreServer.Membership;
-using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Setup;
 
@@ -57,13 +55,17 @@ internal sealed class StoppedMasters(string directory, FileStream held) : IDispo
         }
     }
 
-    /// <summary>Whether the master waits for an earlier restore on this machine, which replaced nothing.</summary>
-    public bool Has(OldMaster master) => HintFile.Stopped.Read(directory) is [var restorer, .. var urls]
-        && urls.Contains(master.Url) && master.Report?.HeldBy == restorer;
-
-    /// <summary>Call it before the masters are told to stop.</summary>
-    public void Record(IEnumerable<OldMaster> masters) =>
-        Write(Finding.Printable(MachineSettings.HostName), [.. masters.Select(static master => master.Url)]);
+    /// <summary>
+    /// Call it before the masters are told to stop. It continues the hold of an earlier restore here that replaced
+    /// nothing, so that one release ends both.
+    /// </summary>
+    /// <returns>The hold to give them.</returns>
+    public string Record(IEnumerable<OldMaster> masters, string newHold)
+    {
+        (string hold, string[] urls) = Read() ?? (newHold, []);
+        Write(hold, [.. urls.Union(masters.Select(static master => master.Url))]);
+        return hold;
+    }
 
     public void Dispose() => held.Dispose();
 
@@ -73,22 +75,23 @@ internal sealed class StoppedMasters(string directory, FileStream held) : IDispo
     /// <summary>A master leaves the record once it has reported that it no longer waits for this machine.</summary>
     private async Task ReleaseAsync(OldMasters masters)
     {
-        if (File.ReadAllLines(HintFile.Stopped.PathIn(directory)) is not [var restorer, .. var urls])
-        {
-            Write("", []);
-            return;
-        }
-
+        (string hold, string[] urls) = Read() ?? ("", []);
         OldMaster[] all = await Task.WhenAll(urls.Select(masters.AskAsync));
-        await masters.ReleaseAsync(Array.FindAll(all, Has));
-        Write(restorer, [.. from master in all where master.Report is null || Has(master) select master.Url]);
+        await masters.ReleaseAsync(Array.FindAll(all, master => master.WaitsFor(hold)), hold);
+        Write(hold, [.. from master in all where master.Report is null || master.WaitsFor(hold) select master.Url]);
     }
 
-    private void Write(string restorer, string[] urls)
+    private (string Hold, string[] Urls)? Read() =>
+        HintFile.Stopped.PathIn(directory) is var path && File.Exists(path)
+        && File.ReadAllLines(path) is [var hold, .. var urls]
+            ? (hold, urls)
+            : null;
+
+    private void Write(string hold, string[] urls)
     {
         if (urls.Length > 0)
         {
-            HintFile.Stopped.Write(directory, [restorer, .. urls]);
+            HintFile.Stopped.Write(directory, [hold, .. urls]);
         }
         else
         {

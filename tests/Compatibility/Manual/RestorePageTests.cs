@@ -96,6 +96,24 @@ internal sealed class RestorePageTests : PageFixture
         first.Await("kubectl create configmap later");
     }
 
+    /// <summary>The two have one host name, as a machine and its replacement do.</summary>
+    [Test]
+    public void Restores_KilledOnTwoMasters_HoldTheThirdUntilBothHaveStartedAgain()
+    {
+        PageMachine[] all = SetUp("", "--master", "--master");
+        const string Killed =
+            $"keelson setup --restore cluster.tar --yes & until [ -e {Data}/.partial ] || ! kill -0 $!; do :; done; "
+            + "kill -9 $!";
+        Array.ForEach(all[..2], static master => master.Run("keelson backup cluster.tar", "hostname same"));
+        Array.ForEach(all[..2], static master => master.Try(Killed));
+
+        all[0].Run("systemctl restart keelson --no-block");
+        all[2].Await($"test $(wc -l < {Data}/held) = 1");
+        Assert.That(all[2].Try("keelson status").Output, Does.Contain("it has stopped serving"));
+        all[1].Run("systemctl restart keelson --no-block");
+        all[2].Await("kubectl create configmap later");
+    }
+
     [TestCase($"--api-virtual-ip {VirtualIP}")]
     [TestCase("--load-balancer-range 10.0.0.200/29")]
     public void Copy_ThatWouldTakeTheClustersAddresses_IsRefused_AndAStrangerThereIsReported(string flag)

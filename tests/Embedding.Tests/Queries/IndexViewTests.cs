@@ -95,7 +95,7 @@ public sealed class IndexViewTests : StoreFixture
         await book.Orders.PutAsync("1", tagged);
         await book.Orders.PutAsync("2", plain);
         await using LiveView<SampleOrder> view =
-            await book.ByCustomer.WithFirst("ada").Where(static order => order.Tags != "").OpenViewAsync();
+            await book.ByCustomer.WithFirst("ada").Where(static order => order.Tags.Length > 0).OpenViewAsync();
         await OrderBook.UntilAsync(view, $"1={tagged}");
 
         await book.Orders.PutAsync("1", plain);
