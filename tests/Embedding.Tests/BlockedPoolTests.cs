@@ -95,6 +95,19 @@ public sealed class BlockedPoolTests : StoreFixture
         ["BuildAsync"] = static (store, _) => new OrderBook(store).ByTag.BuildAsync().AsTask(),
         ["ListUnreadableAsync"] = static (store, _) => BookOf(store).ByTag.ListUnreadableAsync().CountAsync().AsTask(),
         ["DropIndexAsync"] = static (store, _) => BookOf(store).Orders.DropIndexAsync("tag").AsTask(),
+        ["ListIndexesAsync"] = static (store, _) => BookOf(store).Orders.ListIndexesAsync().AsTask(),
+        ["LoadAsync"] = static (store, caller) =>
+            BookOf(store).Orders.LoadAsync([new SampleOrder("ada", 1, caller)], static order => $"{order.Number}"),
+        ["MigrateAsync"] = static async (store, caller) =>
+        {
+            await store.PutAsync($"m/{caller % 10}", "1");
+            await store.GetCollection<int>("m/").Version(2, static _ => { }).MigrateAsync();
+        },
+        ["TransactAsync of collections"] = static (store, caller) => store.TransactAsync(async tx =>
+        {
+            StoreCollection<int> counts = store.GetCollection<int>("c/");
+            tx.Put(counts, $"{caller % 100}", await tx.GetAsync(counts, $"{caller % 100}") + 1);
+        }).AsTask(),
         ["ImportAsync"] = static (store, caller) =>
             store.ImportAsync([new KeyValuePair<Bytes, Bytes>($"{caller}", "1")]),
         ["SnapshotAsync"] = static (store, _) => store.SnapshotAsync(Stream.Null).AsTask(),

@@ -12,8 +12,8 @@ namespace Keelson.Store;
 /// <example><code>
 /// await store.TransactAsync(async tx =>
 /// {
-///     Account from = (await tx.GetAsync(accounts, "ada"))!;
-///     tx.Put(accounts, "ada", from with { Balance = from.Balance - 5 });
+///     Account payer = (await tx.GetAsync(accounts, "ada"))!;
+///     tx.Put(accounts, "ada", payer with { Balance = payer.Balance - 5 });
 ///     tx.Create(ledger, id, new Line("ada", -5));
 /// });
 /// </code></example>
