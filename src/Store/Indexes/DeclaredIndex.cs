@@ -22,6 +22,7 @@ internal sealed class DeclaredIndex
         Binding = new IndexBinding(this);
         Repair = new IndexRepair(this);
         Monitor = new IndexMonitor(this);
+        Audit = new IndexAudit(this);
         Feed = new ChangeFeed(Store, KeyRange.Prefix(Layout.Items), ListEntries);
     }
 
@@ -41,6 +42,8 @@ internal sealed class DeclaredIndex
     public IndexRepair Repair { get; }
 
     public IndexMonitor Monitor { get; }
+
+    public IndexAudit Audit { get; }
 
     public ChangeFeed Feed { get; }
 

@@ -1,19 +1,24 @@
 using Keelson.Store.Collections.Versions;
+using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Indexes;
 
 /// <summary>Finds what makes a checked index unfit for use: repeated unique keys, and items that are too new.</summary>
-internal static class IndexAudit
+internal sealed class IndexAudit(DeclaredIndex index)
 {
     private const int ListedKeysMax = 2000;
     private const int DuplicatesMax = 100;
 
+    private readonly TurnLock _reading = new();
+
+    /// <summary>The check in which this program has last found no repeated keys.</summary>
+    private volatile IndexCheck? _distinct;
+
     /// <exception cref="ItemVersionException">An item is too new, so any result may lack it.</exception>
-    public static async ValueTask RequireNoNewerAsync(
-        DeclaredIndex index, IndexCheck check, CancellationToken cancellation)
+    public async ValueTask RequireNoNewerAsync(IndexCheck check, CancellationToken cancellation)
     {
-        if (!check.State.MayHaveNewer && check.Stale.Count == 0)
+        if (check.HasNoNewer || (!check.State.MayHaveNewer && check.Stale.Count == 0))
         {
             return;
         }
@@ -25,12 +30,49 @@ internal static class IndexAudit
             KeyValue item = (await PointReads.ReadAsync(index.Store, [key], check.Revision, cancellation)).Found[0]!;
             throw new ItemVersionException(key, VersionEnvelope.Open(item.Value).Version, index.Definition.Version);
         }
+
+        check.HasNoNewer = true;
     }
 
-    /// <summary>Reads all entries, and records a success in the store if it may.</summary>
+    /// <summary>Reads all entries of a unique index, and records a success in the store if it may.</summary>
+    /// <param name="isAsked">Whether to read them although an earlier time has found them distinct.</param>
     /// <exception cref="UniqueIndexException">Items share a key.</exception>
-    public static async ValueTask RequireDistinctAsync(
-        DeclaredIndex index, IndexCheck check, CancellationToken cancellation)
+    public async ValueTask RequireDistinctAsync(IndexCheck check, bool isAsked, CancellationToken cancellation)
+    {
+        bool IsNeeded() =>
+            index.IsUnique && (isAsked || !(check.State.IsDistinct || _distinct?.State.Id == check.State.Id));
+        if (!IsNeeded())
+        {
+            return;
+        }
+
+        await _reading.EnterAsync(cancellation);
+        try
+        {
+            if (!IsNeeded())
+            {
+                return;
+            }
+
+            if (await ListDuplicatesAsync(check, cancellation) is [_, ..] duplicates)
+            {
+                throw new UniqueIndexException(index.Definition.Name, index.Layout.Items, duplicates);
+            }
+
+            _distinct = check;
+        }
+        finally
+        {
+            _reading.Exit();
+        }
+
+        if (!check.State.IsDistinct)
+        {
+            await RecordDistinctAsync(check.State, cancellation);
+        }
+    }
+
+    private async ValueTask<List<Bytes>[]> ListDuplicatesAsync(IndexCheck check, CancellationToken cancellation)
     {
         var entries = new CheckedEntries(index, check.Moment);
         List<List<Bytes>> duplicates = [];
@@ -56,23 +98,19 @@ internal static class IndexAudit
             rest = hasMore ? range.Behind(page[^1]) : null;
         }
 
-        if (duplicates.Count > 0)
-        {
-            throw new UniqueIndexException(
-                index.Definition.Name, index.Layout.Items, [.. duplicates.Take(DuplicatesMax)]);
-        }
+        return [.. duplicates.Take(DuplicatesMax)];
+    }
 
+    private async ValueTask RecordDistinctAsync(IndexState state, CancellationToken cancellation)
+    {
+        var record = new Transaction
+        {
+            When = [Condition.Unchanged(index.Layout.Catalog, state.Catalog.Modified)],
+            Then = [Operation.Put(index.Layout.DistinctOf(state.Id.Number), default)],
+        };
         try
         {
-            var record = new Transaction
-            {
-                When = [Condition.Unchanged(index.Layout.Catalog, check.State.Catalog.Modified)],
-                Then = [Operation.Put(index.Layout.DistinctOf(check.State.Id.Number), default)],
-            };
-            if (!check.State.IsDistinct)
-            {
-                await index.Store.TransactAsync(record, cancellation);
-            }
+            await index.Store.TransactAsync(record, cancellation);
         }
         catch (StoreException refusal)
             when (refusal.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace)

@@ -17,7 +17,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
     /// <summary>The items at each end of the collection, and the different keys, that are compared.</summary>
     private const int Samples = 12;
 
-    private readonly TurnLock _binding = new();
+    private readonly TurnLock _sampling = new();
     private volatile BoundIndex _bound = new(default, IsOwn: false);
 
     /// <summary>An item for which a stored index has had other keys; null if none has shown.</summary>
@@ -31,30 +31,22 @@ internal sealed class IndexBinding(DeclaredIndex index)
     /// <summary>The index's latest state.</summary>
     public async ValueTask<IndexState> OpenAsync(CancellationToken cancellation)
     {
-        if (Id != default && (await index.Set.ReadAsync(revision: null, cancellation)).Of(Id) is { } known)
+        while (true)
         {
-            return known;
-        }
-
-        await _binding.EnterAsync(cancellation);
-        try
-        {
-            while (true)
+            CatalogState state = await index.Set.ReadAsync(revision: null, cancellation);
+            if (state.Of(Id) is { } open)
             {
-                CatalogState state = await index.Set.ReadAsync(revision: null, cancellation);
-                if (state.Of(Id) is { } open)
-                {
-                    return open;
-                }
-
-                await (state.Catalog is { } catalog
-                    ? BindAsync(catalog, state.Revision, cancellation)
-                    : index.Set.BeginAsync(state, cancellation));
+                return open;
             }
-        }
-        finally
-        {
-            _binding.Exit();
+
+            if (state.Catalog is not { } catalog)
+            {
+                await index.Set.BeginAsync(state, cancellation);
+            }
+            else if (await AdoptAsync(catalog, state.Revision, cancellation) is { } sample)
+            {
+                await AddAsync(catalog, sample, cancellation);
+            }
         }
     }
 
@@ -82,35 +74,49 @@ internal sealed class IndexBinding(DeclaredIndex index)
         $"{index} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
         + "and not on the time or on other state. Once it does, call DropIndexAsync to build the index anew");
 
-    private async ValueTask BindAsync(IndexCatalog catalog, Revision revision, CancellationToken cancellation)
+    /// <summary>Looks for a stored index that agrees with the selector. Concurrent callers share that work.</summary>
+    /// <returns>If there is none, an item in which one has differed, or an empty name. Otherwise null.</returns>
+    private async ValueTask<Bytes?> AdoptAsync(IndexCatalog catalog, Revision revision, CancellationToken cancellation)
     {
         ListedIndex[] alike = [.. catalog.Indexes.Where(listed => listed.Definition == index.Definition).Reverse()];
         Bytes sample = _differing ?? [];
         Bytes[] known = [.. alike.Select(static listed => listed.Sample).Append(sample).Where(name => !name.IsEmpty)];
+        BoundIndex before = _bound;
+        await _sampling.EnterAsync(cancellation);
         try
         {
+            if (!ReferenceEquals(_bound, before) || catalog.Has(before.Id))
+            {
+                return null;
+            }
+
             foreach (ListedIndex listed in alike)
             {
                 if (await FindDifferingAsync(listed.Number, known, revision, cancellation) is not { } differing)
                 {
                     _bound = new BoundIndex(new IndexId(catalog.Seal, listed.Number), IsOwn: _differing is not null);
-                    return;
+                    return null;
                 }
 
                 sample = differing;
             }
+
+            return alike.Length < AlikeMax ? sample : throw Mismatch(sample);
         }
         catch (StoreException exception) when (exception.Error == StoreError.Compacted)
         {
             // The caller reads a later state.
-            return;
+            return null;
         }
-
-        if (alike.Length >= AlikeMax)
+        finally
         {
-            throw Mismatch(sample);
+            _sampling.Exit();
         }
+    }
 
+    /// <summary>Does nothing if the catalog has changed.</summary>
+    private async ValueTask AddAsync(IndexCatalog catalog, Bytes sample, CancellationToken cancellation)
+    {
         IndexCatalog kept = catalog;
         if (index.Store is KeyValueStore { IsReplicated: false })
         {

@@ -10,9 +10,6 @@ namespace Keelson.Store.Indexes;
 internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredIndex index, Func<T, Bytes[]> select)
     : IQuerySource<T>
 {
-    /// <summary>The index that this program has found free of repeated keys.</summary>
-    private IndexCheck? _distinct;
-
     public StoreCollection<T> Collection => collection;
 
     public DeclaredIndex Index => index;
@@ -82,7 +79,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
     {
         // A write without the index shows in the entries only after its repair.
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
-        await IndexAudit.RequireNoNewerAsync(index, settled, cancellation);
+        await index.Audit.RequireNoNewerAsync(settled, cancellation);
         if (settled.State.Id != moment.Index)
         {
             throw Outdated();
@@ -92,18 +89,6 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         UniqueClaims.GuardSiblings(write, index.Layout, settled.State);
         Bytes entries = index.Layout.EntriesOf(moment.Index.Number);
         write.RequireQuiet(range.Below(entries), moment.Revision, entries);
-    }
-
-    /// <exception cref="UniqueIndexException">It is unique, and items share a key.</exception>
-    public async ValueTask<IndexCheck> BuildAsync(IProgress<long>? progress, CancellationToken cancellation)
-    {
-        IndexCheck check = await index.Monitor.SettleAsync(progress, cancellation);
-        if (index.IsUnique)
-        {
-            await IndexAudit.RequireDistinctAsync(index, check, cancellation);
-        }
-
-        return check;
     }
 
     private StaleReadException Outdated() =>
@@ -123,24 +108,14 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         }
 
         IndexCheck check = await index.Monitor.CheckAsync(cancellation);
-        if (index.IsUnique && !check.State.IsDistinct && Volatile.Read(ref _distinct)?.State.Id != check.State.Id)
-        {
-            await IndexAudit.RequireDistinctAsync(index, check, cancellation);
-            Volatile.Write(ref _distinct, check);
-        }
-
+        await index.Audit.RequireDistinctAsync(check, isAsked: false, cancellation);
         if (moment is not null && moment.Revision != check.Revision)
         {
             check = await index.Monitor.RecallAsync(check.State.Id, moment.Revision, default, cancellation)
                 ?? throw Outdated();
         }
 
-        if (!check.IsAudited)
-        {
-            await IndexAudit.RequireNoNewerAsync(index, check, cancellation);
-            check.IsAudited = true;
-        }
-
+        await index.Audit.RequireNoNewerAsync(check, cancellation);
         return check.Moment;
     }
 

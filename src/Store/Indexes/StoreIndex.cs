@@ -46,7 +46,8 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
     public async ValueTask BuildAsync(IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        await _reader.BuildAsync(progress, cancellationToken);
+        IndexCheck built = await _reader.Index.Monitor.SettleAsync(progress, cancellationToken);
+        await _reader.Index.Audit.RequireDistinctAsync(built, isAsked: true, cancellationToken);
     }
 
     /// <summary>

@@ -62,7 +62,7 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
         GuardedWrite write, bool reads, CancellationToken cancellation)
     {
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
-        await IndexAudit.RequireNoNewerAsync(index, settled, cancellation);
+        await index.Audit.RequireNoNewerAsync(settled, cancellation);
         GuardSiblings(write, index.Layout, settled.State);
         var entries = new CheckedEntries(index, settled.Moment);
         Bytes prefix = index.Layout.EntriesOf(number);
