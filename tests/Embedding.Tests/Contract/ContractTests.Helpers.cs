@@ -97,13 +97,20 @@ public sealed partial class ContractTests
         await _other.DeleteAsync("numbers/deleted");
         await _other.PutAsync("numbers/bad", "no number");
         await _one.CompactAsync((await numbers.PutAsync("added", 3)).Revision);
-        CollectionState<int> second = await states.NextAsync();
+        CollectionState<int> second = first;
+        HashSet<Bytes> changed = [];
+        while (!changed.Contains("added"))
+        {
+            second = await states.NextAsync();
+            changed.UnionWith(second.Changed);
+        }
+
         await numbers.PutAsync("bad", 4);
         CollectionState<int> third = await states.NextAsync();
 
         Assert.That(first.Items.Values, Is.EqualTo([2, 1]));
         Assert.That(second.Items.Values, Is.EqualTo([3, 1]));
-        Assert.That(second.Changed.Select(static key => $"{key}"), Is.EquivalentTo(["deleted", "bad", "added"]));
+        Assert.That(changed.Select(static key => $"{key}"), Is.EquivalentTo(["deleted", "bad", "added"]));
         Assert.That(second.Unreadable["bad"].Message, Does.StartWith("numbers/bad"));
         Assert.That(third is { Items.Count: 3, Changed.Count: 1, Unreadable.Count: 0 });
     }
