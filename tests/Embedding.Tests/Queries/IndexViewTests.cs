@@ -8,6 +8,21 @@ namespace Keelson.Embedding.Tests.Queries;
 public sealed class IndexViewTests : StoreFixture
 {
     [Test]
+    public async Task Window_MovesAnUnchangedItem_WhoseFirstKeyIsSkippedNow()
+    {
+        var book = new OrderBook(Store);
+        (SampleOrder both, SampleOrder between) = (new("", 1, Tags: "b d"), new("", 2, Tags: "c"));
+        await book.Orders.PutAsync("skipped", new SampleOrder("", 0, Tags: "a"));
+        await book.Orders.PutAsync("both", both);
+        await book.Orders.PutAsync("between", between);
+        await using LiveView<SampleOrder> view = await book.ByTag.Skip(1).OpenViewAsync();
+        await OrderBook.UntilAsync(view, $"both={both}", $"between={between}");
+
+        await book.Orders.DeleteAsync("skipped");
+        await OrderBook.UntilAsync(view, $"between={between}", $"both={both}");
+    }
+
+    [Test]
     public async Task View_FollowsItemsInAndOut_InTheOrderOfTheIndex([Values] bool writesWithoutIndex)
     {
         StoreCollection<int> indexed = Store.GetCollection<int>("scores/");

@@ -45,7 +45,9 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
         }
     }
 
-    private static (Revision, ulong) VersionOf(KeyValue item) => (item.ModRevision, Hash64.Compute(item.Value.Span));
+    /// <summary>An unchanged item gets another place when its first entry enters or leaves a window.</summary>
+    private static (Revision, ulong) VersionOf(KeyValue item, Bytes entry) =>
+        (item.ModRevision, Hash64.Compute(item.Value.Span, Hash64.Compute(entry.Span)));
 
     /// <returns>The revision of the next state.</returns>
     private async ValueTask<Revision> AdvanceAsync(CancellationToken cancellation)
@@ -102,7 +104,7 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
             // One bad value must not stop every program that follows the collection.
             Unreadable = (item, exception) =>
             {
-                if (found.Add(item.Key) && TryRenew(item, out Bytes name))
+                if (found.Add(item.Key) && TryRenew(item, entry: default, out Bytes name))
                 {
                     _unreadable[name] = exception;
                 }
@@ -116,7 +118,7 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
             {
                 (count, last) = (count + 1, entry);
                 // An item with several entries has the place of its first.
-                if (found.Add(stored.Key) && TryRenew(stored, out Bytes name))
+                if (found.Add(stored.Key) && TryRenew(stored, entry, out Bytes name))
                 {
                     _items.Add(name, entry, item.Value);
                 }
@@ -151,7 +153,7 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
             }
             catch (Exception exception) when (exception is not OutOfMemoryException)
             {
-                TryRenew(item, out Bytes name);
+                TryRenew(item, entry: default, out Bytes name);
                 _unreadable[name] = exception;
             }
         }
@@ -163,17 +165,18 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
     {
         T value = _collection.Read(item);
         Bytes[] entries = Array.FindAll(plan.Source.EntriesOf(_collection.NameOf(item), value), plan.Range.Contains);
-        if (entries.Length > 0 && plan.Filter?.Invoke(value) != false && TryRenew(item, out Bytes name))
+        if (entries.Length > 0 && plan.Filter?.Invoke(value) != false
+            && entries.Min(plan.Range.Order) is var first && TryRenew(item, first, out Bytes name))
         {
-            _items.Add(name, entries.Min(plan.Range.Order), value);
+            _items.Add(name, first, value);
         }
     }
 
     /// <summary>Makes room for an item, unless the view has this version of it already.</summary>
-    private bool TryRenew(KeyValue item, out Bytes name)
+    private bool TryRenew(KeyValue item, Bytes entry, out Bytes name)
     {
         name = _collection.NameOf(item);
-        (Revision, ulong) version = VersionOf(item);
+        (Revision, ulong) version = VersionOf(item, entry);
         if (_versions.GetValueOrDefault(item.Key) == version)
         {
             return false;
