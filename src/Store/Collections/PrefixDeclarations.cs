@@ -18,7 +18,8 @@ internal sealed class PrefixDeclarations(IndexSet indexes)
     public ItemVersions VersionsOf(Type type) => _versions.GetValueOrDefault(type, ItemVersions.First);
 
     /// <summary>Does nothing for a version that is declared already.</summary>
-    public void AddVersion(Type type, int version, Action<JsonObject> migrate)
+    /// <param name="hasWritten">Whether this program has stored a value of the type there.</param>
+    public void AddVersion(Type type, int version, Action<JsonObject> migrate, bool hasWritten)
     {
         lock (_lock)
         {
@@ -40,6 +41,14 @@ internal sealed class PrefixDeclarations(IndexSet indexes)
             {
                 throw new InvalidOperationException(
                     $"expected the versions before the indexes, found {earlier} first: call Version before AddIndex");
+            }
+
+            if (hasWritten)
+            {
+                throw new InvalidOperationException(
+                    $"expected the versions of {indexes.Layout.Items} before the first write, found that this program "
+                    + $"has written a {type.Name} as version {known.Latest}, which would be migrated although it has "
+                    + "the new form: call Version at the program's start");
             }
 
             _versions[type] = known.With(migrate);

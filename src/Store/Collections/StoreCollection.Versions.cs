@@ -8,6 +8,8 @@ namespace Keelson.Store;
 // Versions of the items' type, and what a write keeps of the item that it replaces.
 public sealed partial class StoreCollection<T>
 {
+    private bool _hasWritten;
+
     private ItemVersions Versions => Declarations?.VersionsOf(typeof(T)) ?? ItemVersions.First;
 
     /// <summary>
@@ -23,7 +25,7 @@ public sealed partial class StoreCollection<T>
     /// object is the member <c>$value</c>.
     /// </param>
     /// <returns>This collection.</returns>
-    /// <exception cref="InvalidOperationException">An index was added before.</exception>
+    /// <exception cref="InvalidOperationException">An index was added before, or an item was written.</exception>
     /// <exception cref="NotSupportedException">The collection has a serializer of its own.</exception>
     public StoreCollection<T> Version(int version, Action<JsonObject> migrate)
     {
@@ -34,7 +36,7 @@ public sealed partial class StoreCollection<T>
                 $"expected JSON in {Prefix}, found an IValueSerializer: that has to keep versions in its own format");
         }
 
-        _declarations.Open(Prefix).AddVersion(typeof(T), version, migrate);
+        _declarations.Open(Prefix).AddVersion(typeof(T), version, migrate, _declarations.HasWritten(Prefix, typeof(T)));
         return this;
     }
 
@@ -67,6 +69,12 @@ public sealed partial class StoreCollection<T>
         }
 
         ItemVersions versions = Versions;
+        if (!_hasWritten)
+        {
+            _declarations.NoteWrite(Prefix, typeof(T));
+            _hasWritten = true;
+        }
+
         try
         {
             if (before is not null)

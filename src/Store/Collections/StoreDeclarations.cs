@@ -21,6 +21,7 @@ internal sealed class StoreDeclarations(IKeelsonStore store)
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<Bytes, PrefixDeclarations> _declared = [];
     private readonly HashSet<Bytes> _shared = [];
+    private readonly HashSet<(Bytes Prefix, Type Type)> _written = [];
 
     /// <summary>Sorted. None begins with another, so a new one can only overlap its neighbours.</summary>
     private readonly List<Bytes> _exclusive = [];
@@ -31,6 +32,25 @@ internal sealed class StoreDeclarations(IKeelsonStore store)
 
     public PrefixDeclarations Open(Bytes prefix) =>
         _declared.GetOrAdd(prefix, each => new PrefixDeclarations(new IndexSet(store, new IndexLayout(each))));
+
+    public void NoteWrite(Bytes prefix, Type type)
+    {
+        lock (_lock)
+        {
+            if (_written.Count < PrefixesMax)
+            {
+                _written.Add((prefix, type));
+            }
+        }
+    }
+
+    public bool HasWritten(Bytes prefix, Type type)
+    {
+        lock (_lock)
+        {
+            return _written.Contains((prefix, type));
+        }
+    }
 
     public void Share(Bytes prefix)
     {

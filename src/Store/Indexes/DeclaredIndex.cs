@@ -69,31 +69,27 @@ internal sealed class DeclaredIndex
                 + $"{bytes} bytes");
     }
 
-    /// <summary>For an item that anybody may have written. One bad value must not stop every query.</summary>
+    /// <summary>For an item that anybody may have written.</summary>
     public Bytes[] FindKeys(StoredItem item)
     {
         try
         {
             return KeysOf(item);
         }
-        catch (ItemVersionException)
-        {
-            return [IndexKeys.Newer];
-        }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            return [IndexKeys.Unreadable];
+            return [item.IsPlausible() ? IndexKeys.Unplaced : IndexKeys.Unreadable];
         }
     }
 
     /// <summary>
-    /// Like <see cref="FindKeys(StoredItem)"/>. An item that is too new has the place that the newer program has given
-    /// it with the same selector, so that only the queries that return it fail.
+    /// Like <see cref="FindKeys(StoredItem)"/>. An item that this program cannot read has the place that another
+    /// version has given it with the same selector, so that only the queries that return it fail.
     /// </summary>
     public Bytes[] FindKeys(StoredItem item, Receipt receipt, IndexCatalog catalog)
     {
         Bytes[] keys = FindKeys(item);
-        if (!keys.Contains(IndexKeys.Newer))
+        if (!keys.Contains(IndexKeys.Unplaced))
         {
             return keys;
         }

@@ -1,10 +1,10 @@
-using Keelson.Store.Collections.Versions;
+using Keelson.Store.Collections;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Indexes;
 
-/// <summary>Finds what makes a checked index unfit for use: repeated unique keys, and items that are too new.</summary>
+/// <summary>Finds what makes a checked index unfit for use: repeated unique keys, and items without a place.</summary>
 internal sealed class IndexAudit(DeclaredIndex index)
 {
     private const int ListedKeysMax = 2000;
@@ -15,23 +15,58 @@ internal sealed class IndexAudit(DeclaredIndex index)
     /// <summary>The check in which this program has last found no repeated keys.</summary>
     private volatile IndexCheck? _distinct;
 
-    /// <exception cref="ItemVersionException">An item is too new, so any result may lack it.</exception>
-    public async ValueTask RequireNoNewerAsync(IndexCheck check, CancellationToken cancellation)
+    /// <exception cref="InvalidOperationException">An item has no known place, so any result may lack it.</exception>
+    public async ValueTask RequirePlacedAsync(IndexCheck check, CancellationToken cancellation)
     {
-        if (check.HasNoNewer || (!check.State.MayHaveNewer && check.Stale.Count == 0))
+        if (await FindUnplacedAsync(check, cancellation) is { } refusal)
         {
-            return;
+            throw refusal;
+        }
+    }
+
+    /// <summary>What <see cref="RequirePlacedAsync"/> would throw; null if nothing.</summary>
+    public async ValueTask<InvalidOperationException?> FindUnplacedAsync(
+        IndexCheck check, CancellationToken cancellation)
+    {
+        if (check.IsAllPlaced || (!check.State.MayHaveUnplaced && check.Stale.Count == 0))
+        {
+            return null;
         }
 
         var entries = new CheckedEntries(index, check.Moment);
-        if ((await entries.ListAsync(QueryRange.OfPrefix(IndexKeys.Newer), 1, cancellation)).Entries is [var entry])
+        var unplaced = QueryRange.OfPrefix(IndexKeys.Unplaced);
+        if ((await entries.ListAsync(unplaced, 1, cancellation)).Entries is not [var entry])
         {
-            Bytes key = index.Layout.ItemOf(IndexKeys.Split(entry).Name);
-            KeyValue item = (await PointReads.ReadAsync(index.Store, [key], check.Revision, cancellation)).Found[0]!;
-            throw new ItemVersionException(key, VersionEnvelope.Open(item.Value).Version, index.Definition.Version);
+            check.IsAllPlaced = true;
+            return null;
         }
 
-        check.HasNoNewer = true;
+        Bytes name = IndexKeys.Split(entry).Name;
+        Bytes[] keys = [index.Layout.ItemOf(name)];
+        return Explain(name, (await PointReads.ReadAsync(index.Store, keys, check.Revision, cancellation)).Found[0]!);
+    }
+
+    /// <summary>Compares every item with its entries, which the samples of a start cannot afford.</summary>
+    /// <returns>The name of an item for which the selector returns other keys; null if there is none.</returns>
+    public async ValueTask<Bytes?> FindDifferingAsync(IndexId id, CancellationToken cancellation)
+    {
+        for (QueryRange? rest = QueryRange.OfPrefix(index.Layout.Items); rest is { } range;)
+        {
+            (List<Bytes> keys, bool hasMore, _) =
+                await PointReads.ListAsync(index.Store, range, ListedKeysMax, revision: null, cancellation);
+            IEnumerable<Bytes> names = keys.Select(key => new Bytes(key.Memory[index.Layout.Items.Length..]));
+            foreach (Bytes[] part in names.Chunk(IndexRepair.ItemsMax))
+            {
+                if (await index.Binding.CompareAsync(id.Number, part, revision: null, cancellation) is { } differing)
+                {
+                    return differing;
+                }
+            }
+
+            rest = hasMore ? range.Behind(keys[^1]) : null;
+        }
+
+        return null;
     }
 
     /// <summary>Reads all entries of a unique index, and records a success in the store if it may.</summary>
@@ -69,6 +104,23 @@ internal sealed class IndexAudit(DeclaredIndex index)
         if (!check.State.IsDistinct)
         {
             await RecordDistinctAsync(check.State, cancellation);
+        }
+    }
+
+    private InvalidOperationException Explain(Bytes name, KeyValue item)
+    {
+        try
+        {
+            index.KeysOf(new StoredItem(item));
+            return index.Binding.Mismatch(name);
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            return cause as ItemVersionException ?? new InvalidOperationException(
+                $"{index} would lack \"{name}\", because reading that item or its key fails: {cause.Message} Correct "
+                + "the type, its migration or the selector, or put or delete the item. ListUnreadableAsync names all "
+                + "such items",
+                cause);
         }
     }
 

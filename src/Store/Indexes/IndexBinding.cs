@@ -164,7 +164,14 @@ internal sealed class IndexBinding(DeclaredIndex index)
             rest = rest.From(QueryRange.OfPrefix(IndexLayout.Concat(entries, key)).End);
         }
 
-        Bytes[] samples = [.. names];
+        return await CompareAsync(number, [.. names], revision, cancellation);
+    }
+
+    /// <inheritdoc cref="FindDifferingAsync"/>
+    /// <param name="revision">Null for the newest.</param>
+    public async ValueTask<Bytes?> CompareAsync(
+        int number, Bytes[] samples, Revision? revision, CancellationToken cancellation)
+    {
         Bytes[] read = [.. Array.ConvertAll(samples, Layout.ItemOf), .. Array.ConvertAll(samples, Layout.ReceiptOf)];
         KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
         for (int at = 0; at < samples.Length; at++)

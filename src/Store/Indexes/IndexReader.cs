@@ -79,7 +79,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
     {
         // A write without the index shows in the entries only after its repair.
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
-        await index.Audit.RequireNoNewerAsync(settled, cancellation);
+        await index.Audit.RequirePlacedAsync(settled, cancellation);
         if (settled.State.Id != moment.Index)
         {
             throw Outdated();
@@ -115,7 +115,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
                 ?? throw Outdated();
         }
 
-        await index.Audit.RequireNoNewerAsync(check, cancellation);
+        await index.Audit.RequirePlacedAsync(check, cancellation);
         return check.Moment;
     }
 

@@ -38,7 +38,8 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
 
     /// <summary>
     /// Brings the items that exist into the index, which the first query would do otherwise. Writes go on meanwhile.
-    /// After a cancellation or a crash, the next call or query does what is left.
+    /// After a cancellation or a crash, the next call or query does what is left. Unlike a query, it then compares
+    /// every item with the index, and builds a new one if the selector's results have changed.
     /// </summary>
     /// <param name="progress">Receives the number of items that this call has brought in so far.</param>
     /// <param name="cancellationToken">Ends the work; what was done stays.</param>
@@ -46,13 +47,27 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
     public async ValueTask BuildAsync(IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        IndexCheck built = await _reader.Index.Monitor.SettleAsync(progress, cancellationToken);
-        await _reader.Index.Audit.RequireDistinctAsync(built, isAsked: true, cancellationToken);
+        DeclaredIndex index = _reader.Index;
+        while (true)
+        {
+            IndexCheck built = await index.Monitor.SettleAsync(progress, cancellationToken);
+            await index.Audit.RequirePlacedAsync(built, cancellationToken);
+            await index.Audit.RequireDistinctAsync(built, isAsked: true, cancellationToken);
+            if (await index.Audit.FindDifferingAsync(built.State.Id, cancellationToken) is not { } name)
+            {
+                return;
+            }
+
+            if (!index.Binding.TryLeave(built.State.Id, name))
+            {
+                throw index.Binding.Mismatch(name);
+            }
+        }
     }
 
     /// <summary>
-    /// The keys of the items that no query returns, because they were written without the index, and their values are
-    /// not of the collection's type or made the selector throw.
+    /// The keys of the items that cannot be read, or that make the selector throw. While there is one whose value is
+    /// JSON, the index's queries fail. Other values are only left out.
     /// </summary>
     /// <param name="cancellationToken">Ends the enumeration.</param>
     public async IAsyncEnumerable<Bytes> ListUnreadableAsync(

@@ -58,11 +58,17 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
     /// <summary>Adds the conditions under which no other item has a claimed key.</summary>
     /// <param name="reads">Whether to look for such items. Otherwise the write just fails if there is one.</param>
     /// <returns>Null if none was found.</returns>
-    public async ValueTask<UniqueIndexException?> GuardAsync(
+    public async ValueTask<InvalidOperationException?> GuardAsync(
         GuardedWrite write, bool reads, CancellationToken cancellation)
     {
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
-        await index.Audit.RequireNoNewerAsync(settled, cancellation);
+        // Such an item may have a claimed key. But it must be possible to correct those items one by one.
+        bool mends = _changes.TrueForAll(change => change.Before.Of(number).Keys.Contains(IndexKeys.Unplaced));
+        if (!mends && await index.Audit.FindUnplacedAsync(settled, cancellation) is { } unplaced)
+        {
+            return unplaced;
+        }
+
         GuardSiblings(write, index.Layout, settled.State);
         var entries = new CheckedEntries(index, settled.Moment);
         Bytes prefix = index.Layout.EntriesOf(number);

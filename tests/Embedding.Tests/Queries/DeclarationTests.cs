@@ -109,6 +109,19 @@ public sealed class DeclarationTests : StoreFixture
     }
 
     [Test]
+    public async Task Build_NoticesAChangedConstant_ThatNoSampleShows()
+    {
+        StoreIndex<int, int?> Declare(int limit) => HookedStore.Elsewhere(Store).GetCollection<int>("n/")
+            .AddIndex("large", value => value > limit ? value : (int?)null);
+        await Store.GetCollection<int>("n/").LoadAsync(Enumerable.Range(0, 200), static value => $"{value:000}");
+        await Declare(100).BuildAsync();
+        StoreIndex<int, int?> newer = Declare(90);
+        await newer.BuildAsync();
+
+        Assert.That(await newer.CountAsync(), Is.EqualTo(109));
+    }
+
+    [Test]
     public async Task Selector_ThatDependsOnOtherState_IsRefused()
     {
         int calls = 0;

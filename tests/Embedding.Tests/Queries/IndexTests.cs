@@ -229,8 +229,31 @@ public sealed class IndexTests : StoreFixture
         await Store.PutAsync("a/large", $"{long.MaxValue}");
         await Task.WhenAll(Enumerable.Range(0, runsAlready ? 0 : 1100).Select(_ => Store.PutAsync("b", "").AsTask()));
 
-        Assert.That((await earlier.CountAsync(), await later.CountAsync()), Is.EqualTo((0, 1)));
+        Assert.That(async () => await earlier.CountAsync(), Throws.Exception.Message.Contains("would lack \"large\""));
+        Assert.That((await later.CountAsync(), await earlier.CountAsync()), Is.EqualTo((1, 1)));
         Assert.That(await later.ListUnreadableAsync().ToArrayAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Items_ThatMakeTheSelectorThrow_FailItsIndex_UntilEachIsPutAgain()
+    {
+        await OrderBook.Plain(Store).LoadAsync([new(null!, 1), new(null!, 2)], static order => $"{order.Day}");
+        StoreCollection<SampleOrder> orders = Store.GetCollection<SampleOrder>("orders/");
+        var index = orders.AddIndex("upper", order => order.Customer.ToUpperInvariant(), isUnique: true);
+        Func<Task>[] calls =
+        [
+            () => index.BuildAsync().AsTask(), () => index.FindAsync("ADA").AsTask(),
+            () => orders.PutAsync("3", Ada).AsTask(),
+        ];
+        foreach (Func<Task> call in calls)
+        {
+            Assert.That(call, Throws.InvalidOperationException.With.Message.Contains("would lack \"1\""));
+        }
+
+        Assert.That(await index.ListUnreadableAsync().CountAsync(), Is.EqualTo(2));
+        await orders.PutAsync("1", Ada);
+        await orders.PutAsync("2", Ada with { Customer = "bob" });
+        Assert.That(await OrderBook.NamesAsync(index), Is.EqualTo("1 2"));
     }
 
     [Test]

@@ -75,6 +75,37 @@ public sealed class VersionTests : StoreFixture
     }
 
     [Test]
+    public async Task Item_ThatATransactionDeletesAndCreates_KeepsNothingOfTheFormer()
+    {
+        await Store.PutAsync("p/1", """{"Name":"tea","Origin":"Assam"}""");
+        await Store.TransactAsync(tx =>
+        {
+            tx.Delete(Store.GetCollection<Named>("p/"), "1");
+            tx.Create(Store.GetCollection<Named>("p/"), "1", new Named("rum", 9, "b"));
+        });
+
+        Assert.That($"{Store.Get("p/1")!.Value}", Does.Contain("rum").And.Not.Contain("Origin"));
+    }
+
+    [Test]
+    public async Task Version_AfterAWriteOfTheSameType_IsRefused()
+    {
+        await Store.GetCollection<Titled>("p/").PutAsync("1", new Titled("tea", 200, "a"));
+        Assert.That(() => Declare(Store), Throws.InvalidOperationException.With.Message.Contains("the first write"));
+    }
+
+    [Test]
+    public async Task Migration_ThatFails_NamesItsItemAndVersion_AndMayAddADiscriminator()
+    {
+        await Store.PutAsync("p/1", """{"Name":"tea"}""");
+        Assert.That(() => Newer.Get("1"), Throws.Exception.Message.StartsWith("p/1: the migration to version 3"));
+
+        StoreCollection<JsonObject> objects =
+            Store.GetCollection<JsonObject>("p/").Version(2, static json => json["$type"] = "card");
+        Assert.That(objects.Get("1")!.GetAt(0).Key, Is.EqualTo("$type"));
+    }
+
+    [Test]
     public async Task OlderProgramsQuery_FailsOnlyIfItsResultMayHaveANewerItem()
     {
         var byShelf = Older.AddIndex("shelf", product => product.Shelf);

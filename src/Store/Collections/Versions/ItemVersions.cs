@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace Keelson.Store.Collections.Versions;
@@ -10,6 +11,9 @@ internal sealed class ItemVersions(Action<JsonObject>[] steps)
 {
     /// <summary>The member under which a migration gets and returns a value that is no object.</summary>
     private const string Plain = "$value";
+
+    /// <summary>The serializer reads it only as the first member, and a migration adds members at the end.</summary>
+    private const string Discriminator = "$type";
 
     public static ItemVersions First { get; } = new([]);
 
@@ -37,9 +41,23 @@ internal sealed class ItemVersions(Action<JsonObject>[] steps)
     {
         var parsed = JsonNode.Parse(json.Span);
         JsonObject value = parsed as JsonObject ?? new JsonObject { [Plain] = parsed };
-        foreach (Action<JsonObject> step in steps.AsSpan(version - 1))
+        try
         {
-            step(value);
+            for (; version < Latest; version++)
+            {
+                steps[version - 1](value);
+            }
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            throw new JsonException($"the migration to version {version + 1} has failed: {cause.Message}", cause);
+        }
+
+        if (value.IndexOf(Discriminator) is > 0 and var place)
+        {
+            JsonNode? type = value.GetAt(place).Value;
+            value.RemoveAt(place);
+            value.Insert(0, Discriminator, type);
         }
 
         JsonNode? result = value.Count == 1 && value.TryGetPropertyValue(Plain, out JsonNode? plain) ? plain : value;

@@ -27,6 +27,9 @@ public sealed class CollectionTransaction
     /// <summary>By the keys in the store. The item is null for a deletion.</summary>
     private readonly Dictionary<Bytes, (KeyValue? Item, ItemWrite Write)> _writes = [];
 
+    /// <summary>An item that takes the key of a deleted one keeps none of its members.</summary>
+    private readonly HashSet<Bytes> _deleted = [];
+
     private bool _hasEnded;
 
     internal CollectionTransaction(IKeelsonStore store, CancellationToken cancellation) =>
@@ -176,7 +179,13 @@ public sealed class CollectionTransaction
     {
         (Bytes full, Bytes body) = (KeyOf(collection, key), collection.Serialize(value));
         var item = new KeyValue { Key = full, Value = collection.Replace(null, body) };
-        Add(item, collection.WriteOf(full, before => new ItemStep(collection.Replace(before, body), lease)), mustBeNew);
+        ItemStep? Decide(KeyValue? before)
+        {
+            bool isDeleted = _deleted.Contains(full) && collection.Deleting(before) is not null;
+            return new ItemStep(collection.Replace(isDeleted ? null : before, body), lease);
+        }
+
+        Add(item, collection.WriteOf(full, Decide), mustBeNew);
     }
 
     private void Add(KeyValue? item, ItemWrite write, bool mustBeNew)
@@ -194,6 +203,11 @@ public sealed class CollectionTransaction
                 mustBeNew = mustBeNew && earlier.Item is not null
                     ? throw new ItemExistsException(write.Key)
                     : earlier.Write.IsCreation;
+            }
+
+            if (item is null)
+            {
+                _deleted.Add(write.Key);
             }
 
             Func<KeyValue?, ItemStep?> decide = write.Decide;

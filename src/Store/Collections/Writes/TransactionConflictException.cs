@@ -5,7 +5,7 @@ public sealed class TransactionConflictException : InvalidOperationException
 {
     internal TransactionConflictException(int attempts)
         : base($"other writes have changed what the transaction read, in each of its {attempts} attempts: nothing was "
-            + "changed. Try again later, or let it read less. Its callback must write only through the transaction")
+            + "changed. Try again later, or use fewer items. Its callback must write only through the transaction")
     {
         Attempts = attempts;
     }

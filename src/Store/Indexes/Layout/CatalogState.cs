@@ -45,7 +45,7 @@ internal sealed class CatalogState
     {
         Mark = Find(_layout.MarkOf(id.Number)),
         IsDistinct = Find(_layout.DistinctOf(id.Number)) is not null,
-        MayHaveNewer = Find(_layout.NewerOf(id.Number)) is not null,
+        MayHaveUnplaced = Find(_layout.UnplacedOf(id.Number)) is not null,
     };
 
     private KeyValue? Find(Bytes key)

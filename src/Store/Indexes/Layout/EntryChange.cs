@@ -47,9 +47,9 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
                 write.Add(Operation.Put(EntryOf(entries, key), default, options));
             }
 
-            if (added.Contains(IndexKeys.Newer))
+            if (added.Contains(IndexKeys.Unplaced))
             {
-                write.Touch(layout.NewerOf(index));
+                write.Touch(layout.UnplacedOf(index));
             }
 
             // The item may get a new key in a sibling although it keeps its keys here.

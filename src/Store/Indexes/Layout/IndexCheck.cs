@@ -25,6 +25,6 @@ internal sealed class IndexCheck
 
     public CheckMemory Memory => new(State.Id, Revision, Moment.Through);
 
-    /// <summary>Whether a search has shown that no item is too new.</summary>
-    public bool HasNoNewer { get; set; }
+    /// <summary>Whether a search has shown that every item has its place.</summary>
+    public bool IsAllPlaced { get; set; }
 }

@@ -16,7 +16,7 @@ internal static class IndexKeys
     private const byte Word = 3;
     private const byte Id = 4;
     private const byte Money = 5;
-    private const byte TooNew = 0xFE;
+    private const byte NoPlace = 0xFE;
     private const byte NoKey = 0xFF;
 
     private const int UsualBytes = 48;
@@ -27,19 +27,19 @@ internal static class IndexKeys
     /// <summary>In a text, a zero byte is followed by this for a zero of the text, and by 1 for its end.</summary>
     private const byte EscapedZero = 0xFF;
 
-    /// <summary>The key of a value that cannot be read. It sorts behind all others.</summary>
+    /// <summary>The key of a value that is no item at all. It sorts behind all others.</summary>
     public static Bytes Unreadable { get; } = new byte[] { NoKey, End };
 
-    /// <summary>The key of an item that is too new for this program, and whose place is not known.</summary>
-    public static Bytes Newer { get; } = new byte[] { TooNew, End };
+    /// <summary>The key of an item whose real keys this program cannot compute. Any result may lack it.</summary>
+    public static Bytes Unplaced { get; } = new byte[] { NoPlace, End };
 
     /// <summary>All other keys.</summary>
-    public static QueryRange Known { get; } = new((byte[])[Null], (byte[])[TooNew]);
+    public static QueryRange Known { get; } = new((byte[])[Null], (byte[])[NoPlace]);
 
     /// <summary>Those two.</summary>
-    public static QueryRange Unknown { get; } = new((byte[])[TooNew], (byte[])[NoKey, Null]);
+    public static QueryRange Unknown { get; } = new((byte[])[NoPlace], (byte[])[NoKey, Null]);
 
-    public static bool AreUnknown(Bytes[] keys) => keys is [{ Span: [TooNew or NoKey, ..] }];
+    public static bool AreUnknown(Bytes[] keys) => keys is [{ Span: [NoPlace or NoKey, ..] }];
 
     /// <summary>
     /// Names a type of keys, with all that decides their bytes: the numbers of an enum's members, and the time zone in
@@ -119,7 +119,7 @@ internal static class IndexKeys
 
             length += tag switch
             {
-                Null or TooNew or NoKey => 0,
+                Null or NoPlace or NoKey => 0,
                 Word => sizeof(ulong),
                 Id => IdBytes,
                 Money => MoneyBytes,

@@ -90,8 +90,8 @@ internal sealed class IndexLayout
     /// <summary>Exists once the index has been found free of repeated keys.</summary>
     public Bytes DistinctOf(int index) => Below($"~d{index}");
 
-    /// <summary>Exists once the index has had an item that is too new for its program.</summary>
-    public Bytes NewerOf(int index) => Below($"~n{index}");
+    /// <summary>Exists once the index has had an item that its program could not place.</summary>
+    public Bytes UnplacedOf(int index) => Below($"~n{index}");
 
     /// <summary>Put with each item, while the catalog has another index of the same name.</summary>
     public Bytes GrowthOf(int index) => Below($"^{index}");
@@ -100,7 +100,7 @@ internal sealed class IndexLayout
     public KeyRange[] KeysOf(int index) =>
     [
         KeyRange.Prefix(EntriesOf(index)), KeyRange.Single(MarkOf(index)), KeyRange.Single(DistinctOf(index)),
-        KeyRange.Single(NewerOf(index)), KeyRange.Single(GrowthOf(index)),
+        KeyRange.Single(UnplacedOf(index)), KeyRange.Single(GrowthOf(index)),
     ];
 
     /// <summary>What all keys of an index in format 1 begin with.</summary>

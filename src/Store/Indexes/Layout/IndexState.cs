@@ -12,8 +12,8 @@ internal sealed record IndexState(Revision Revision, IndexCatalog Catalog, Index
     /// <inheritdoc cref="IndexLayout.DistinctOf"/>
     public bool IsDistinct { get; init; }
 
-    /// <inheritdoc cref="IndexLayout.NewerOf"/>
-    public bool MayHaveNewer { get; init; }
+    /// <inheritdoc cref="IndexLayout.UnplacedOf"/>
+    public bool MayHaveUnplaced { get; init; }
 
     /// <summary>
     /// The index is right for every item that has not changed since this revision; 0 until it is built.
