@@ -14,6 +14,11 @@ internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
     /// <summary>Each instance measures again after this part of the reserve, so that many can share a store.</summary>
     private const int StrideDivisor = 32;
 
+    /// <summary>
+    /// Other instances may be writing as many entries at the same moment, which no measurement shows.
+    /// </summary>
+    private const int InstancesAssumed = 4;
+
     private static readonly TimeSpan MeasurementAgeMax = TimeSpan.FromSeconds(1);
 
     /// <summary>etcd counts a write when its backend commits, every 100 ms (3.5, mvcc/backend/backend.go).</summary>
@@ -52,7 +57,8 @@ internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
         lock (_gate)
         {
             _strideBytes = space.ReserveBytes / StrideDivisor;
-            if (space.FindShortage(use, _claimed - measurement.Counted + bytes) is { } shortage)
+            long uncounted = (_claimed - measurement.Counted) * (use == SpaceUse.Entries ? InstancesAssumed : 1);
+            if (space.FindShortage(use, uncounted + bytes) is { } shortage)
             {
                 return new SpaceClaim(guard: null, bytes: 0, shortage);
             }

@@ -92,7 +92,7 @@ public sealed class QuotaTests(string kind) : IAsyncDisposable
         await Task.WhenAll(Enumerable.Range(0, Writes).Select(number => cache.SetStringAsync($"{number}", Value)));
 
         await RequireRoomAsync();
-        Assert.That((await _store.RangeAsync(KeyRange.Prefix("cache/"))).Count, Is.InRange(20, 110));
+        Assert.That((await _store.RangeAsync(KeyRange.Prefix("cache/"))).Count, Is.InRange(10, 110));
         await cache.SetAsync("k", new byte[QuotaBytes / 2]);
         Assert.That(await cache.GetAsync("k"), Is.Null, "no earlier value stays");
     }
