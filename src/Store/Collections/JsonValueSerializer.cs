@@ -42,8 +42,7 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         {
             json = JsonSerializer.SerializeToUtf8Bytes(value, TypeInfo);
         }
-        catch (Exception failure)
-            when (failure is JsonException or NotSupportedException or ArgumentException or InvalidOperationException)
+        catch (Exception failure) when (failure is not (OutOfMemoryException or OperationCanceledException))
         {
             ValueFault cause = new FaultSearch(TryWrite).Find(value, TypeInfo)
                 ?? ValueFault.Failed(value, TypeInfo, failure);
@@ -103,7 +102,11 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         try
         {
             // The text "null" is the null that a program has stored in a collection of a nullable type.
-            return JsonSerializer.Deserialize(json, TypeInfo)!;
+            long suspicions = InitialValues.Suspicions;
+            T value = JsonSerializer.Deserialize(json, TypeInfo)!;
+            return InitialValues.Suspicions != suspicions && InitialValues.Complete(json, TypeInfo) is { } completed
+                ? completed.Deserialize(TypeInfo)!
+                : value;
         }
         catch (NotSupportedException failure) when (TypeInfo != _given)
         {

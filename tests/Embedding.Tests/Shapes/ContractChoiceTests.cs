@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -87,6 +88,11 @@ public sealed class ContractChoiceTests : StoreFixture
         Assert.That(Copy(new Remedied { Ratio = double.NaN, IsOn = false }), Has.Property("IsOn").False);
         Assert.That(Copy(new Holder<object>(JsonElement.Parse("5"))).Content.ToString(), Is.EqualTo("5"));
     }
+
+    [Test]
+    public void Member_WhoseGetterThrows_IsNamed() => Assert.That(
+        () => Copy(new Holder<IPAddress>(IPAddress.Parse("127.0.0.1"))),
+        Refused("Holder<IPAddress>.Content").And.Message.Contains("instead of the IPAddress"));
 
     [Test]
     public void Contract_PutTogetherByHand_IsUsedAsItIs()

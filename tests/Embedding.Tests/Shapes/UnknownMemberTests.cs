@@ -70,9 +70,27 @@ public sealed class UnknownMemberTests
     [TestCase("a1A a1B", "a1 a1", "a1A a1B")]
     [TestCase("a1A a1B", "a1", "a1")]
     [TestCase("a1A a1A", "a1", "a1A")]
-    [TestCase("a1A a2B", "a2 a3", "a2B a3")]
+    [TestCase("a1A a2B", "a2 a3", "a2B a3A")]
     public void Elements_ThatAreAlike_AreMatchedOnlyWithoutDoubt(string stored, string written, string expected) =>
         Assert.That(KeepLines(stored, written), Is.EqualTo(expected));
+
+    [Test]
+    public void Element_WithHalfOfItsMembersEdited_IsRecognized()
+    {
+        Assert.That(
+            Keep<Pack[]>("[{'Count':1,'Sku':'a','Weight':5,'N':1}]", [new(2, "a")]),
+            Is.EqualTo("[{'Count':2,'Sku':'a','Weight':10,'N':1}]"));
+        Assert.That(
+            Keep<Delivery[]>(
+                "[{'Product':'a','State':'open','N':1},{'Product':'b','State':'open','N':2}]",
+                [new("b", "sent"), new("a", "sent")]),
+            Is.EqualTo("[{'Product':'b','State':'sent','N':2},{'Product':'a','State':'sent','N':1}]"));
+    }
+
+    [TestCase("[{'Product':'b','State':'open','N':1}]", Description = "nothing in common")]
+    [TestCase("[{'Product':'a','State':'open','N':1},{'Product':'b','State':'sent','N':2}]", Description = "a tie")]
+    public void Element_WithoutOneClosestSource_GetsNothing(string stored) => Assert.That(
+        Keep<Delivery[]>(stored, [new("a", "sent")]), Is.EqualTo("[{'Product':'a','State':'sent'}]"));
 
     [Test]
     public void Elements_WithAnId_AreMatchedByIt()
@@ -150,6 +168,13 @@ public sealed class UnknownMemberTests
         options.MakeReadOnly(populateMissingResolver: true);
         return JsonValueSerializer<T>.For((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
     }
+
+    private sealed record Pack(int Count, string Sku)
+    {
+        public int Weight => 5 * Count;
+    }
+
+    private sealed record Delivery(string Product, string State);
 
     private sealed record Seat(string Guest, [property: Key] int Number);
 }

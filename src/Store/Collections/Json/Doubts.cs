@@ -67,6 +67,13 @@ internal static class Doubts
         }
     }
 
+    /// <summary>The boxed default of a type.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = "A struct needs no constructor.")]
+    public static object? DefaultOf(Type type) =>
+        type.IsValueType && Nullable.GetUnderlyingType(type) is null
+            ? RuntimeHelpers.GetUninitializedObject(type)
+            : null;
+
     private static bool IsLike(object collection, object read)
     {
         CollectionAccess access = CollectionAccess.Of(collection.GetType());

@@ -9,6 +9,9 @@ namespace Keelson.Store.Collections.Json;
 /// </summary>
 internal static class ElementMatching
 {
+    /// <summary>Limits the time that is spent on comparing each changed element with each other.</summary>
+    private const long PairsMax = 1_000_000;
+
     /// <returns>For each written element, its stored element or an undefined one.</returns>
     public static JsonElement[] Match(JsonElement[] stored, JsonElement[] written, KnownMembers known)
     {
@@ -44,12 +47,68 @@ internal static class ElementMatching
             (from, to) => from.Length <= to.Length
                 || Array.TrueForAll(from, at => JsonElement.DeepEquals(stored[at], stored[from[0]])));
         MatchBy(NamesOf, IsUnique);
+        MatchSimilar(stored, written, known, matches, isTaken);
         return matches;
     }
 
     /// <summary>Whether one entity has replaced another.</summary>
     public static bool HaveOtherIds(JsonElement stored, JsonElement written, KnownMembers? known) =>
         known is not null && IdOf(stored, known) is { } one && IdOf(written, known) is { } other && one != other;
+
+    /// <summary>Pairs remaining elements that have more in common with each other than with any third.</summary>
+    private static void MatchSimilar(
+        JsonElement[] stored, JsonElement[] written, KnownMembers known, JsonElement[] matches, bool[] isTaken)
+    {
+        int[] from = [.. Enumerable.Range(0, stored.Length).Where(at => !isTaken[at])];
+        int[] to = [.. Enumerable.Range(0, written.Length).Where(at => matches[at].ValueKind == default)];
+        if ((long)from.Length * to.Length is 0 or > PairsMax)
+        {
+            return;
+        }
+
+        Traits[] before = Array.ConvertAll(from, at => TraitsOf(stored[at], known));
+        Traits[] after = Array.ConvertAll(to, at => TraitsOf(written[at], known));
+        for (int at = 0; at < after.Length; at++)
+        {
+            if (Closest(after[at], before) is >= 0 and var source && Closest(before[source], after) == at)
+            {
+                matches[to[at]] = stored[from[source]];
+            }
+        }
+    }
+
+    /// <summary>The place of the only candidate that shares the most members with an element, or -1.</summary>
+    private static int Closest(Traits element, Traits[] candidates)
+    {
+        (int closest, int most) = (-1, 0);
+        for (int at = 0; at < candidates.Length; at++)
+        {
+            int shared = element.SharedWith(candidates[at]);
+            if (shared >= most)
+            {
+                (closest, most) = (shared > most ? at : -1, shared);
+            }
+        }
+
+        return closest;
+    }
+
+    private static Traits TraitsOf(JsonElement value, KnownMembers declared)
+    {
+        KnownMembers known = declared.For(value);
+        (int, string, bool)[] members =
+        [
+            .. MembersOf(value, known)
+                .Where(each => !known.IsComputed(each.Key))
+                .Select(each => (each.Key, ContentOf(each.Value, known.At(each.Key)), IsName(each, known))),
+        ];
+        return new Traits(members.Length == 0 ? "" : TypeOf(value, declared), IdOf(value, declared), members);
+    }
+
+    private static bool IsName(KeyValuePair<int, JsonElement> member, KnownMembers known) =>
+        member.Value.ValueKind == JsonValueKind.String
+        || member.Key == known.IdPlace
+        || known.IsReferenceToAnother(member.Key);
 
     private static string? IdOf(JsonElement value, KnownMembers declared)
     {
@@ -66,12 +125,7 @@ internal static class ElementMatching
     private static string? NamesOf(JsonElement value, KnownMembers declared)
     {
         KnownMembers known = declared.For(value);
-        KeyValuePair<int, JsonElement>[] names =
-        [
-            .. MembersOf(value, known).Where(each => each.Value.ValueKind == JsonValueKind.String
-                || each.Key == known.IdPlace
-                || known.IsReferenceToAnother(each.Key)),
-        ];
+        KeyValuePair<int, JsonElement>[] names = [.. MembersOf(value, known).Where(each => IsName(each, known))];
         return names is [{ Key: 0 }, ..] ? TypeOf(value, declared) + Join(names, known) : null;
     }
 
@@ -120,5 +174,39 @@ internal static class ElementMatching
         }
 
         return members;
+    }
+
+    /// <summary>What an element is compared by. The members are in the order of their places.</summary>
+    private sealed record Traits(string Type, string? Id, (int Place, string Content, bool IsName)[] Members)
+    {
+        /// <summary>
+        /// The number of equal members, or zero if they are fewer than half. Elements with texts or references must
+        /// share one of those, since another product with the same count is another line.
+        /// </summary>
+        public int SharedWith(Traits other)
+        {
+            if (Type != other.Type || Id != other.Id)
+            {
+                return 0;
+            }
+
+            (int shared, int at, bool hasName, bool sharesName) = (0, 0, false, false);
+            foreach ((int place, string content, bool isName) in Members)
+            {
+                while (at < other.Members.Length && other.Members[at].Place < place)
+                {
+                    at++;
+                }
+
+                hasName |= isName;
+                if (at < other.Members.Length && other.Members[at] == (place, content, isName))
+                {
+                    shared++;
+                    sharesName |= isName;
+                }
+            }
+
+            return hasName == sharesName && 2 * shared >= Math.Max(Members.Length, other.Members.Length) ? shared : 0;
+        }
     }
 }

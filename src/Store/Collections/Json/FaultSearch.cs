@@ -106,7 +106,11 @@ internal sealed class FaultSearch(Func<object?, JsonTypeInfo, ValueFault?> test,
         }
         catch (Exception failure)
         {
-            return new ValueFault($"throws ({failure.Message})", "mark it with [JsonIgnore] if it is computed");
+            // A program cannot put an attribute on a member of a .NET class, such as IPAddress.
+            string remedy = CollectionAccess.IsStandard(value.GetType())
+                ? $"store a text or a number instead of the {value.GetType().Name}, or give that type a JsonConverter"
+                : "mark it with [JsonIgnore] if it is computed";
+            return new ValueFault($"throws ({failure.Message})", remedy);
         }
 
         return Find(part, json.Options.GetTypeInfo(json.PropertyType));

@@ -42,6 +42,8 @@ internal sealed class KnownMembers
         Discriminator = contract.PolymorphismOptions?.TypeDiscriminatorPropertyName ?? "$type";
     }
 
+    public JsonTypeInfo Contract => _contract;
+
     public JsonTypeInfoKind Kind => _contract.Kind;
 
     public bool KeepsOthers { get; }
@@ -85,6 +87,8 @@ internal sealed class KnownMembers
         ?? (_members[place] is { Get: not null, CustomConverter: null, IsExtensionData: false } member
             ? Below(place, member.PropertyType)
             : null);
+
+    public bool IsComputed(int place) => _members[place] is { Set: null, AssociatedParameter: null };
 
     public bool IsReferenceToAnother(int place) =>
         DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);

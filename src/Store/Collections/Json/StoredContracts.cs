@@ -68,6 +68,11 @@ internal static class StoredContracts
 
         var setters = new MemberSetters(layout, given);
         bool isCreated = ObjectCreation.Choose(layout, setters);
+        if (isCreated)
+        {
+            InitialValues.Keep(contract);
+        }
+
         setters.AddAll();
         Doubts.WatchObject(layout, isCreated);
     }
