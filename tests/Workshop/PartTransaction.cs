@@ -86,6 +86,12 @@ internal sealed class PartTransaction<T>(PartShelf<T> shelf, PartJournal journal
                 return;
             }
 
+            if (_writes.Exists(write => write is (_, var deleted, null) && deleted == name))
+            {
+                // That would be a new item, without the former's unknown members. The history shows only a put.
+                return;
+            }
+
             CollectionItem<T>? old = kind == 1 ? null : await transaction.FindAsync(shelf.Parts, name);
             if (kind != 1)
             {

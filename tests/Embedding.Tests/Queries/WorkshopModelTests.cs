@@ -21,7 +21,7 @@ public sealed class WorkshopModelTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Slow")]
     public async Task Editions_OnThreeReplicas_AgreeWithTheModel()
     {
         await using var replicas = new TestReplicas();
