@@ -1,3 +1,5 @@
+using System.Threading.Tasks.Sources;
+
 namespace Keelson.Store.Host.Threads;
 
 /// <summary>
@@ -7,59 +9,121 @@ namespace Keelson.Store.Host.Threads;
 internal sealed class TurnLock
 {
     private readonly Lock _lock = new();
-    private readonly Queue<TaskCompletionSource> _waiting = [];
+    private readonly Queue<TurnWaiter> _waiting = [];
     private bool _isHeld;
 
     public bool IsHeld => Volatile.Read(ref _isHeld);
 
-    /// <summary>Completes when the caller holds the lock; at once if nobody does.</summary>
-    public async ValueTask EnterAsync(CancellationToken cancellation)
+    /// <summary>Await it directly, and call <see cref="Exit"/> once it has succeeded.</summary>
+    public ValueTask EnterAsync(CancellationToken cancellation)
     {
-        TaskCompletionSource turn;
+        TurnWaiter waiter;
         lock (_lock)
         {
             if (!_isHeld)
             {
                 _isHeld = true;
-                return;
+                return default;
             }
 
-            // A caller on a task scheduler of its own, as in a simulation, needs no thread of the pool.
-            turn = new TaskCompletionSource(TaskScheduler.Current == TaskScheduler.Default
-                ? TaskCreationOptions.None
-                : TaskCreationOptions.RunContinuationsAsynchronously);
-            _waiting.Enqueue(turn);
+            _waiting.Enqueue(waiter = new TurnWaiter(cancellation));
         }
 
-        using CancellationTokenRegistration leaving =
-            cancellation.Register(() => turn.TrySetCanceled(cancellation));
-        await turn.Task;
+        waiter.Begin();
+        return new ValueTask(waiter, token: 0);
     }
 
     public void Exit()
     {
-        TaskCompletionSource? next;
-        lock (_lock)
+        while (true)
         {
-            _isHeld = _waiting.TryDequeue(out next);
-        }
+            TurnWaiter? next;
+            lock (_lock)
+            {
+                _isHeld = _waiting.TryDequeue(out next);
+            }
 
-        if (next?.Task.CreationOptions == TaskCreationOptions.RunContinuationsAsynchronously)
-        {
-            Admit(next);
-        }
-        else if (next is not null)
-        {
-            PooledSteps.AddTurn(() => Admit(next));
+            if (next is null || next.TryEnd(ValueTaskSourceStatus.Succeeded))
+            {
+                return;
+            }
         }
     }
 
-    private void Admit(TaskCompletionSource caller)
+    /// <summary>
+    /// A task that completes just as it is awaited continues on the pool. The caller would then hold the lock until a
+    /// thread is free, while all threads wait for the lock.
+    /// </summary>
+    private sealed class TurnWaiter(CancellationToken cancellation) : IValueTaskSource
     {
-        if (!caller.TrySetResult())
+        private readonly Lock _lock = new();
+        private readonly TaskScheduler _scheduler = TaskScheduler.Current;
+        private CancellationTokenRegistration _leaving;
+        private volatile ValueTaskSourceStatus _status;
+        private Action? _resume;
+
+        public void Begin() => _leaving = cancellation.Register(() => TryEnd(ValueTaskSourceStatus.Canceled));
+
+        /// <returns>False if the wait has ended before.</returns>
+        public bool TryEnd(ValueTaskSourceStatus status)
         {
-            // This caller has stopped waiting.
-            Exit();
+            Action? resume;
+            lock (_lock)
+            {
+                if (_status != ValueTaskSourceStatus.Pending)
+                {
+                    return false;
+                }
+
+                (_status, resume) = (status, _resume);
+            }
+
+            if (resume is not null)
+            {
+                Schedule(resume);
+            }
+
+            return true;
+        }
+
+        public ValueTaskSourceStatus GetStatus(short token) => _status;
+
+        public void GetResult(short token)
+        {
+            _leaving.Unregister();
+            if (_status == ValueTaskSourceStatus.Canceled)
+            {
+                throw new OperationCanceledException(cancellation);
+            }
+        }
+
+        public void OnCompleted(
+            Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+        {
+            void Resume() => continuation(state);
+            lock (_lock)
+            {
+                if (_status == ValueTaskSourceStatus.Pending)
+                {
+                    _resume = Resume;
+                    return;
+                }
+            }
+
+            Schedule(Resume);
+        }
+
+        /// <summary>A caller on a task scheduler of its own, as in a simulation, stays there.</summary>
+        private void Schedule(Action resume)
+        {
+            if (_scheduler == TaskScheduler.Default)
+            {
+                PooledSteps.AddTurn(resume);
+            }
+            else
+            {
+                _ = Task.Factory.StartNew(resume, CancellationToken.None, TaskCreationOptions.None, _scheduler);
+            }
         }
     }
 }
