@@ -110,8 +110,7 @@ internal sealed class PageSigner(IKeelsonStore store)
                 caller.Waits ? store.Transact(creation) : await store.TransactAsync(creation, caller.Cancellation);
             return result.Succeeded ? secret : result.Results[0].KeyValues[0].Value;
         }
-        catch (StoreException refusal)
-            when (refusal.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace)
+        catch (StoreException refusal) when (refusal.IsWriteRefused)
         {
             return null;
         }

@@ -37,6 +37,9 @@ public sealed class StoreException : Exception
     /// <summary>Whether a revision that the caller has seen is gone: compacted, or undone by a restore.</summary>
     internal bool IsOfLostRevision => Error is StoreError.Compacted or StoreError.FutureRevision;
 
+    /// <summary>Whether this program may not write there now, although it may still be able to read.</summary>
+    internal bool IsWriteRefused => Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace;
+
     /// <summary>How long a live view waits before it reads again. A busy store must not be asked as often.</summary>
     internal TimeSpan RetryDelay =>
         Error == StoreError.TooManyRequests ? RetryDelays.AfterFailure : RetryDelays.UntilReady;

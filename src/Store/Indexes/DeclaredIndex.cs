@@ -108,7 +108,7 @@ internal sealed class DeclaredIndex
     private Bytes[]? ListEntries(KeyValue item)
     {
         Bytes[] keys = FindKeys(new StoredItem(item));
-        var name = new Bytes(item.Key.Memory[Layout.Items.Length..]);
+        Bytes name = Layout.NameOfItem(item.Key);
         return IndexKeys.AreUnknown(keys) ? null : Array.ConvertAll(keys, key => IndexLayout.Concat(key, name));
     }
 }

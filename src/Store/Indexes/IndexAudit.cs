@@ -54,7 +54,7 @@ internal sealed class IndexAudit(DeclaredIndex index)
         {
             (List<Bytes> keys, bool hasMore, _) =
                 await PointReads.ListAsync(index.Store, range, ListedKeysMax, revision: null, cancellation);
-            IEnumerable<Bytes> names = keys.Select(key => new Bytes(key.Memory[index.Layout.Items.Length..]));
+            IEnumerable<Bytes> names = keys.Select(index.Layout.NameOfItem);
             foreach (Bytes[] part in names.Chunk(IndexRepair.ItemsMax))
             {
                 if (await index.Binding.CompareAsync(id.Number, part, revision: null, cancellation) is { } differing)
@@ -164,8 +164,7 @@ internal sealed class IndexAudit(DeclaredIndex index)
         {
             await index.Store.TransactAsync(record, cancellation);
         }
-        catch (StoreException refusal)
-            when (refusal.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace)
+        catch (StoreException refusal) when (refusal.IsWriteRefused)
         {
             // The next program reads the entries again.
         }

@@ -149,7 +149,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
             if (!end.IsDescending || index.Store is KeyValueStore)
             {
                 List<Bytes> keys = (await PointReads.ListAsync(index.Store, end, Samples, revision, cancellation)).Keys;
-                names.UnionWith(keys.ConvertAll(key => new Bytes(key.Memory[Layout.Receipts.Length..])));
+                names.UnionWith(keys.ConvertAll(Layout.NameOfReceipt));
             }
         }
 

@@ -82,7 +82,7 @@ internal sealed class IndexInventory(IndexSet set)
         {
             (List<Bytes> keys, bool hasMore, _) =
                 await PointReads.ListAsync(Store, range, ReceiptsPerRead, revision: null, cancellation);
-            IEnumerable<Bytes> names = keys.Select(key => new Bytes(key.Memory[Layout.Receipts.Length..]));
+            IEnumerable<Bytes> names = keys.Select(Layout.NameOfReceipt);
             await Task.WhenAll(names.Chunk(ReceiptsPerWrite).Select(part => ClearAsync(part, cancellation)));
             rest = hasMore ? range.Behind(keys[^1]) : null;
         }

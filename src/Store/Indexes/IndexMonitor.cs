@@ -84,8 +84,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         try
         {
             IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, revision, cancellation);
-            IAsyncEnumerable<Bytes> suspects =
-                keys?.Select(NameOf).ToAsyncEnumerable() ?? Repair.ScanAsync(state, after, cancellation);
+            IAsyncEnumerable<Bytes> suspects = keys?.Select(index.Layout.NameOfItem).ToAsyncEnumerable()
+                ?? Repair.ScanAsync(state, after, cancellation);
             suspects = suspects.Concat(Repair.ListUnknownAsync(state, cancellation));
             await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
             {
@@ -115,12 +115,6 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             _ = Task.Run(async () => await CheckAndTidyAsync(CancellationToken.None).AsTask().IgnoreFailure());
         }
     }
-
-    /// <summary>Such a program may still query.</summary>
-    private static bool CannotWrite(StoreException exception) =>
-        exception.Error is StoreError.PermissionDenied or StoreError.ReadOnly or StoreError.NoSpace;
-
-    private Bytes NameOf(Bytes key) => new(key.Memory[index.Layout.Items.Length..]);
 
     private async ValueTask<IndexCheck> CheckAndTidyAsync(CancellationToken cancellation)
     {
@@ -219,7 +213,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
                     hasRepaired = true;
                 }
             }
-            catch (StoreException exception) when (CannotWrite(exception) && staleMax < UnrepairedMax)
+            catch (StoreException exception) when (exception.IsWriteRefused && staleMax < UnrepairedMax)
             {
                 staleMax = UnrepairedMax;
             }
@@ -236,7 +230,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             count.Add(stale.Count);
             await MarkAsync(state, cancellation);
         }
-        catch (StoreException exception) when (CannotWrite(exception))
+        catch (StoreException exception) when (exception.IsWriteRefused)
         {
             // A full store takes the deletions of entries, but no mark. The next round finds what is left.
         }
@@ -266,7 +260,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             return (scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
         }
 
-        IEnumerable<Bytes> names = keys.Select(NameOf);
+        IEnumerable<Bytes> names = keys.Select(index.Layout.NameOfItem);
         Revision BeforeOf(Bytes name) => last!.Stale.GetValueOrDefault(name)?.Before ?? after;
         return buildsOnLast
             ? (names.Union(last!.Stale.Keys).ToAsyncEnumerable(), BeforeOf)

@@ -36,8 +36,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
         (bool hasItem, bool hasReceipt) = (await items.MoveNextAsync(), await receipts.MoveNextAsync());
         while (hasItem || hasReceipt)
         {
-            Bytes item = hasItem ? new(items.Current.Key.Memory[Layout.Items.Length..]) : default;
-            Bytes receipt = hasReceipt ? new(receipts.Current.Key.Memory[Layout.Receipts.Length..]) : default;
+            Bytes item = hasItem ? Layout.NameOfItem(items.Current.Key) : default;
+            Bytes receipt = hasReceipt ? Layout.NameOfReceipt(receipts.Current.Key) : default;
             bool takesItem = hasItem && (!hasReceipt || QueryRange.Ascending.Compare(item, receipt) <= 0);
             bool takesReceipt = hasReceipt && (!takesItem || item == receipt);
             if (!takesItem)

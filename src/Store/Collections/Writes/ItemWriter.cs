@@ -6,7 +6,7 @@ namespace Keelson.Store.Collections.Writes;
 
 /// <summary>
 /// Writes items in one transaction with their entries. It reads them and their receipts first, and writes on the
-/// condition that those are unchanged. Every write of a collection takes this way.
+/// condition that those are unchanged. Only a collection without JSON and without indexes puts and deletes without it.
 /// </summary>
 /// <param name="writes">Each for another key.</param>
 /// <param name="reads">What the writes were decided on; null if nothing.</param>

@@ -81,6 +81,10 @@ internal sealed class IndexLayout
 
     public Bytes ReceiptOf(Bytes name) => Concat(Receipts, name);
 
+    public Bytes NameOfItem(Bytes key) => new(key.Memory[Items.Length..]);
+
+    public Bytes NameOfReceipt(Bytes key) => new(key.Memory[Receipts.Length..]);
+
     /// <summary>What an index's entries begin with. A key of the index and the item's name follow.</summary>
     public Bytes EntriesOf(int index) => Below($":{index}/");
 
