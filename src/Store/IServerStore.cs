@@ -8,6 +8,9 @@ namespace Keelson.Store;
 /// </summary>
 internal interface IServerStore : IKeelsonStore
 {
+    /// <summary>The clock by which programs take turns. A simulation has its own.</summary>
+    TimeProvider Time => TimeProvider.System;
+
     /// <summary>
     /// Renews a lease, and returns how long it lives from then on; zero if it has ended. A leader whose disk stalls
     /// promises only the time that was left.

@@ -54,12 +54,13 @@ internal sealed record StoredPart(string Name, Part Value, int Version, Revision
         JsonNode json = JsonNode.Parse(stored.Value.Span)!;
         (int version, json) = json is JsonArray envelope ? ((int)envelope[1]!, envelope[2]!) : (1, json);
         JsonNode stamp = json["Stamp"]!;
+        var edition = Enum.Parse<Edition>((string)stamp["Edition"]!);
         var value = new Part(
             (string)json[version == 1 ? "Group" : "Family"]!,
             (int)json["Rank"]! - (version == 1 ? 0 : ThirdPart.RankOffset),
             (int?)json["Number"],
             (string)json["Tags"]!,
-            new((string)stamp["Id"]!, (Edition)(int)stamp["Edition"]!, (long)stamp["Began"]!, (string?)stamp["Parent"]),
+            new((string)stamp["Id"]!, edition, (long)stamp["Began"]!, (string?)stamp["Parent"]),
             (string?)json["Note"]);
         return new StoredPart(name, value, version, stored.ModRevision, stored.Lease);
     }

@@ -12,6 +12,9 @@ internal sealed class PartJournal(Func<ValueTask<long>> now)
     /// <summary>Whether the calls must stay in one thread and in virtual time.</summary>
     public bool IsSimulated { get; init; }
 
+    /// <summary>From then on, the earlier editions may be shut out.</summary>
+    public bool HasBegunMigration { get; set; }
+
     /// <summary>How many observations of each kind have been checked.</summary>
     public SortedDictionary<string, int> Checked { get; } = new(StringComparer.Ordinal);
 

@@ -27,10 +27,11 @@ internal sealed class PartProgram<T>(PartShelf<T> shelf, PartJournal journal) : 
 
     public Task MigrateAsync() => ExcuseAsync(async stamp =>
     {
+        journal.HasBegunMigration = true;
         await shelf.Parts.MigrateAsync();
         long ended = await journal.NowAsync();
         journal.Add("migrations", history => PartHistory.Require(
-            history.At(ended).Values.All(part => part.Version == 2 || part.Modified > stamp.Began),
+            history.At(ended).Values.All(static part => part.Version == 2),
             () => $"a migration from {stamp.Began} to {ended} has left an item out"));
     });
 
@@ -127,11 +128,13 @@ internal sealed class PartProgram<T>(PartShelf<T> shelf, PartJournal journal) : 
         catch (Exception refusal) when (refusal is ItemVersionException or UniqueIndexException)
         {
             long ended = await journal.NowAsync();
+            bool isShutOut = journal.HasBegunMigration && Edition != Edition.Third
+                && refusal is ItemVersionException old && old.Key == PartHistory.Parts;
             journal.Add(refusal is ItemVersionException ? "too new" : "not unique", history =>
             {
                 RequireUncommitted(history, stamp);
                 PartHistory.Require(
-                    history.During(stamp.Began, ended).Any(parts => Explains(parts, refusal)),
+                    isShutOut || history.During(stamp.Began, ended).Any(parts => Explains(parts, refusal)),
                     () => $"a refusal without a reason in {stamp} up to {ended}: {refusal}");
             });
         }

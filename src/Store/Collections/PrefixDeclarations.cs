@@ -15,11 +15,13 @@ internal sealed class PrefixDeclarations(IndexSet indexes)
 
     public IndexSet Indexes => indexes;
 
+    /// <summary>The record that the declared versions will lead to. It already applies to this program.</summary>
+    public VersionRecord Newest { get; private set; } = VersionRecord.First;
+
     public ItemVersions VersionsOf(Type type) => _versions.GetValueOrDefault(type, ItemVersions.First);
 
     /// <summary>Does nothing for a version that is declared already.</summary>
-    /// <param name="hasWritten">Whether this program has stored a value of the type there.</param>
-    public void AddVersion(Type type, int version, Action<JsonObject> migrate, bool hasWritten)
+    public void AddVersion(Type type, int version, Action<JsonObject> migrate, VersionGate gate)
     {
         lock (_lock)
         {
@@ -43,7 +45,7 @@ internal sealed class PrefixDeclarations(IndexSet indexes)
                     $"expected the versions before the indexes, found {earlier} first: call Version before AddIndex");
             }
 
-            if (hasWritten)
+            if (gate.Stored.HasWritten(type))
             {
                 throw new InvalidOperationException(
                     $"expected the versions of {indexes.Layout.Items} before the first write, found that this program "
@@ -52,6 +54,7 @@ internal sealed class PrefixDeclarations(IndexSet indexes)
             }
 
             _versions[type] = known.With(migrate);
+            Newest = Newest.With(version, gate.Members);
         }
     }
 }

@@ -13,7 +13,7 @@ public sealed partial class StoreCollection<T>
     private string[] _added = [];
 
     /// <summary>Null while the program declares no index for the prefix.</summary>
-    private IndexSet? Indexes => Declarations?.Indexes is { Declared.Length: > 0 } set ? set : null;
+    internal IndexSet? Indexes => Declarations?.Indexes is { Declared.Length: > 0 } set ? set : null;
 
     /// <summary>
     /// Declares an index for this store and prefix. From now on, the writes of all such collections in this program
@@ -43,7 +43,8 @@ public sealed partial class StoreCollection<T>
         [CallerArgumentExpression(nameof(selector))] string source = "")
     {
         ArgumentNullException.ThrowIfNull(selector);
-        return Add<TKey>(name, source, value => selector(value) is { } key ? [IndexKeys.Encode(key)] : [], isUnique);
+        Bytes[] KeysOf(T value) => selector(value) is { } key ? [IndexKeys.Encode(key)] : [];
+        return Add<TKey>(name, source, selector, KeysOf, isUnique);
     }
 
     /// <summary>
@@ -62,7 +63,7 @@ public sealed partial class StoreCollection<T>
     {
         ArgumentNullException.ThrowIfNull(selector);
         Bytes[] KeysOf(T value) => [.. (selector(value) ?? []).OfType<object>().Select(IndexKeys.Encode).Distinct()];
-        return Add<TKey>(name, source, KeysOf, isUnique);
+        return Add<TKey>(name, source, selector, KeysOf, isUnique);
     }
 
     /// <summary>
@@ -106,7 +107,8 @@ public sealed partial class StoreCollection<T>
 
     private IndexInventory OpenInventory() => new(Indexes ?? new IndexSet(Store, new IndexLayout(Prefix)));
 
-    private StoreIndex<T, TKey> Add<TKey>(string name, string source, Func<T, Bytes[]> select, bool isUnique)
+    private StoreIndex<T, TKey> Add<TKey>(
+        string name, string source, Delegate selector, Func<T, Bytes[]> select, bool isUnique)
     {
         IndexSet set = _declarations.Open(Prefix).Indexes;
         set.Layout.RequireRoomFor(name);
@@ -124,6 +126,7 @@ public sealed partial class StoreCollection<T>
         DeclaredIndex index = set.Declare(
             new IndexDefinition(name, Versions.Latest, text),
             typeof(T),
+            selector,
             stored => IsNoItem(stored.Item) ? [] : select(stored.Read(this)));
         if (isUnique)
         {

@@ -8,9 +8,10 @@ namespace Keelson.Store;
 // Versions of the items' type, and what a write keeps of the item that it replaces.
 public sealed partial class StoreCollection<T>
 {
-    private bool _hasWritten;
+    /// <summary>Null for a serializer of the program's own.</summary>
+    private readonly VersionGate? _gate;
 
-    private ItemVersions Versions => Declarations?.VersionsOf(typeof(T)) ?? ItemVersions.First;
+    private ItemVersions Versions => _gate?.Versions ?? ItemVersions.First;
 
     /// <summary>
     /// Declares the next version of the items, for all collections of this store, prefix and type in this program. An
@@ -30,19 +31,19 @@ public sealed partial class StoreCollection<T>
     public StoreCollection<T> Version(int version, Action<JsonObject> migrate)
     {
         ArgumentNullException.ThrowIfNull(migrate);
-        if (_json is null)
+        if (_gate is null)
         {
             throw new NotSupportedException(
                 $"expected JSON in {Prefix}, found an IValueSerializer: that has to keep versions in its own format");
         }
 
-        _declarations.Open(Prefix).AddVersion(typeof(T), version, migrate, _declarations.HasWritten(Prefix, typeof(T)));
+        _declarations.Open(Prefix).AddVersion(typeof(T), version, migrate, _gate);
         return this;
     }
 
     /// <summary>
     /// Stores all items in the latest version, while other writes go on. After a cancellation or a crash, the next call
-    /// does what is left. Programs that do not declare that version can no longer read the items afterwards.
+    /// does what is left. From the first call on, programs that declare an earlier version cannot use the collection.
     /// </summary>
     /// <param name="progress">Receives the number of items that this call has migrated so far.</param>
     /// <param name="cancellationToken">Ends the work; what was done stays.</param>
@@ -51,9 +52,14 @@ public sealed partial class StoreCollection<T>
         IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
+        await (_gate?.ShutEarlierOutAsync(cancellationToken) ?? default);
         return await new ItemBatches(Store, progress).RunAsync(
             ListMigrationsAsync(cancellationToken), cancellationToken);
     }
+
+    /// <inheritdoc cref="VersionGate.RequireAsync(CancellationToken)"/>
+    internal ValueTask RequireVersionAsync(CancellationToken cancellation) =>
+        _gate?.RequireAsync(cancellation) ?? default;
 
     /// <summary>
     /// The stored form of a value that replaces an item, with the members that this type does not know.
@@ -69,12 +75,7 @@ public sealed partial class StoreCollection<T>
         }
 
         ItemVersions versions = Versions;
-        if (!_hasWritten)
-        {
-            _declarations.NoteWrite(Prefix, typeof(T));
-            _hasWritten = true;
-        }
-
+        _gate!.Stored.NoteWrite(typeof(T));
         try
         {
             if (before is not null)
@@ -119,5 +120,5 @@ public sealed partial class StoreCollection<T>
     }
 
     private ItemStep? Migrating(KeyValue? item) =>
-        item is not null && IsOld(item) ? new ItemStep(Replace(item, Serialize(Read(item))), item.Lease) : null;
+        item is not null && IsOld(item) ? new ItemStep(Replace(item, Serialize(Decode(item))), item.Lease) : null;
 }

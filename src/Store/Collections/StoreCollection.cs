@@ -4,6 +4,7 @@ using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Store.Collections;
 using Keelson.Store.Collections.Queries;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
@@ -39,6 +40,7 @@ public sealed partial class StoreCollection<T>
         _json = serializer as JsonValueSerializer<T>;
         _declarations = StoreDeclarations.Of(store);
         _declarations.Claim(prefix);
+        _gate = _json is null ? null : new VersionGate(_declarations, prefix, _json.TypeInfo);
     }
 
     /// <summary>The range of the collection's full keys, for a watch or a deletion.</summary>
@@ -73,7 +75,11 @@ public sealed partial class StoreCollection<T>
         : throw new ArgumentException($"expected a key below {Prefix}, found {found.Key}", nameof(found));
 
     /// <summary>The serialized value, for operations of a transaction; <see cref="Read"/> is the inverse.</summary>
-    public Bytes ValueOf(T value) => Replace(before: null, Serialize(value));
+    public Bytes ValueOf(T value)
+    {
+        _gate?.Require();
+        return Replace(before: null, Serialize(value));
+    }
 
     /// <summary>
     /// Reads a value linearizably; null, or the default of a value type, if the key does not exist.
@@ -83,7 +89,8 @@ public sealed partial class StoreCollection<T>
     public async ValueTask<T?> GetAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        return await Store.GetAsync(KeyOf(key), cancellationToken) is { } found ? Read(found) : default;
+        await RequireVersionAsync(cancellationToken);
+        return await Store.GetAsync(KeyOf(key), cancellationToken) is { } found ? Decode(found) : default;
     }
 
     /// <summary>Reads an item linearizably; null if the key does not exist, whatever the type of the values.</summary>
@@ -92,6 +99,7 @@ public sealed partial class StoreCollection<T>
     public async ValueTask<CollectionItem<T>?> FindAsync(Bytes key, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
+        await RequireVersionAsync(cancellationToken);
         KeyValue? found = await LatestReads.GetAsync(Store, KeyOf(key), new StoreCaller(cancellationToken));
         return found is null ? null : ItemOf(found);
     }
@@ -113,15 +121,8 @@ public sealed partial class StoreCollection<T>
     /// <exception cref="ItemVersionException">A newer version of the program has written it.</exception>
     public T Read(KeyValue found)
     {
-        try
-        {
-            return _serializer.Deserialize(_json is null ? found.Value : Versions.Read(found));
-        }
-        catch (JsonException cause)
-        {
-            throw new JsonException(
-                $"{found.Key}: {cause.Message}", cause.Path, cause.LineNumber, cause.BytePositionInLine, cause);
-        }
+        _gate?.Require();
+        return Decode(found);
     }
 
     /// <summary>Sets a value. Members of the stored one that its type does not know are kept.</summary>
@@ -184,7 +185,7 @@ public sealed partial class StoreCollection<T>
 
         T value = await factory(cancellationToken);
         ConditionalPutResult result = await CreateAsync(key, value, options, cancellationToken);
-        return Read(result.Succeeded ? new KeyValue { Key = KeyOf(key), Value = ValueOf(value) } : result.Existing!);
+        return Decode(result.Succeeded ? new KeyValue { Key = KeyOf(key), Value = ValueOf(value) } : result.Existing!);
     }
 
     /// <summary>
@@ -206,7 +207,7 @@ public sealed partial class StoreCollection<T>
         T next = default!;
         ItemStep? Decide(KeyValue? before)
         {
-            next = change(before is null ? default : Read(before));
+            next = change(before is null ? default : Decode(before));
             // A put without a lease would detach the key from the one that it has.
             return next is null ? Deleting(before) : new(Replace(before, Serialize(next)), before?.Lease ?? default);
         }
@@ -285,11 +286,13 @@ public sealed partial class StoreCollection<T>
     public async IAsyncEnumerable<KeyValuePair<Bytes, T>> EnumerateAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        CallerContext.Leave();
+        await RequireVersionAsync(cancellationToken);
         await foreach (KeyValue found in Store.EnumerateAsync(KeyRange.Prefix(Prefix), cancellationToken))
         {
             if (!IsNoItem(found))
             {
-                yield return new(NameOf(found), Read(found));
+                yield return new(NameOf(found), Decode(found));
             }
         }
     }
@@ -308,21 +311,36 @@ public sealed partial class StoreCollection<T>
     public ValueTask<LiveView<T>> OpenViewAsync(CancellationToken cancellationToken = default) =>
         LiveView<T>.OpenAsync(WatchAsync, cancellationToken);
 
-    internal CollectionItem<T> ItemOf(KeyValue found) => new(NameOf(found), Read(found), found.ModRevision);
+    /// <summary>Like <see cref="Read"/>, for callers that have awaited <see cref="RequireVersionAsync"/>.</summary>
+    internal T Decode(KeyValue found)
+    {
+        try
+        {
+            return _serializer.Deserialize(_json is null ? found.Value : Versions.Read(found));
+        }
+        catch (JsonException cause)
+        {
+            throw new JsonException(
+                $"{found.Key}: {cause.Message}", cause.Path, cause.LineNumber, cause.BytePositionInLine, cause);
+        }
+    }
+
+    internal CollectionItem<T> ItemOf(KeyValue found) => new(NameOf(found), Decode(found), found.ModRevision);
 
     /// <summary>
-    /// Whether a key is the secret of page tokens, or belongs to a lock whose name lies in this collection. Programs
-    /// also name items after their leases, to register their instances, so the value decides.
+    /// Whether a key is the library's own, or belongs to a lock whose name lies in this collection. Programs also name
+    /// items after their leases, to register their instances, so the value decides.
     /// </summary>
     internal bool IsNoItem(KeyValue found) =>
-        found.Key == PageSigner.Key || (LockQueue.IsCandidate(found) && !IsItem(found));
+        found.Key == PageSigner.Key || found.Key == _gate?.Stored.Key
+        || (LockQueue.IsCandidate(found) && !IsItem(found));
 
     /// <summary>The value alone, for <see cref="Replace"/>.</summary>
     internal Bytes Serialize(T value) => _serializer.Serialize(value);
 
     /// <param name="key">With the prefix.</param>
     internal ItemWrite WriteOf(Bytes key, Func<KeyValue?, ItemStep?> decide) =>
-        new(Prefix, key, Indexes, typeof(T), decide);
+        new(Prefix, key, Indexes, typeof(T), _gate, decide);
 
     private async ValueTask<PutResult> PutAnyAsync(
         Bytes key, T value, PutOptions? options, CancellationToken cancellation)
@@ -351,7 +369,7 @@ public sealed partial class StoreCollection<T>
     {
         try
         {
-            Read(found);
+            Decode(found);
             return !found.Value.IsEmpty || !NameOf(found).Span.Contains((byte)'/');
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Indexes;
 using Keelson.Store.Indexes.Layout;
 
@@ -21,7 +22,7 @@ internal sealed class StoreDeclarations(IKeelsonStore store)
     private readonly Lock _lock = new();
     private readonly ConcurrentDictionary<Bytes, PrefixDeclarations> _declared = [];
     private readonly HashSet<Bytes> _shared = [];
-    private readonly HashSet<(Bytes Prefix, Type Type)> _written = [];
+    private readonly Dictionary<Bytes, StoredVersions> _versions = [];
 
     /// <summary>Sorted. None begins with another, so a new one can only overlap its neighbours.</summary>
     private readonly List<Bytes> _exclusive = [];
@@ -33,22 +34,20 @@ internal sealed class StoreDeclarations(IKeelsonStore store)
     public PrefixDeclarations Open(Bytes prefix) =>
         _declared.GetOrAdd(prefix, each => new PrefixDeclarations(new IndexSet(store, new IndexLayout(each))));
 
-    public void NoteWrite(Bytes prefix, Type type)
+    public StoredVersions VersionsOf(Bytes prefix)
     {
         lock (_lock)
         {
-            if (_written.Count < PrefixesMax)
+            if (!_versions.TryGetValue(prefix, out StoredVersions? versions))
             {
-                _written.Add((prefix, type));
+                versions = new StoredVersions(store, prefix);
+                if (_versions.Count < PrefixesMax)
+                {
+                    _versions.Add(prefix, versions);
+                }
             }
-        }
-    }
 
-    public bool HasWritten(Bytes prefix, Type type)
-    {
-        lock (_lock)
-        {
-            return _written.Contains((prefix, type));
+            return versions;
         }
     }
 

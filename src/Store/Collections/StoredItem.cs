@@ -32,7 +32,7 @@ internal sealed class StoredItem(KeyValue item)
     {
         if (!ReferenceEquals(_reader, collection))
         {
-            _value = collection.Read(item);
+            _value = collection.Decode(item);
             _reader = collection;
         }
 

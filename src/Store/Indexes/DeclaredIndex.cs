@@ -15,11 +15,14 @@ internal sealed class DeclaredIndex
     private readonly Func<StoredItem, Bytes[]> _select;
     private volatile bool _isUnique;
 
+    /// <param name="selector">The program's own function, which <paramref name="select"/> calls.</param>
     /// <param name="select">The encoded keys of an item, each once.</param>
-    public DeclaredIndex(IndexSet set, IndexDefinition definition, Type valueType, Func<StoredItem, Bytes[]> select)
+    public DeclaredIndex(
+        IndexSet set, IndexDefinition definition, Type valueType, Delegate selector, Func<StoredItem, Bytes[]> select)
     {
         (Set, Definition, ValueType, _select) = (set, definition, valueType, select);
         Binding = new IndexBinding(this);
+        Comparison = new SelectorComparison(this, selector);
         Repair = new IndexRepair(this);
         Monitor = new IndexMonitor(this);
         Audit = new IndexAudit(this);
@@ -38,6 +41,8 @@ internal sealed class DeclaredIndex
     public Type ValueType { get; }
 
     public IndexBinding Binding { get; }
+
+    public SelectorComparison Comparison { get; }
 
     public IndexRepair Repair { get; }
 

@@ -46,29 +46,6 @@ internal sealed class IndexAudit(DeclaredIndex index)
         return Explain(name, (await PointReads.ReadAsync(index.Store, keys, check.Revision, cancellation)).Found[0]!);
     }
 
-    /// <summary>Compares every item with its entries, which the samples of a start cannot afford.</summary>
-    /// <returns>The name of an item for which the selector returns other keys; null if there is none.</returns>
-    public async ValueTask<Bytes?> FindDifferingAsync(IndexId id, CancellationToken cancellation)
-    {
-        for (QueryRange? rest = QueryRange.OfPrefix(index.Layout.Items); rest is { } range;)
-        {
-            (List<Bytes> keys, bool hasMore, _) =
-                await PointReads.ListAsync(index.Store, range, ListedKeysMax, revision: null, cancellation);
-            IEnumerable<Bytes> names = keys.Select(index.Layout.NameOfItem);
-            foreach (Bytes[] part in names.Chunk(IndexRepair.ItemsMax))
-            {
-                if (await index.Binding.CompareAsync(id.Number, part, revision: null, cancellation) is { } differing)
-                {
-                    return differing;
-                }
-            }
-
-            rest = hasMore ? range.Behind(keys[^1]) : null;
-        }
-
-        return null;
-    }
-
     /// <summary>Reads all entries of a unique index, and records a success in the store if it may.</summary>
     /// <param name="isAsked">Whether to read them although an earlier time has found them distinct.</param>
     /// <exception cref="UniqueIndexException">Items share a key.</exception>

@@ -7,15 +7,12 @@ namespace Keelson.Store.Indexes;
 
 /// <summary>
 /// Finds the stored index that a declaration stands for, or begins one beside those of other versions of the program.
-/// The definitions must be equal. The code that a selector calls cannot be compared, but its results for samples can.
+/// The definitions must be equal. The code that a selector calls cannot be compared, but its results can.
 /// </summary>
 internal sealed class IndexBinding(DeclaredIndex index)
 {
     /// <summary>A selector that depends on the time would otherwise get a new index at every start.</summary>
     private const int AlikeMax = 8;
-
-    /// <summary>The items at each end of the collection, and the different keys, that are compared.</summary>
-    private const int Samples = 12;
 
     private readonly TurnLock _sampling = new();
     private volatile BoundIndex _bound = new(default, IsOwn: false);
@@ -96,9 +93,12 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
             foreach (ListedIndex listed in alike)
             {
-                if (await FindDifferingAsync(listed.Number, known, revision, cancellation) is not { } differing)
+                var id = new IndexId(catalog.Seal, listed.Number);
+                (Bytes? found, QueryRange? rest) = await index.Comparison.BeginAsync(id, known, revision, cancellation);
+                if (found is not { } differing)
                 {
-                    _bound = new BoundIndex(new IndexId(catalog.Seal, listed.Number), IsOwn: _differing is not null);
+                    _bound = new BoundIndex(id, IsOwn: _differing is not null);
+                    index.Comparison.FinishLater(id, rest);
                     return null;
                 }
 
@@ -131,61 +131,13 @@ internal sealed class IndexBinding(DeclaredIndex index)
             await index.Store.DeleteAsync(KeyRange.Prefix(Layout.RootOfFormat1(index.Definition.Name)), cancellation);
         }
 
-        if (await index.Set.ReplaceAsync(catalog, kept.With(index.Definition, sample), cancellation))
+        var id = new IndexId(catalog.Seal, catalog.Next);
+        IndexCatalog added = kept.With(index.Definition, sample);
+        if (await index.Set.ReplaceAsync(catalog, added, index.Comparison.Record(id, others: []), cancellation))
         {
-            _bound = new BoundIndex(new IndexId(catalog.Seal, catalog.Next), IsOwn: _differing is not null);
+            index.Comparison.NoteAgreement(id);
+            _bound = new BoundIndex(id, IsOwn: _differing is not null);
         }
-    }
-
-    /// <returns>The name of a sample for which the stored index has other keys; null if there is none.</returns>
-    private async ValueTask<Bytes?> FindDifferingAsync(
-        int number, Bytes[] known, Revision revision, CancellationToken cancellation)
-    {
-        HashSet<Bytes> names = [.. known];
-        var receipts = QueryRange.OfPrefix(Layout.Receipts);
-        foreach (QueryRange end in new[] { receipts, receipts with { IsDescending = true } })
-        {
-            // etcd reads a whole range to find its end.
-            if (!end.IsDescending || index.Store is KeyValueStore)
-            {
-                List<Bytes> keys = (await PointReads.ListAsync(index.Store, end, Samples, revision, cancellation)).Keys;
-                names.UnionWith(keys.ConvertAll(Layout.NameOfReceipt));
-            }
-        }
-
-        // A rare key, such as a status that few items have, is as likely to change as a common one.
-        Bytes entries = Layout.EntriesOf(number);
-        QueryRange rest = IndexKeys.Known.Below(entries);
-        for (int count = 0; count < Samples
-            && (await PointReads.ListAsync(index.Store, rest, 1, revision, cancellation)).Keys is [var entry]; count++)
-        {
-            (Bytes key, Bytes name) = IndexKeys.Split(new Bytes(entry.Memory[entries.Length..]));
-            names.Add(name);
-            rest = rest.From(QueryRange.OfPrefix(IndexLayout.Concat(entries, key)).End);
-        }
-
-        return await CompareAsync(number, [.. names], revision, cancellation);
-    }
-
-    /// <inheritdoc cref="FindDifferingAsync"/>
-    /// <param name="revision">Null for the newest.</param>
-    public async ValueTask<Bytes?> CompareAsync(
-        int number, Bytes[] samples, Revision? revision, CancellationToken cancellation)
-    {
-        Bytes[] read = [.. Array.ConvertAll(samples, Layout.ItemOf), .. Array.ConvertAll(samples, Layout.ReceiptOf)];
-        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
-        for (int at = 0; at < samples.Length; at++)
-        {
-            if (Receipt.Read(found[at], found[samples.Length + at]).Of(number) is { IsCurrent: true, Keys: var stored }
-                && index.FindKeys(new StoredItem(found[at]!)) is var keys
-                && !IndexKeys.AreUnknown(keys) && !IndexKeys.AreUnknown(stored)
-                && !new HashSet<Bytes>(keys).SetEquals(stored))
-            {
-                return samples[at];
-            }
-        }
-
-        return null;
     }
 
     /// <param name="IsOwn">Whether it was chosen after another had shown a difference.</param>

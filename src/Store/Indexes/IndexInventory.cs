@@ -65,7 +65,7 @@ internal sealed class IndexInventory(IndexSet set)
         {
             ListedIndex[] chosen =
                 [.. catalog.Indexes.Where(each => isChosen(new(catalog.Seal, each.Number), each.Definition.Name))];
-            if (chosen.Length == 0 || await set.ReplaceAsync(catalog, catalog.Without(chosen), cancellation))
+            if (chosen.Length == 0 || await set.ReplaceAsync(catalog, catalog.Without(chosen), null, cancellation))
             {
                 await ClearReceiptsAsync(cancellation);
                 return chosen.Length > 0;

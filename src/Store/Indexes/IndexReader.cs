@@ -88,7 +88,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         write.RequireUnchanged(index.Layout.Catalog, settled.State.Catalog.Modified);
         UniqueClaims.GuardSiblings(write, index.Layout, settled.State);
         Bytes entries = index.Layout.EntriesOf(moment.Index.Number);
-        write.RequireQuiet(range.Below(entries), moment.Revision, entries);
+        write.RequireQuiet(range.Below(entries), moment.Revision);
     }
 
     private StaleReadException Outdated() =>
@@ -102,6 +102,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
             return moment;
         }
 
+        await collection.RequireVersionAsync(cancellation);
         if (moment is not null && moment.Index != default)
         {
             return await ContinueAsync(moment, cancellation);

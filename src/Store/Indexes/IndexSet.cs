@@ -6,27 +6,36 @@ using Keelson.Store.Indexes.Layout;
 namespace Keelson.Store.Indexes;
 
 /// <summary>The indexes that a program declares for one prefix of one store, and that prefix's catalog.</summary>
-internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
+internal sealed class IndexSet
 {
     private readonly Lock _declaring = new();
     private volatile DeclaredIndex[] _declared = [];
     private volatile IndexCatalog? _catalog;
 
-    public IKeelsonStore Store => store;
+    public IndexSet(IKeelsonStore store, IndexLayout layout) =>
+        (Store, Layout, Turns) = (store, layout, new WriterTurns(this));
 
-    public IndexLayout Layout => layout;
+    public IKeelsonStore Store { get; }
+
+    public IndexLayout Layout { get; }
+
+    public WriterTurns Turns { get; }
 
     public DeclaredIndex[] Declared => _declared;
 
+    /// <summary>The newest that this program has read; null if it has found none.</summary>
+    public IndexCatalog? Catalog => _catalog;
+
     /// <summary>Returns the earlier declaration if there is an equal one.</summary>
-    public DeclaredIndex Declare(IndexDefinition definition, Type valueType, Func<StoredItem, Bytes[]> select)
+    public DeclaredIndex Declare(
+        IndexDefinition definition, Type valueType, Delegate selector, Func<StoredItem, Bytes[]> select)
     {
         lock (_declaring)
         {
             bool IsEqual(DeclaredIndex other) => other.Definition == definition && other.ValueType == valueType;
             if (Array.Find(_declared, IsEqual) is not { } index)
             {
-                _declared = [.. _declared, index = new DeclaredIndex(this, definition, valueType, select)];
+                _declared = [.. _declared, index = new DeclaredIndex(this, definition, valueType, selector, select)];
             }
 
             return index;
@@ -38,12 +47,13 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
     {
         try
         {
-            var query = new RangeQuery { Keys = KeyRange.Prefix(layout.State), Revision = revision };
-            RangeResult read = await LatestReads.RangeAsync(store, query, new StoreCaller(cancellation));
-            var state = new CatalogState(layout, revision ?? read.Revision, read.KeyValues, _catalog);
+            var query = new RangeQuery { Keys = KeyRange.Prefix(Layout.State), Revision = revision };
+            RangeResult read = await LatestReads.RangeAsync(Store, query, new StoreCaller(cancellation));
+            var state = new CatalogState(Layout, revision ?? read.Revision, read.KeyValues, _catalog);
             if (revision is null)
             {
                 _catalog = state.Catalog;
+                Turns.Hear(state);
             }
 
             return state;
@@ -52,7 +62,7 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
         {
             throw new StoreException(
                 denial.Error,
-                new IOException($"the indexes of {layout.Items} need the prefix keelson/index/{layout.Items}", denial));
+                new IOException($"the indexes of {Layout.Items} need the prefix keelson/index/{Layout.Items}", denial));
         }
     }
 
@@ -62,7 +72,9 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
     /// <param name="isUnsure">Whether the one that this program knows may have failed that condition.</param>
     public async ValueTask<OpenIndexes> OpenAsync(bool isUnsure, CancellationToken cancellation)
     {
-        for (IndexCatalog? catalog = isUnsure ? (await ReadAsync(null, cancellation)).Catalog : _catalog; ;)
+        IndexCatalog? catalog = isUnsure ? (await ReadAsync(null, cancellation)).Catalog : _catalog;
+        await Turns.OthersTurn.WaitAsync(cancellation);
+        while (true)
         {
             DeclaredIndex[] declared = _declared;
             if (catalog is not null && ListOpen(catalog) is var open && open.Indexes.Length == declared.Length)
@@ -89,7 +101,7 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
             }
         }
 
-        return new OpenIndexes(layout, catalog, [.. open]);
+        return new OpenIndexes(Layout, catalog, [.. open]);
     }
 
     /// <summary>Takes one step towards a catalog that counts. Does nothing if the state has changed.</summary>
@@ -97,32 +109,39 @@ internal sealed class IndexSet(IKeelsonStore store, IndexLayout layout)
     {
         // The catalog names its seal's revision, which is known only once that is written.
         Operation[] writes = state is { Seal: { } seal, Stored: null }
-            ? [Operation.Put(layout.Catalog, new IndexCatalog(seal.ModRevision, Next: 1, []).Encode())]
-            : [.. layout.Content.Select(Operation.Delete), Operation.Put(layout.Seal, IndexCatalog.Format)];
+            ? [Operation.Put(Layout.Catalog, new IndexCatalog(seal.ModRevision, Next: 1, []).Encode())]
+            : [.. Layout.Content.Select(Operation.Delete), Operation.Put(Layout.Seal, IndexCatalog.Format)];
         Condition[] unchanged =
         [
-            Condition.Unchanged(layout.Seal, state.Seal?.ModRevision ?? default),
-            Condition.Unchanged(layout.Catalog, state.Stored?.ModRevision ?? default),
+            Condition.Unchanged(Layout.Seal, state.Seal?.ModRevision ?? default),
+            Condition.Unchanged(Layout.Catalog, state.Stored?.ModRevision ?? default),
         ];
-        await store.TransactAsync(new Transaction { When = unchanged, Then = writes }, cancellation);
+        await Store.TransactAsync(new Transaction { When = unchanged, Then = writes }, cancellation);
     }
 
     /// <summary>Stores a changed catalog, and deletes the indexes that it lacks.</summary>
+    /// <param name="further">A write that goes with it.</param>
     /// <returns>False if the catalog has changed since it was read.</returns>
-    public async ValueTask<bool> ReplaceAsync(IndexCatalog before, IndexCatalog after, CancellationToken cancellation)
+    public async ValueTask<bool> ReplaceAsync(
+        IndexCatalog before, IndexCatalog after, Operation? further, CancellationToken cancellation)
     {
         var write = new GuardedWrite();
-        write.RequireUnchanged(layout.Catalog, before.Modified);
-        write.Add(Operation.Put(layout.Catalog, after.Encode()));
+        write.RequireUnchanged(Layout.Catalog, before.Modified);
+        write.Add(Operation.Put(Layout.Catalog, after.Encode()));
+        if (further is not null)
+        {
+            write.Add(further);
+        }
+
         IEnumerable<KeyRange> gone =
-            before.Indexes.Except(after.Indexes).SelectMany(each => layout.KeysOf(each.Number));
+            before.Indexes.Except(after.Indexes).SelectMany(each => Layout.KeysOf(each.Number));
         bool keepsReceipts = before.Indexes.Intersect(after.Indexes).Any();
-        foreach (KeyRange keys in keepsReceipts ? gone : gone.Append(KeyRange.Prefix(layout.Receipts)))
+        foreach (KeyRange keys in keepsReceipts ? gone : gone.Append(KeyRange.Prefix(Layout.Receipts)))
         {
             write.Add(Operation.Delete(keys));
         }
 
-        return (await store.TransactAsync(write.Finish(), cancellation)).Succeeded;
+        return (await Store.TransactAsync(write.Finish(), cancellation)).Succeeded;
     }
 }
 

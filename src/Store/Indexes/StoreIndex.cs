@@ -48,12 +48,13 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
     {
         CallerContext.Leave();
         DeclaredIndex index = _reader.Index;
+        await _reader.Collection.RequireVersionAsync(cancellationToken);
         while (true)
         {
             IndexCheck built = await index.Monitor.SettleAsync(progress, cancellationToken);
             await index.Audit.RequirePlacedAsync(built, cancellationToken);
             await index.Audit.RequireDistinctAsync(built, isAsked: true, cancellationToken);
-            if (await index.Audit.FindDifferingAsync(built.State.Id, cancellationToken) is not { } name)
+            if (await index.Comparison.FindDifferingAsync(built.State.Id, cancellationToken) is not { } name)
             {
                 return;
             }

@@ -8,11 +8,14 @@ namespace Keelson.Store.Indexes;
 /// </summary>
 internal sealed class UniqueClaims(DeclaredIndex index, int number)
 {
-    /// <summary>Each claim is a condition, and a transaction's conditions cannot be spread over nested ones.</summary>
-    private const int ClaimsMax = 50;
-
     private readonly List<(Bytes Key, Bytes Name)> _claims = [];
-    private readonly List<EntryChange> _changes = [];
+    private readonly HashSet<Bytes> _names = [];
+
+    /// <summary>For each key, the first two of these items that have it afterwards.</summary>
+    private readonly Dictionary<Bytes, (Bytes First, Bytes? Second)> _holders = [];
+
+    /// <summary>Whether the index could place none of these items before, so that the write corrects them.</summary>
+    private bool _mends = true;
 
     public DeclaredIndex Index => index;
 
@@ -28,30 +31,26 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
         {
             foreach (ListedIndex sibling in settled.Catalog.SiblingsOf(settled.Id.Number))
             {
-                write.RequireQuiet(QueryRange.OfKey(layout.GrowthOf(sibling.Number)), settled.Revision, layout.Root);
+                write.RequireQuiet(QueryRange.OfKey(layout.GrowthOf(sibling.Number)), settled.Revision);
             }
         }
     }
 
     /// <param name="keys">The item's keys afterwards.</param>
-    /// <exception cref="ArgumentException">Too many are new.</exception>
     public void Add(EntryChange change, Bytes[] keys)
     {
         ReceiptPart held = change.Before.Of(number);
-        int before = _claims.Count;
-        _changes.Add(change);
+        _names.Add(change.Name);
+        _mends &= held.Keys.Contains(IndexKeys.Unplaced);
         foreach (Bytes key in keys)
         {
+            _holders[key] = _holders.TryGetValue(key, out (Bytes First, Bytes? Second) known)
+                ? (known.First, known.Second ?? change.Name)
+                : (change.Name, default(Bytes?));
             if (!held.IsCurrent || !held.Keys.Contains(key))
             {
                 _claims.Add((key, change.Name));
             }
-        }
-
-        if (_claims.Count - before > ClaimsMax)
-        {
-            throw new ArgumentException(
-                $"expected at most {ClaimsMax} new keys in {index} for one write, found {_claims.Count - before}");
         }
     }
 
@@ -63,8 +62,7 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
     {
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
         // Such an item may have a claimed key. But it must be possible to correct those items one by one.
-        bool mends = _changes.TrueForAll(change => change.Before.Of(number).Keys.Contains(IndexKeys.Unplaced));
-        if (!mends && await index.Audit.FindUnplacedAsync(settled, cancellation) is { } unplaced)
+        if (!_mends && await index.Audit.FindUnplacedAsync(settled, cancellation) is { } unplaced)
         {
             return unplaced;
         }
@@ -76,36 +74,19 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
         foreach ((Bytes key, Bytes name) in _claims)
         {
             var holders = QueryRange.OfPrefix(key);
-            write.RequireQuiet(holders.Below(prefix), since, prefix);
-            if (FindRival(key, name) is { } rival)
+            write.RequireQuiet(holders.Below(prefix), since);
+            if (_holders[key] is (var first, { } second))
             {
-                return new UniqueIndexException(index.Definition.Name, rival);
+                return new UniqueIndexException(index.Definition.Name, first == name ? second : first);
             }
 
             List<Bytes> found =
-                reads ? (await entries.ListAsync(holders, _changes.Count + 1, cancellation)).Entries : [];
+                reads ? (await entries.ListAsync(holders, _names.Count + 1, cancellation)).Entries : [];
             foreach (Bytes holder in found.Select(static entry => IndexKeys.Split(entry).Name))
             {
-                if (!_changes.Exists(change => change.Name == holder))
+                if (!_names.Contains(holder))
                 {
                     return new UniqueIndexException(index.Definition.Name, holder);
-                }
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>Another item of the same transaction that has the key afterwards.</summary>
-    private Bytes? FindRival(Bytes key, Bytes name)
-    {
-        foreach (EntryChange other in _changes)
-        {
-            foreach (ReceiptPart part in other.Wanted ?? [])
-            {
-                if (part.Index == number && part.Keys.Contains(key) && other.Name != name)
-                {
-                    return other.Name;
                 }
             }
         }

@@ -149,23 +149,48 @@ public sealed partial class ContractTests
     }
 
     [Test]
-    public async Task Transaction_CreatesHundredsOfItems_AndIsRefusedWholePastTheLimit()
+    public async Task Transaction_WritesAThousandItems_AndIsRefusedWholePastTheLimit()
     {
         var book = new OrderBook(_one);
-        ValueTask PutAllAsync(int day) => _one.TransactAsync(tx =>
+        ValueTask PutAllAsync(int day, int count) => _one.TransactAsync(tx =>
         {
-            foreach (int number in Enumerable.Range(0, 300))
+            foreach (int number in Enumerable.Range(0, count))
             {
                 tx.Put(book.Orders, $"{number}", new SampleOrder("ada", day, number));
             }
         });
 
-        await PutAllAsync(1);
-        var refusal = await Assert.ThrowsAsync<StoreException>(async () => await PutAllAsync(2));
+        await PutAllAsync(0, 1000);
+        await PutAllAsync(1, 1000);
+        var refusal = await Assert.ThrowsAsync<StoreException>(async () => await PutAllAsync(2, 1500));
 
         Assert.That(refusal!.Error, Is.EqualTo(StoreError.TooManyOperations));
         Assert.That(refusal.Message, Does.Contain("TransactionOperationsMax").And.Contain("--max-txn-ops"));
-        Assert.That(await book.ByCustomer.EqualTo(("ada", 1)).CountAsync(), Is.EqualTo(300));
+        Assert.That(await book.ByCustomer.EqualTo(("ada", 1)).CountAsync(), Is.EqualTo(1000));
+    }
+
+    [Test]
+    public async Task Transaction_OfManyItems_ConflictsOnlyOverThose_AndThenWritesNone(
+        [Values("0500", "0502", "0501")] string written)
+    {
+        (var counts, var others) = (_one.GetCollection<int>("counts/"), _other.GetCollection<int>("counts/"));
+        await counts.LoadAsync(Enumerable.Range(0, 150).Select(static at => at * 4), static at => $"{at:0000}");
+        async Task RaiseAsync(CollectionTransaction tx)
+        {
+            for (int at = 0; at < 600; at += 2)
+            {
+                tx.Put(counts, $"{at:0000}", await tx.GetAsync(counts, $"{at:0000}") - 1000);
+            }
+
+            await others.PutAsync(written, 7);
+        }
+
+        Task<Exception?> raising = _one.TransactAsync(RaiseAsync, attempts: 1).AsTask()
+            .ContinueWith(static ended => ended.Exception?.InnerException, TaskScheduler.Default);
+
+        bool isBetween = written == "0501";
+        Assert.That(await raising, isBetween ? Is.Null : Is.TypeOf<TransactionConflictException>());
+        Assert.That(await counts.ByKey.Where(static count => count < 0).CountAsync(), Is.EqualTo(isBetween ? 300 : 0));
     }
 
     [Test]

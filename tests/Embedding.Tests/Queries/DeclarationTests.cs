@@ -121,6 +121,40 @@ public sealed class DeclarationTests : StoreFixture
         Assert.That(await newer.CountAsync(), Is.EqualTo(109));
     }
 
+    /// <param name="items">The first query waits only for so many that it is right at once.</param>
+    [Test]
+    public async Task AnotherBuild_NoticesAChangedConstant_WithoutBuildAsync([Values(200, 10_200)] int items)
+    {
+        StoreCollection<int> Open() => HookedStore.Elsewhere(Store).GetCollection<int>("n/");
+        (int rare, int none) = (items - 50, -1);
+        StoreIndex<int, int?> Declare(int odd) => Open().AddIndex("odd", value => value == odd ? 1 : (int?)null);
+        StoreIndex<int, int?> DeclareAnew(int odd) => Open().AddIndex("odd", value => value == odd ? 1 : (int?)null);
+        await Store.GetCollection<int>("n/").LoadAsync(Enumerable.Range(0, items), static value => $"{value:00000}");
+        await Declare(none).BuildAsync();
+        StoreIndex<int, int?> newer = DeclareAnew(rare);
+
+        Assert.That(await newer.CountAsync(), items == 200 ? Is.EqualTo(1) : Is.InRange(0, 1));
+        await Patience.UntilAsync(() => newer.CountAsync().AsTask().Result == 1);
+    }
+
+    [Test]
+    public async Task Build_IsComparedWithAllItems_OnlyOnce()
+    {
+        int calls = 0;
+        int Count(int value) => value + (0 * Interlocked.Increment(ref calls));
+        StoreCollection<int> Open() => HookedStore.Elsewhere(Store).GetCollection<int>("n/");
+        await Store.GetCollection<int>("n/").LoadAsync(Enumerable.Range(0, 500), static value => $"{value:000}");
+        await Open().AddIndex("n", value => Count(value)).BuildAsync();
+        List<int> seen = [Interlocked.Exchange(ref calls, 0)];
+        for (int start = 0; start < 2; start++)
+        {
+            await Open().AddIndex("n", value => Count(value)).CountAsync();
+            seen.Add(Interlocked.Exchange(ref calls, 0));
+        }
+
+        Assert.That(seen.Select(static count => count / 500), Is.EqualTo([1, 1, 0]));
+    }
+
     [Test]
     public async Task Selector_ThatDependsOnOtherState_IsRefused()
     {

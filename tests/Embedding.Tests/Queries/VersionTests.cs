@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Keelson.Base.Identity;
 using Keelson.Embedding.Tests.Plugins;
 using Keelson.Store;
@@ -8,6 +10,25 @@ namespace Keelson.Embedding.Tests.Queries;
 /// <summary>Goal: a type can change while its earlier program runs, and that program damages nothing.</summary>
 public sealed class VersionTests : StoreFixture
 {
+    private enum Short
+    {
+        New,
+        Paid,
+    }
+
+    private enum Long
+    {
+        New,
+        Cancelled,
+        Paid,
+    }
+
+    [JsonConverter(typeof(JsonNumberEnumConverter<Numbered>))]
+    private enum Numbered
+    {
+        Only,
+    }
+
     private StoreCollection<Named> Older => field ??= HookedStore.Elsewhere(Store).GetCollection<Named>("p/");
 
     private StoreCollection<Titled> Newer => field ??= Declare(HookedStore.Elsewhere(Store));
@@ -85,6 +106,95 @@ public sealed class VersionTests : StoreFixture
         });
 
         Assert.That($"{Store.Get("p/1")!.Value}", Does.Contain("rum").And.Not.Contain("Origin"));
+    }
+
+    [Test]
+    public async Task Item_ThatATransactionMoves_TakesItsUnknownMembersAlong()
+    {
+        StoreCollection<Named> products = Store.GetCollection<Named>("p/");
+        await Store.PutAsync("p/1", """{"Name":"tea","Origin":"Assam"}""");
+        await Store.PutAsync("p/2", """{"Name":"rum","Proof":80}""");
+        await Store.TransactAsync(async tx =>
+        {
+            tx.Put(products, "2", (await tx.GetAsync(products, "1"))!);
+            tx.Delete(products, "1");
+        });
+
+        Assert.That($"{Store.Get("p/2")!.Value}", Does.Contain("Assam").And.Not.Contain("Proof"));
+    }
+
+    [Test]
+    public async Task Program_WithTheNewTypeButNoVersion_IsRefused_AlsoIfItWasRunningBefore()
+    {
+        StoreCollection<Titled> Forgetful() => HookedStore.Elsewhere(Store).GetCollection<Titled>("p/");
+        StoreCollection<Titled> running = Forgetful();
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        await running.GetAsync("none");
+        Revision revision = (await Newer.PutAsync("2", new Titled("rum", 900, "b"))).Revision;
+        Func<Task>[] calls =
+        [
+            () => running.PutAsync("3", new Titled("gin", 450, "b")).AsTask(),
+            () => Forgetful().CreateAsync("3", new Titled("gin", 450, "b")).AsTask(),
+            () => Forgetful().GetAsync("1").AsTask(),
+            () => Forgetful().FindAsync("1").AsTask(),
+            () => Task.FromResult(Forgetful().Get("1")),
+            () => Task.FromResult(Forgetful().ValueOf(new Titled("gin", 450, "b"))),
+            () => Forgetful().EnumerateAsync().FirstAsync().AsTask(),
+            () => Forgetful().ByKey.GetPageAsync(1).AsTask(),
+            () => Forgetful().AddIndex("price", product => product.Price).CountAsync().AsTask(),
+        ];
+        foreach (Func<Task> call in calls)
+        {
+            Assert.That(call, Throws.TypeOf<ItemVersionException>().With.Message.Contains("declares version 1 for"));
+        }
+
+        Assert.That(Store.Revision, Is.EqualTo(revision));
+        Assert.That((await Older.PutAsync("3", new Named("gin", 4, "b"))).Revision, Is.GreaterThan(revision));
+    }
+
+    [Test]
+    public async Task Projection_MustDeclareTheVersionsToo()
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        Declare(Store);
+        StoreCollection<Heading> headings = Store.GetCollection<Heading>("p/");
+        await Assert.ThrowsAsync<ItemVersionException>(async () => await headings.GetAsync("1"));
+
+        headings.Version(2, static json => json.Rename("Name", "Title")).Version(3, static _ => { });
+        Assert.That(await headings.GetAsync("1"), Is.EqualTo(new Heading("tea")));
+    }
+
+    [Test]
+    public async Task Migration_OfAllItems_ShutsEarlierVersionsOut()
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        await Newer.MigrateAsync();
+
+        Assert.That(
+            async () => await Older.PutAsync("2", new Named("rum", 9, "b")),
+            Throws.TypeOf<ItemVersionException>().With.Message.Contains("shut out the versions before 3"));
+        Assert.That($"{Store.Get("keelson/index/p/\0#")!.Value}", Is.EqualTo("3 3\nPrice\nShelf\nTitle"));
+    }
+
+    [Test]
+    public async Task Enum_KeepsItsMeaning_WhenAMemberIsInserted_AndItsNumberCanStillBeRead()
+    {
+        await Store.PutAsync("o/0", """{"Status":2}""");
+        await Store.GetCollection<Tracked<Short>>("o/").PutAsync("1", new(Short.Paid, [Short.New, (Short)9]));
+        StoreCollection<Tracked<Long>> orders = Store.GetCollection<Tracked<Long>>("o/");
+
+        Assert.That($"{Store.Get("o/1")!.Value}", Is.EqualTo("""{"Status":"Paid","Earlier":["New",9]}"""));
+        Assert.That((orders.Get("0")!.Status, orders.Get("1")!.Status), Is.EqualTo((Long.Paid, Long.Paid)));
+    }
+
+    [Test]
+    public async Task Enum_WithAConverterOfTheProgram_IsStoredAsThatSays()
+    {
+        var options = new JsonSerializerOptions { Converters = { new JsonNumberEnumConverter<Short>() } };
+        await Store.GetCollection<Short>("o/", options).PutAsync("1", Short.Paid);
+        await Store.GetCollection<Numbered>("o/").PutAsync("2", Numbered.Only);
+
+        Assert.That($"{Store.Get("o/1")!.Value} {Store.Get("o/2")!.Value}", Is.EqualTo("1 0"));
     }
 
     [Test]
@@ -172,4 +282,9 @@ public sealed class VersionTests : StoreFixture
     private sealed record Named(string Name, int Price, string Shelf);
 
     private sealed record Titled(string Title, int Price, string Shelf);
+
+    private sealed record Heading(string Title);
+
+    private sealed record Tracked<TStatus>(TStatus? Status, TStatus[] Earlier)
+        where TStatus : struct;
 }

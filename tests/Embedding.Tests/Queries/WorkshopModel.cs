@@ -40,7 +40,8 @@ internal sealed class WorkshopModel(int seed, IKeelsonStore store, Func<IKeelson
 
         await RunPhaseAsync(calls, [first, Start(Edition.First), second], followers: [first, second]);
         await RunPhaseAsync(calls, [first, second, plain], followers: [second, plain, third]);
-        await RunPhaseAsync(calls, [first, second, third], followers: [third], beside: third.MigrateAsync);
+        await RunPhaseAsync(calls / 2, [first, second, third], followers: [third]);
+        await RunPhaseAsync(calls / 2, [first, third], followers: [third], beside: third.MigrateAsync);
     }
 
     private async Task RunPhaseAsync(

@@ -34,6 +34,8 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
 
     public IndexFault Fault => fault;
 
+    public TimeProvider Time => _time;
+
     public StoreTimeline Timeline { get; } = new();
 
     public List<SimulatedWatch> Watches { get; } = [];
@@ -152,7 +154,7 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
         if (migrates)
         {
             _programs.Add(Start(Edition.Third));
-            work.Add(TolerateAsync(_programs[^1].Program.MigrateAsync));
+            work.Add(MigrateAsync(_programs[^1].Program));
         }
 
         // Random calls seldom want the same free key at the same time.
@@ -175,6 +177,13 @@ internal sealed class IndexRun(ulong seed, IndexFault fault = IndexFault.None)
         {
             await plain.CallAsync(Draws, _lease);
         }
+    }
+
+    /// <summary>Until the migration shuts them out, the earlier editions write beside the new version.</summary>
+    private async Task MigrateAsync(IPartProgram program)
+    {
+        await Task.Delay(TimeSpan.FromMilliseconds(_random.Below(3000)), _time);
+        await TolerateAsync(program.MigrateAsync);
     }
 
     /// <summary>Without faults, programs must answer. Some are not asked, and go on with an old check.</summary>

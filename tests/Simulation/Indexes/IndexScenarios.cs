@@ -87,6 +87,34 @@ public sealed class IndexScenarios
         Assert.That(seen.Value.Height, Is.EqualTo(wasInRange ? 1 : 0));
     });
 
+    [Test]
+    public void UniqueIndex_BesideABusyVersion_GetsItsTurn([Values] bool isTransaction) => IndexRun.Play(async run =>
+    {
+        var link = new ProgramLink(run);
+        (StoreCollection<Box> boxes, StoreCollection<Box> other) = (link.GetCollection<Box>(Prefix), Open(run));
+        var bySize = boxes.AddIndex("size", static box => box.Width, isUnique: true);
+        await other.AddIndex("size", static box => box.Width + 0L, isUnique: true).BuildAsync();
+        await bySize.BuildAsync();
+        (bool hasEnded, int written) = (false, 0);
+        async Task KeepWritingAsync(int writer)
+        {
+            while (!hasEnded && written++ < 2000)
+            {
+                await WriteAsync(other, $"{writer}", new Box(writer, written));
+            }
+        }
+
+        Task busy = Task.WhenAll(Enumerable.Range(1, 16).Select(KeepWritingAsync));
+        async Task CountAsync(CollectionTransaction tx) =>
+            tx.Put(boxes, "new", new Box(0, (int)await tx.CountAsync(bySize.EqualTo(0))));
+
+        await (isTransaction ? link.TransactAsync(CountAsync).AsTask() : WriteAsync(boxes, "new", new Box(0, 0)));
+        hasEnded = true;
+        await busy;
+
+        Assert.That(written, Is.LessThan(1000));
+    });
+
     private static StoreCollection<Box> Open(IndexRun run) => new ProgramLink(run).GetCollection<Box>(Prefix);
 
     private static async Task WriteAsync(StoreCollection<Box> boxes, string name, Box box) =>

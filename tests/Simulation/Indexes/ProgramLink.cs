@@ -19,6 +19,8 @@ internal sealed class ProgramLink(IndexRun run) : IServerStore
 
     public Revision CompactRevision => throw new NotSupportedException();
 
+    public TimeProvider Time => run.Time;
+
     /// <summary>The program was killed, so nothing more of it arrives.</summary>
     public bool IsCut { get; set; }
 

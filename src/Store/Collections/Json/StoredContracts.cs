@@ -42,6 +42,7 @@ internal static class StoredContracts
             IncludeFields = true,
             TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(contract => Complete(contract, given)),
         };
+        copy.Converters.Add(new EnumNames());
         copy.MakeReadOnly();
         return copy;
     }

@@ -28,6 +28,7 @@ internal sealed class CollectionReader<T>(StoreCollection<T> collection) : IQuer
     public async ValueTask<RowPage> ReadAsync(
         QueryRange range, int limit, QueryMoment? moment, CancellationToken cancellation)
     {
+        await collection.RequireVersionAsync(cancellation);
         var query = new RangeQuery
         {
             Keys = range.Keys,
@@ -59,7 +60,7 @@ internal sealed class CollectionReader<T>(StoreCollection<T> collection) : IQuer
     public ValueTask GuardAsync(
         GuardedWrite write, QueryRange range, QueryMoment moment, CancellationToken cancellation)
     {
-        write.RequireQuiet(range, moment.Revision, Prefix);
+        write.RequireQuiet(range, moment.Revision);
         return default;
     }
 

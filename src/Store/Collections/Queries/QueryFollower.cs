@@ -163,7 +163,7 @@ internal sealed class QueryFollower<T>(QueryPlan<T> plan)
 
     private void Add(KeyValue item)
     {
-        T value = _collection.Read(item);
+        T value = _collection.Decode(item);
         Bytes[] entries = Array.FindAll(plan.Source.EntriesOf(_collection.NameOf(item), value), plan.Range.Contains);
         if (entries.Length > 0 && plan.Filter?.Invoke(value) != false
             && entries.Min(plan.Range.Order) is var first && TryRenew(item, first, out Bytes name))

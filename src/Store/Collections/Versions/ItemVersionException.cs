@@ -1,8 +1,10 @@
+using Keelson.Store.Collections.Versions;
+
 namespace Keelson.Store;
 
 /// <summary>
-/// An item has a later version than this program declares with <see cref="StoreCollection{T}.Version"/>. The program
-/// can neither read nor change it, and nothing was changed.
+/// An item or its collection has a later version than this program declares with
+/// <see cref="StoreCollection{T}.Version"/>. The program can neither read nor change it, and nothing was changed.
 /// </summary>
 public sealed class ItemVersionException : InvalidOperationException
 {
@@ -13,10 +15,20 @@ public sealed class ItemVersionException : InvalidOperationException
         (Key, Version, KnownVersion) = (key, version, known);
     }
 
-    /// <summary>The item's key in the store, with the collection's prefix.</summary>
+    internal ItemVersionException(Bytes prefix, Type type, VersionRecord record, int known)
+        : base($"expected version {record.Latest} for {prefix}, found that this program declares version {known} for "
+            + $"{type.Name}: " + (known < record.Earliest
+                ? $"MigrateAsync has shut out the versions before {record.Earliest}"
+                : $"version {record.Latest} has all members of that type, so it may lack only the declaration")
+            + ". Upgrade this program, or declare the later versions for that type with Version()")
+    {
+        (Key, Version, KnownVersion) = (prefix, record.Latest, known);
+    }
+
+    /// <summary>The item's key in the store, or the prefix if the whole collection is refused.</summary>
     public Bytes Key { get; }
 
-    /// <summary>The item's version.</summary>
+    /// <summary>The version of the item, or of the collection.</summary>
     public int Version { get; }
 
     /// <summary>The latest version that this program declares.</summary>

@@ -2,6 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Store.Collections;
 using Keelson.Store.Collections.Queries;
 using Keelson.Store.Collections.Writes;
+using Keelson.Store.Indexes;
 
 namespace Keelson.Store;
 
@@ -30,6 +31,11 @@ public sealed class CollectionTransaction
     /// <summary>An item that takes the key of a deleted one keeps none of its members.</summary>
     private readonly HashSet<Bytes> _deleted = [];
 
+    /// <summary>
+    /// The items from which objects were read. Such an object takes its unknown members to a new key.
+    /// </summary>
+    private readonly Dictionary<object, KeyValue> _origins = new(ReferenceEqualityComparer.Instance);
+
     private bool _hasEnded;
 
     internal CollectionTransaction(IKeelsonStore store, CancellationToken cancellation) =>
@@ -38,6 +44,9 @@ public sealed class CollectionTransaction
     internal IEnumerable<Bytes> Written => _writes.Keys;
 
     internal IEnumerable<Bytes> Read => _reads.Keys;
+
+    /// <summary>Those of the collections that it has used.</summary>
+    internal HashSet<IndexSet> Indexes { get; } = [];
 
     /// <inheritdoc cref="TransactionReads.IsStale"/>
     internal bool IsStale => _reads.IsStale;
@@ -56,6 +65,7 @@ public sealed class CollectionTransaction
     {
         CallerContext.Leave();
         Bytes full = KeyOf(collection, key);
+        await collection.RequireVersionAsync(_cancellation);
         bool isWritten;
         (KeyValue? Item, ItemWrite) written;
         lock (_lock)
@@ -63,8 +73,8 @@ public sealed class CollectionTransaction
             isWritten = _writes.TryGetValue(full, out written);
         }
 
-        KeyValue? found = isWritten ? written.Item : await _reads.GetAsync(collection.Prefix, full);
-        return found is null ? null : collection.ItemOf(found);
+        KeyValue? found = isWritten ? written.Item : await _reads.GetAsync(full);
+        return found is null ? null : NoteOrigin(found, collection.ItemOf(found));
     }
 
     /// <summary>Reads the one item that has a key in an index; null if there is none.</summary>
@@ -73,7 +83,7 @@ public sealed class CollectionTransaction
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(index);
-        return index.OnlyOf(key, await _reads.ListAsync(index.PlanOf(key), WrittenIn(index.Plan.Source.Collection)));
+        return index.OnlyOf(key, await ListAsync(index.PlanOf(key)));
     }
 
     /// <summary>Reads all items of a query. An item that enters or leaves it before the commit is a conflict.</summary>
@@ -81,8 +91,7 @@ public sealed class CollectionTransaction
     {
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(query);
-        List<QueryHit<T>> hits = await _reads.ListAsync(query.Plan, WrittenIn(query.Plan.Source.Collection));
-        return hits.ConvertAll(static hit => hit.Item);
+        return (await ListAsync(query.Plan)).ConvertAll(static hit => hit.Item);
     }
 
     /// <summary>Counts the items of a query. For conflicts and limits, that is like reading them.</summary>
@@ -159,11 +168,52 @@ public sealed class CollectionTransaction
                 nameof(collection));
         }
 
-        return Volatile.Read(ref _hasEnded) ? throw Ended() : collection;
+        lock (_lock)
+        {
+            if (_hasEnded)
+            {
+                throw Ended();
+            }
+
+            if (collection.Indexes is { } set)
+            {
+                Indexes.Add(set);
+            }
+        }
+
+        return collection;
     }
 
     private static InvalidOperationException Ended() =>
         new("the transaction has ended: use it only inside its callback, and await all that uses it there");
+
+    private async ValueTask<List<QueryHit<T>>> ListAsync<T>(QueryPlan<T> plan)
+    {
+        List<QueryHit<T>> hits = await _reads.ListAsync(plan, WrittenIn(plan.Source.Collection));
+        hits.ForEach(hit => NoteOrigin(hit.Row.Item, hit.Item));
+        return hits;
+    }
+
+    private CollectionItem<T> NoteOrigin<T>(KeyValue stored, CollectionItem<T> item)
+    {
+        if (item.Value is { } value && !typeof(T).IsValueType)
+        {
+            lock (_lock)
+            {
+                _origins[value] = stored;
+            }
+        }
+
+        return item;
+    }
+
+    private KeyValue? FindOrigin(object? value)
+    {
+        lock (_lock)
+        {
+            return value is null ? null : _origins.GetValueOrDefault(value);
+        }
+    }
 
     private Dictionary<Bytes, KeyValue?> WrittenIn<T>(StoreCollection<T> collection)
     {
@@ -178,11 +228,12 @@ public sealed class CollectionTransaction
     private void Add<T>(StoreCollection<T> collection, Bytes key, T value, LeaseId lease, bool mustBeNew)
     {
         (Bytes full, Bytes body) = (KeyOf(collection, key), collection.Serialize(value));
-        var item = new KeyValue { Key = full, Value = collection.Replace(null, body) };
+        KeyValue? origin = FindOrigin(value);
+        var item = new KeyValue { Key = full, Value = collection.Replace(origin, body) };
         ItemStep? Decide(KeyValue? before)
         {
-            bool isDeleted = _deleted.Contains(full) && collection.Deleting(before) is not null;
-            return new ItemStep(collection.Replace(isDeleted ? null : before, body), lease);
+            bool displaces = (origin is not null || _deleted.Contains(full)) && collection.Deleting(before) is not null;
+            return new ItemStep(before is null || displaces ? item.Value : collection.Replace(before, body), lease);
         }
 
         Add(item, collection.WriteOf(full, Decide), mustBeNew);

@@ -48,12 +48,12 @@ internal sealed class ItemBatches(IKeelsonStore store, IProgress<long>? progress
         }
     }
 
-    /// <summary>Merged conditions would make the transactions fail each other.</summary>
+    /// <summary>So many that the conditions need not be nested, since etcd logs each conflict of nested ones.</summary>
     private static int CountFitting(ItemWrite item)
     {
-        const int OfCatalog = 4;
+        const int Shared = 5;
         int conditions = item.Indexes is { } set ? 2 + set.Declared.Count(static index => index.IsUnique) : 1;
-        return (GuardedWrite.FlatMax - OfCatalog) / conditions;
+        return (GuardedWrite.FlatMax - Shared) / conditions;
     }
 
     private async ValueTask StartAsync(int runningMax, CancellationToken cancellation)

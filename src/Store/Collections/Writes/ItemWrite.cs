@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Indexes;
 
 namespace Keelson.Store.Collections.Writes;
@@ -12,11 +13,12 @@ internal readonly record struct ItemStep(Bytes? Value, LeaseId Lease = default);
 /// <param name="Key">The item's key in the store.</param>
 /// <param name="Indexes">Null if the program declares none for its collection.</param>
 /// <param name="ValueType">That of the collection through which it is written.</param>
+/// <param name="Gate">Null if that collection has a serializer of its own.</param>
 /// <param name="Decide">
 /// Gets the item, or null if it does not exist. Returns null to leave it as it is. It may run several times.
 /// </param>
 internal sealed record ItemWrite(
-    Bytes Prefix, Bytes Key, IndexSet? Indexes, Type ValueType, Func<KeyValue?, ItemStep?> Decide)
+    Bytes Prefix, Bytes Key, IndexSet? Indexes, Type ValueType, VersionGate? Gate, Func<KeyValue?, ItemStep?> Decide)
 {
     /// <summary>Whether the item probably does not exist, so that a first attempt need not read it.</summary>
     public bool IsCreation { get; init; }

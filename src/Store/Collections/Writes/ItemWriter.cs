@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Indexes;
 using Keelson.Store.Indexes.Layout;
 
@@ -16,6 +17,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
     private const int AttemptsWithReads = 3;
 
     private readonly List<OpenIndexes> _open = [];
+    private readonly List<VersionGate> _gates = [];
 
     /// <summary>This program's writes of one item keep their order, and do not make each other fail.</summary>
     public static async ValueTask<ItemOutcome> QueueAsync(
@@ -30,8 +32,10 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
     /// <exception cref="StaleReadException">The reads no longer hold.</exception>
     public async ValueTask<ItemOutcome> WriteAsync(CancellationToken cancellation)
     {
+        TimeProvider clock = WriterTurns.ClockOf(store);
         for (int attempt = 1; ; attempt++)
         {
+            long began = clock.GetTimestamp();
             try
             {
                 if (await TryWriteAsync(isFirst: attempt == 1, cancellation) is { } outcome)
@@ -54,6 +58,10 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
             if (reads is not null)
             {
                 await RequireReadsAsync(attempt < AttemptsWithReads, cancellation);
+            }
+            else if (attempt >= WriterTurns.Failures && writes[0].Indexes is { } set)
+            {
+                await set.Turns.AskAsync(clock.GetElapsedTime(began), cancellation);
             }
         }
     }
@@ -91,7 +99,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
 
     private async ValueTask RequireReadsAsync(bool mayGoOn, CancellationToken cancellation)
     {
-        if (!mayGoOn || (reads?.Conditions > 0 && !(await SendAsync(reads, cancellation)).Succeeded))
+        if (!mayGoOn || (reads?.Conditions > 0 && await SendAsync(reads, cancellation) is null))
         {
             throw new StaleReadException("another write has come in between");
         }
@@ -101,16 +109,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
     private async ValueTask<ItemOutcome?> TryWriteAsync(bool isFirst, CancellationToken cancellation)
     {
         var write = new GuardedWrite();
-        _open.Clear();
-        foreach (ItemWrite item in writes)
-        {
-            if (item.Indexes is { } set && FindOpen(set) is null)
-            {
-                _open.Add(await set.OpenAsync(isUnsure: !isFirst, cancellation));
-                write.RequireUnchanged(set.Layout.Catalog, _open[^1].Catalog.Modified);
-            }
-        }
-
+        await OpenAsync(write, isUnsure: !isFirst, cancellation);
         bool guesses =
             isFirst && writes is [{ IsCreation: true }] && store is not KeyValueStore { IsReplicated: false };
         (KeyValue?[] found, Revision seen) = guesses
@@ -126,19 +125,21 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
             return new ItemOutcome(IsWritten: false, seen, found[0]);
         }
 
-        // Conditions that are merged must allow the entries that exist, so those have to be read.
-        bool readsHolders = !isFirst || write.Conditions + claims.Sum(static each => each.Count) > GuardedWrite.FlatMax;
         foreach (UniqueClaims claim in claims)
         {
-            if (claim.Count > 0 && await claim.GuardAsync(write, readsHolders, cancellation) is { } refusal)
+            if (claim.Count > 0 && await claim.GuardAsync(write, reads: !isFirst, cancellation) is { } refusal)
             {
                 // The check may have found that an item holds its key already.
                 return isFirst ? null : throw refusal;
             }
         }
 
-        TransactionResult result = await SendAsync(write, cancellation);
-        if (!result.Succeeded)
+        foreach (VersionGate gate in _gates)
+        {
+            await gate.GuardAsync(write, cancellation);
+        }
+
+        if (await SendAsync(write, cancellation) is not { } revision)
         {
             return null;
         }
@@ -151,7 +152,28 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
             }
         }
 
-        return new ItemOutcome(IsWritten: true, result.Revision, found[0]);
+        return new ItemOutcome(IsWritten: true, revision, found[0]);
+    }
+
+    /// <summary>Learns the versions and the indexes of the items' collections.</summary>
+    private async ValueTask OpenAsync(GuardedWrite write, bool isUnsure, CancellationToken cancellation)
+    {
+        _open.Clear();
+        _gates.Clear();
+        foreach (ItemWrite item in writes)
+        {
+            if (item.Gate is { } gate && !_gates.Contains(gate))
+            {
+                await gate.RequireAsync(isUnsure, cancellation);
+                _gates.Add(gate);
+            }
+
+            if (item.Indexes is { } set && FindOpen(set) is null)
+            {
+                _open.Add(await set.OpenAsync(isUnsure, cancellation));
+                write.RequireUnchanged(set.Layout.Catalog, _open[^1].Catalog.Modified);
+            }
+        }
     }
 
     private OpenIndexes? FindOpen(IndexSet set) => _open.Find(open => open.Layout == set.Layout);
@@ -180,7 +202,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
         {
             KeyValue? before = found[next++];
             KeyValue? receipt = item.Indexes is null ? null : found[next++];
-            write.RequireSame(item.Key, before, seen, item.Prefix);
+            write.RequireUnchanged(item.Key, before?.ModRevision ?? default);
             if (item.Decide(before) is not var (value, lease))
             {
                 continue;
@@ -202,12 +224,17 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
         return claims;
     }
 
-    private async ValueTask<TransactionResult> SendAsync(GuardedWrite write, CancellationToken cancellation)
+    /// <returns>Null if a condition is false.</returns>
+    private async ValueTask<Revision?> SendAsync(GuardedWrite write, CancellationToken cancellation)
     {
-        Transaction transaction = write.Finish();
         try
         {
-            return await store.TransactAsync(transaction, cancellation);
+            TransactionResult result = await store.TransactAsync(write.Finish(), cancellation);
+            return result.Succeeded ? result.Revision : default(Revision?);
+        }
+        catch (StoreException refusal) when (GuardedWrite.IsConflict(refusal))
+        {
+            return null;
         }
         catch (StoreException refusal)
             when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)
@@ -216,7 +243,7 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
                 ? $"{nameof(StoreOptions.TransactionOperationsMax)}, on a server --max-txn-ops"
                 : $"{nameof(StoreOptions.RequestBytesMax)}, on a server --max-request-bytes";
             throw new StoreException(
-                $"{refusal.Message}. Nothing was changed: this one has {transaction.When.Count} conditions on what was "
+                $"{refusal.Message}. Nothing was changed: this one has {write.Conditions} conditions on what was "
                 + $"read, and {write.Operations} writes of items and their entries. Split it, or raise the limit "
                 + $"({limit})",
                 refusal.Error);

@@ -31,13 +31,12 @@ internal sealed class TransactionReads(IKeelsonStore store, CancellationToken ca
 
     private QueryMoment? Moment => _revision is { } revision ? new QueryMoment(revision) : null;
 
-    /// <param name="prefix">That of the key's collection.</param>
-    public ValueTask<KeyValue?> GetAsync(Bytes prefix, Bytes key) => ReadAsync(async () =>
+    public ValueTask<KeyValue?> GetAsync(Bytes key) => ReadAsync(async () =>
     {
         (KeyValue?[] found, _revision) = await PointReads.ReadAsync(store, [key], _revision, cancellation);
         if (_keys.Add(key))
         {
-            _conditions.RequireSame(key, found[0], _revision.Value, prefix);
+            _conditions.RequireUnchanged(key, found[0]?.ModRevision ?? default);
         }
 
         return found[0];
@@ -51,7 +50,7 @@ internal sealed class TransactionReads(IKeelsonStore store, CancellationToken ca
             QueryRow[] own =
             [
                 .. from item in written.Values.OfType<KeyValue>()
-                   from entry in source.EntriesOf(source.Collection.NameOf(item), source.Collection.Read(item))
+                   from entry in source.EntriesOf(source.Collection.NameOf(item), source.Collection.Decode(item))
                    select new QueryRow(entry, item),
             ];
             QueryRange? covered = null;

@@ -1,3 +1,4 @@
+using Keelson.Store.Indexes;
 using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Collections.Writes;
@@ -22,9 +23,11 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
         CallerContext.Leave();
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(attemptsMax);
         Bytes[] used = [];
+        TimeProvider clock = WriterTurns.ClockOf(store);
         for (int attempt = 1; ; attempt++)
         {
             var transaction = new CollectionTransaction(store, cancellation);
+            long began = clock.GetTimestamp();
             using (Turn? turn = used.Length == 0 ? null : await Turn.TakeAsync(store, used, cancellation))
             {
                 try
@@ -54,10 +57,17 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
             }
 
             used = [.. transaction.Written.Union(transaction.Read).Take(QueuedKeysMax).Order(QueryRange.Ascending)];
+            TimeSpan took = clock.GetElapsedTime(began);
             if (attempt > 2)
             {
                 // The other writer is in another program, which must not keep step with this one.
-                await Task.Delay(Random.Shared.Next(Math.Min(attempt, PauseMillisecondsMax)), cancellation);
+                int pause = Random.Shared.Next(Math.Min(attempt, PauseMillisecondsMax));
+                await Task.Delay(TimeSpan.FromMilliseconds(pause), clock, cancellation);
+            }
+
+            foreach (IndexSet set in attempt >= WriterTurns.Failures ? transaction.Indexes : [])
+            {
+                await set.Turns.AskAsync(took, cancellation);
             }
         }
     }

@@ -40,6 +40,9 @@ internal sealed class CatalogState
     /// <summary>Null if nothing says that the entries and receipts are this store's.</summary>
     public IndexCatalog? Catalog { get; }
 
+    /// <inheritdoc cref="IndexLayout.Pause"/>
+    public KeyValue? Pause => Find(_layout.Pause);
+
     /// <summary>Null if the catalog does not have that index.</summary>
     public IndexState? Of(IndexId id) => Catalog?.Has(id) != true ? null : new(Revision, Catalog, id)
     {

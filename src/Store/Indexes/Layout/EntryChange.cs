@@ -25,7 +25,7 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
         }
         else
         {
-            write.RequireQuiet(QueryRange.OfKey(receipt), seen, layout.Receipts);
+            write.RequireQuiet(QueryRange.OfKey(receipt), seen);
         }
 
         PutOptions? options = Lease.Value == 0 ? null : new PutOptions { Lease = Lease };

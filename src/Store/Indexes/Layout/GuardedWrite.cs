@@ -3,24 +3,29 @@ using Keelson.Base.Identity;
 namespace Keelson.Store.Indexes.Layout;
 
 /// <summary>
-/// Collects writes and what they rely on, and fits them into one transaction. A store takes 128 conditions by default,
-/// and a nested transaction may have as many operations as its parent leaves of that limit (etcd 3.5, v3rpc/key.go:
-/// checkTxnRequest).
+/// Collects writes and what they rely on, and fits them into one transaction. A store takes 128 conditions and 128
+/// operations by default, and each nested transaction may have as many as its parent leaves of that limit (etcd 3.5,
+/// v3rpc/key.go: checkTxnRequest). So 64 nested ones hold 4,096 of each.
 /// </summary>
 internal sealed class GuardedWrite
 {
-    /// <summary>More conditions are merged, and more operations are nested.</summary>
+    /// <summary>More conditions or operations than these are spread over nested transactions.</summary>
     public const int FlatMax = 100;
 
+    private const long Never = long.MaxValue;
+
     private readonly List<Operation> _operations = [];
-    private readonly List<(Bytes Key, Revision Modified)> _unchanged = [];
-    private readonly List<Quiet> _quiet = [];
+    private readonly List<Guard> _conditions = [];
     private HashSet<Bytes>? _touched;
 
     public int Operations => _operations.Count;
 
-    /// <summary>Their number before any are merged.</summary>
-    public int Conditions => _unchanged.Count + _quiet.Count;
+    public int Conditions => _conditions.Count;
+
+    /// <summary>
+    /// Whether the store has refused the result of <see cref="Finish"/> because a condition is false.
+    /// </summary>
+    public static bool IsConflict(StoreException refusal) => refusal.Error == StoreError.FutureRevision;
 
     public void Add(Operation operation) => _operations.Add(operation);
 
@@ -33,91 +38,56 @@ internal sealed class GuardedWrite
         }
     }
 
-    /// <summary>The key is as it was read.</summary>
-    /// <param name="found">Null if it was missing.</param>
-    /// <param name="revision">That of the read.</param>
-    /// <param name="group">See <see cref="RequireQuiet"/>.</param>
-    public void RequireSame(Bytes key, KeyValue? found, Revision revision, Bytes group)
-    {
-        if (found is null)
-        {
-            RequireQuiet(QueryRange.OfKey(key), revision, group);
-        }
-        else
-        {
-            RequireUnchanged(key, found.ModRevision);
-        }
-    }
-
     /// <summary>Only a condition of its own notices that a key was deleted.</summary>
-    public void RequireUnchanged(Bytes key, Revision modified) => _unchanged.Add((key, modified));
+    /// <param name="modified">0 if the key must not exist.</param>
+    public void RequireUnchanged(Bytes key, Revision modified) =>
+        _conditions.Add(new(KeyRange.Single(key), Comparison.Equal, modified));
 
     /// <summary>None of the keys was put after a revision. For the revision 0, none exists.</summary>
-    /// <param name="group">
-    /// If there are too many conditions, one that spans all keys of a group replaces theirs. It is stricter.
-    /// </param>
-    public void RequireQuiet(QueryRange keys, Revision since, Bytes group)
+    public void RequireQuiet(QueryRange keys, Revision since)
     {
         if (!keys.IsEmpty)
         {
-            _quiet.Add(new Quiet(keys, since, group));
+            KeyRange compared = keys.IsOfOneKey ? KeyRange.Single(keys.Start) : keys.Keys;
+            _conditions.Add(new(compared, Comparison.Less, since.Next()));
         }
     }
 
-    public void RequireAll(GuardedWrite other)
-    {
-        _unchanged.AddRange(other._unchanged);
-        _quiet.AddRange(other._quiet);
-    }
+    public void RequireAll(GuardedWrite other) => _conditions.AddRange(other._conditions);
 
+    /// <summary>With more than <see cref="FlatMax"/> conditions, see <see cref="IsConflict"/>.</summary>
     public Transaction Finish()
     {
-        List<Condition> when = ListConditions();
-        if (_operations.Count <= Math.Max(FlatMax, when.Count))
+        List<Guard> when = Conditions > FlatMax ? [.. _conditions.Distinct()] : _conditions;
+        if (when.Count <= FlatMax && Operations <= FlatMax)
         {
-            return new Transaction { When = when, Then = _operations };
+            return new Transaction { When = when.ConvertAll(Express), Then = _operations };
         }
 
-        // The limit applies to the sum of the width and the length of the nested ones.
-        double width = Math.Max(when.Count, Math.Sqrt(_operations.Count));
-        IEnumerable<Operation[]> parts = _operations.Chunk((int)Math.Ceiling(_operations.Count / width));
-        return new Transaction
-        {
-            When = when,
-            Then = [.. parts.Select(static part => Operation.Nested(new Transaction { Then = part }))],
-        };
+        // The limit applies to the number of nested transactions plus the length of each.
+        List<Guard> outer = when.Count <= FlatMax ? when : [];
+        int most = Math.Max(when.Count - outer.Count, Operations);
+        int length = (int)Math.Ceiling(most / Math.Max(outer.Count, Math.Ceiling(Math.Sqrt(most))));
+        IEnumerable<Operation> parts =
+            from at in Enumerable.Range(0, (most + length - 1) / length)
+            select Nest([.. when.Skip(outer.Count + (at * length)).Take(length)], at * length, length);
+        return new Transaction { When = outer.ConvertAll(Express), Then = [.. parts] };
     }
 
-    private static Quiet Merge(Quiet one, Quiet other) => one with { Keys = one.Keys.Span(other.Keys) };
+    private static Condition Express(Guard guard) => Condition.Mod(guard.Keys, guard.Comparison, guard.Revision);
 
-    private List<Condition> ListConditions()
+    /// <summary>
+    /// A nested transaction cannot fail its parent by a condition, but it can by a read of a revision that does not
+    /// exist. A store chooses all branches and checks their reads before it writes anything (etcd 3.5, apply.go:
+    /// compareToPath and checkRequests).
+    /// </summary>
+    private Operation Nest(List<Guard> when, int first, int length) => Operation.Nested(new Transaction
     {
-        (IReadOnlyList<(Bytes, Revision)> unchanged, IReadOnlyList<Quiet> quiet) = (_unchanged, _quiet);
-        if (Conditions > FlatMax)
-        {
-            (unchanged, quiet) = ([.. _unchanged.Distinct()], [.. _quiet.Distinct()]);
-        }
+        When = when.ConvertAll(Express),
+        Then = [.. _operations.Skip(first).Take(length)],
+        Otherwise = when is [var one, ..] ? [Operation.Get(new RangeQuery { Keys = one.Keys, Revision = Never })] : [],
+    });
 
-        if (unchanged.Count + quiet.Count > FlatMax)
-        {
-            quiet =
-                [.. quiet.GroupBy(static each => (each.Group, each.Since), static (_, same) => same.Aggregate(Merge))];
-        }
-
-        var when = new List<Condition>(unchanged.Count + quiet.Count);
-        foreach ((Bytes key, Revision modified) in unchanged)
-        {
-            when.Add(Condition.Unchanged(key, modified));
-        }
-
-        foreach ((QueryRange keys, Revision since, _) in quiet)
-        {
-            KeyRange compared = keys.IsOfOneKey ? KeyRange.Single(keys.Start) : keys.Keys;
-            when.Add(Condition.Mod(compared, Comparison.Less, since.Next()));
-        }
-
-        return when;
-    }
-
-    private readonly record struct Quiet(QueryRange Keys, Revision Since, Bytes Group);
+    /// <summary>A condition on the last change of some keys.</summary>
+    private readonly record struct Guard(KeyRange Keys, Comparison Comparison, Revision Revision);
 }

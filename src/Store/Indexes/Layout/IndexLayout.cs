@@ -17,13 +17,9 @@ internal sealed class IndexLayout
     /// <param name="items">The prefix of the collection.</param>
     public IndexLayout(Bytes items)
     {
-        var root = new ArrayBufferWriter<byte>();
-        root.Write(Folder);
-        IndexKeys.WriteEscaped(root, items.Span);
-        root.Write("\0"u8);
-        (Items, Root) = (items, new Bytes(root.WrittenMemory));
+        (Items, Root) = (items, RootOf(items));
         (Receipts, State) = (Below("="), Below("~"));
-        (Seal, Catalog) = (Below("~s"), Below("~t"));
+        (Pause, Seal, Catalog) = (Below("~p"), Below("~s"), Below("~t"));
     }
 
     /// <summary>What the keys of all indexes begin with.</summary>
@@ -38,6 +34,9 @@ internal sealed class IndexLayout
     /// <summary>The prefix of the keys that make up a <see cref="CatalogState"/>.</summary>
     public Bytes State { get; }
 
+    /// <summary>The latest request of one version of a program that the others pause their writes.</summary>
+    public Bytes Pause { get; }
+
     /// <summary>Written once, before the catalog. Both sort last, so an import brings them last.</summary>
     public Bytes Seal { get; }
 
@@ -46,14 +45,20 @@ internal sealed class IndexLayout
     /// <summary>The secret of page tokens, for a user who may not have the store's.</summary>
     public Bytes PageKey => Below("!");
 
+    /// <summary>The prefix of all keys of <see cref="GrowthOf"/>.</summary>
+    public Bytes Growth => Below("^");
+
     /// <summary>Everything that depends on the seal.</summary>
     public KeyRange[] Content =>
     [
-        KeyRange.Prefix(Below(":")), KeyRange.Prefix(Receipts), KeyRange.Prefix(Below("^")),
+        KeyRange.Prefix(Below(":")), KeyRange.Prefix(Receipts), KeyRange.Prefix(Growth), KeyRange.Prefix(Below("%")),
         KeyRange.Between(State, Seal), KeyRange.Single(Catalog),
     ];
 
     public static Bytes Concat(Bytes first, Bytes second) => (byte[])[.. first.Span, .. second.Span];
+
+    /// <summary>The key that says which versions the items of a collection have.</summary>
+    public static Bytes VersionsOf(Bytes items) => Concat(RootOf(items), "#");
 
     public static bool IsName(string name) =>
         name.Length is > 0 and <= NameLengthMax && !name.AsSpan().ContainsAnyExcept(NameCharacters);
@@ -100,17 +105,29 @@ internal sealed class IndexLayout
     /// <summary>Put with each item, while the catalog has another index of the same name.</summary>
     public Bytes GrowthOf(int index) => Below($"^{index}");
 
+    /// <summary>Lists the builds of programs whose selector has been compared with all entries.</summary>
+    public Bytes BuildsOf(int index) => Below($"%{index}");
+
     /// <summary>All keys of one index, but for its parts of the receipts.</summary>
     public KeyRange[] KeysOf(int index) =>
     [
         KeyRange.Prefix(EntriesOf(index)), KeyRange.Single(MarkOf(index)), KeyRange.Single(DistinctOf(index)),
-        KeyRange.Single(UnplacedOf(index)), KeyRange.Single(GrowthOf(index)),
+        KeyRange.Single(UnplacedOf(index)), KeyRange.Single(GrowthOf(index)), KeyRange.Single(BuildsOf(index)),
     ];
 
     /// <summary>What all keys of an index in format 1 begin with.</summary>
     public Bytes RootOfFormat1(string name) => Below($"{name}/");
 
     public string Describe(string name) => $"the index \"{name}\" of {Items}";
+
+    private static Bytes RootOf(Bytes items)
+    {
+        var root = new ArrayBufferWriter<byte>(Folder.Length + items.Length + 1);
+        root.Write(Folder);
+        IndexKeys.WriteEscaped(root, items.Span);
+        root.Write("\0"u8);
+        return new Bytes(root.WrittenMemory);
+    }
 
     private Bytes Below(string rest) => Concat(Root, rest);
 }

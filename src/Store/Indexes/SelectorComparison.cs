@@ -1,0 +1,209 @@
+using System.Reflection;
+using System.Text;
+using Keelson.Base.Codec;
+using Keelson.Base.Identity;
+using Keelson.Base.Tasks;
+using Keelson.Store.Collections;
+using Keelson.Store.Indexes.Layout;
+
+namespace Keelson.Store.Indexes;
+
+/// <summary>
+/// Compares the results of a selector with a stored index, because a constant or a method that it uses may have
+/// changed. Each start compares samples. The first start of each build of the program compares all items.
+/// </summary>
+internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
+{
+    /// <summary>
+    /// The first use of an index waits for this many items. The others are compared in the background.
+    /// </summary>
+    private const int AwaitedMax = 10_000;
+
+    /// <summary>The items at each end of the collection, and the different keys, that are samples.</summary>
+    private const int Samples = 12;
+
+    private const int ListedKeysMax = 2000;
+    private const int BuildsMax = 8;
+
+    /// <summary>An index that this program has begun or compared in full since its last <c>BuildAsync</c>.</summary>
+    private object? _agreeing;
+
+    private IndexLayout Layout => index.Layout;
+
+    private QueryRange AllItems => QueryRange.OfPrefix(Layout.Items);
+
+    /// <summary>Changes with the code of the selector's assembly, of the items' type, and of the program.</summary>
+    private string Build => field ??= Hash64.Compute(Encoding.UTF8.GetBytes(string.Join(
+        ' ',
+        selector.Method.DeclaringType,
+        selector.Method.Name,
+        selector.Method.Module.ModuleVersionId,
+        index.ValueType.Module.ModuleVersionId,
+        Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId))).ToString("x16", CultureInfo.InvariantCulture);
+
+    /// <summary>Compares as much as a program waits for before it uses a stored index.</summary>
+    /// <param name="known">The names of items that have differed before.</param>
+    /// <returns>The name of an item for which the index has other keys, or else the items that are left.</returns>
+    public async ValueTask<(Bytes? Differing, QueryRange? Left)> BeginAsync(
+        IndexId id, Bytes[] known, Revision revision, CancellationToken cancellation)
+    {
+        Bytes? sample = await CompareSamplesAsync(id.Number, known, revision, cancellation);
+        return sample is not null || (await ReadBuildsAsync(id, cancellation)).Contains(Build)
+            ? (sample, null)
+            : await CompareItemsAsync(id, AllItems, AwaitedMax, cancellation);
+    }
+
+    /// <summary>If one of the remaining items differs, the next use of the index builds a new one.</summary>
+    public void FinishLater(IndexId id, QueryRange? rest)
+    {
+        if (rest is not null)
+        {
+            // If the store is closed before the end, the next start compares again.
+            _ = Task.Run(async () => await FinishAsync(id, rest).IgnoreFailure());
+        }
+    }
+
+    /// <summary>Compares every item, unless this program has just done so, or has begun the index itself.</summary>
+    /// <returns>The name of an item for which the selector returns other keys; null if there is none.</returns>
+    public async ValueTask<Bytes?> FindDifferingAsync(IndexId id, CancellationToken cancellation)
+    {
+        Bytes? differing = id.Equals(_agreeing)
+            ? null
+            : (await CompareItemsAsync(id, AllItems, long.MaxValue, cancellation)).Differing;
+        _agreeing = null;
+        return differing;
+    }
+
+    public void NoteAgreement(IndexId id) => _agreeing = id;
+
+    /// <summary>The write that adds this build to those that agree with an index.</summary>
+    public Operation Record(IndexId id, string[] others) =>
+        Operation.Put(Layout.BuildsOf(id.Number), string.Join(' ', others.Prepend(Build).Take(BuildsMax)));
+
+    private async Task FinishAsync(IndexId id, QueryRange? rest)
+    {
+        while (rest is { } range && index.Binding.Id == id)
+        {
+            try
+            {
+                (Bytes? differing, rest) = await CompareItemsAsync(id, range, ListedKeysMax, CancellationToken.None);
+                if (differing is { } name)
+                {
+                    index.Binding.TryLeave(id, name);
+                }
+            }
+            catch (StoreException failure) when (failure.IsTransient)
+            {
+                await Task.Delay(failure.RetryDelay);
+            }
+        }
+    }
+
+    /// <summary>Records the build once it has reached the last item.</summary>
+    /// <inheritdoc cref="BeginAsync" path="/returns"/>
+    private async ValueTask<(Bytes? Differing, QueryRange? Left)> CompareItemsAsync(
+        IndexId id, QueryRange range, long itemsMax, CancellationToken cancellation)
+    {
+        for (long compared = 0; compared < itemsMax; compared += ListedKeysMax)
+        {
+            (List<Bytes> keys, bool hasMore, _) =
+                await PointReads.ListAsync(index.Store, range, ListedKeysMax, revision: null, cancellation);
+            foreach (Bytes[] names in keys.Select(Layout.NameOfItem).Chunk(IndexRepair.ItemsMax))
+            {
+                if (await CompareAsync(id.Number, names, revision: null, cancellation) is { } differing)
+                {
+                    return (differing, null);
+                }
+            }
+
+            if (!hasMore)
+            {
+                await RecordAsync(id, cancellation);
+                return (null, null);
+            }
+
+            range = range.Behind(keys[^1]);
+        }
+
+        return (null, range);
+    }
+
+    private async ValueTask<string[]> ReadBuildsAsync(IndexId id, CancellationToken cancellation)
+    {
+        Bytes[] key = [Layout.BuildsOf(id.Number)];
+        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, key, revision: null, cancellation)).Found;
+        return found[0]?.Value.ToString().Split(' ') ?? [];
+    }
+
+    /// <summary>If the record is lost or refused, the next start only compares again.</summary>
+    private async ValueTask RecordAsync(IndexId id, CancellationToken cancellation)
+    {
+        NoteAgreement(id);
+        string[] builds = await ReadBuildsAsync(id, cancellation);
+        if (builds.Contains(Build) || index.Set.Catalog is not { } catalog || !catalog.Has(id))
+        {
+            return;
+        }
+
+        try
+        {
+            Condition unchanged = Condition.Unchanged(Layout.Catalog, catalog.Modified);
+            await index.Store.TransactAsync(new() { When = [unchanged], Then = [Record(id, builds)] }, cancellation);
+        }
+        catch (StoreException refusal) when (refusal.IsWriteRefused)
+        {
+            // A program that may only read compares at each start.
+        }
+    }
+
+    /// <returns>The name of a sample for which the stored index has other keys; null if there is none.</returns>
+    private async ValueTask<Bytes?> CompareSamplesAsync(
+        int number, Bytes[] known, Revision revision, CancellationToken cancellation)
+    {
+        HashSet<Bytes> names = [.. known];
+        var receipts = QueryRange.OfPrefix(Layout.Receipts);
+        foreach (QueryRange end in new[] { receipts, receipts with { IsDescending = true } })
+        {
+            // etcd reads a whole range to find its end.
+            if (!end.IsDescending || index.Store is KeyValueStore)
+            {
+                List<Bytes> keys = (await PointReads.ListAsync(index.Store, end, Samples, revision, cancellation)).Keys;
+                names.UnionWith(keys.ConvertAll(Layout.NameOfReceipt));
+            }
+        }
+
+        // A rare key, such as a status that few items have, is as likely to change as a common one.
+        Bytes entries = Layout.EntriesOf(number);
+        QueryRange rest = IndexKeys.Known.Below(entries);
+        for (int count = 0; count < Samples
+            && (await PointReads.ListAsync(index.Store, rest, 1, revision, cancellation)).Keys is [var entry]; count++)
+        {
+            (Bytes key, Bytes name) = IndexKeys.Split(new Bytes(entry.Memory[entries.Length..]));
+            names.Add(name);
+            rest = rest.From(QueryRange.OfPrefix(IndexLayout.Concat(entries, key)).End);
+        }
+
+        return await CompareAsync(number, [.. names], revision, cancellation);
+    }
+
+    /// <inheritdoc cref="CompareSamplesAsync"/>
+    /// <param name="revision">Null for the newest.</param>
+    private async ValueTask<Bytes?> CompareAsync(
+        int number, Bytes[] samples, Revision? revision, CancellationToken cancellation)
+    {
+        Bytes[] read = [.. Array.ConvertAll(samples, Layout.ItemOf), .. Array.ConvertAll(samples, Layout.ReceiptOf)];
+        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
+        for (int at = 0; at < samples.Length; at++)
+        {
+            if (Receipt.Read(found[at], found[samples.Length + at]).Of(number) is { IsCurrent: true, Keys: var stored }
+                && index.FindKeys(new StoredItem(found[at]!)) is var keys
+                && !IndexKeys.AreUnknown(keys) && !IndexKeys.AreUnknown(stored)
+                && !new HashSet<Bytes>(keys).SetEquals(stored))
+            {
+                return samples[at];
+            }
+        }
+
+        return null;
+    }
+}
