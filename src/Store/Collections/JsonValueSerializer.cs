@@ -64,6 +64,7 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
     /// an older program does not erase what a newer one has written.
     /// </summary>
     /// <returns><paramref name="written"/> itself if there is nothing to add.</returns>
+    /// <inheritdoc cref="ElementMatching.Match" path="/exception"/>
     public Bytes KeepUnknown(Bytes stored, Bytes written)
     {
         KnownMembers known = _knownMembers ??= KnownMembers.Of(TypeInfo);
@@ -76,7 +77,7 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         {
             int depth = TypeInfo.Options.MaxDepth;
             var reader = new Utf8JsonReader(stored.Span, new JsonReaderOptions { MaxDepth = depth });
-            return reader.Read() && UnknownMemberScan.Finds(ref reader, known)
+            return reader.Read() && UnknownMemberScan.FindKept(ref reader, known) is not null
                 ? Merge(stored, written, known, new JsonDocumentOptions { MaxDepth = depth })
                 : written;
         }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Keelson.Store.Collections.Json;
 using Keelson.Store.Collections.Versions;
 using Keelson.Store.Collections.Writes;
 
@@ -81,6 +82,10 @@ public sealed partial class StoreCollection<T>
             {
                 value = _json.KeepUnknown(versions.Read(before), value);
             }
+        }
+        catch (UnplacedMemberException refusal)
+        {
+            throw new ArgumentException($"{before!.Key}: {refusal.Message}", nameof(value));
         }
         catch (Exception exception) when (exception is not (ItemVersionException or OutOfMemoryException))
         {

@@ -1,4 +1,5 @@
 using System.ComponentModel.DataAnnotations;
+using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -57,40 +58,69 @@ public sealed class UnknownMemberTests
         Keep("{'kind':'gift','Sku':'a','N':1}", new Line("a", 2)),
         Is.EqualTo("{'kind':'gift','Sku':'a','Count':2,'N':1}"));
 
-    [TestCase("b2 a1", "b2B a1A", Description = "reordered")]
-    [TestCase("b2", "b2B", Description = "removed")]
-    [TestCase("c3 a1 b2", "c3 a1A b2B", Description = "added")]
-    [TestCase("b7", "b7B", Description = "changed and moved")]
-    [TestCase("c1 b2", "c1 b2B", Description = "replaced")]
-    [TestCase("a5 a6", "a5 a6", Description = "split")]
-    [TestCase("a1 a6", "a1A a6", Description = "joined by a similar one")]
-    public void Elements_WithoutAnId_AreMatchedByContent(string written, string expected) =>
-        Assert.That(KeepLines("a1A b2B", written), Is.EqualTo(expected));
-
+    [TestCase("a1A b2B", "b2 a1", "b2B a1A", Description = "reordered")]
+    [TestCase("a1A b2B", "b2", "b2B", Description = "removed")]
+    [TestCase("a1A b2B", "a3 a1 b2", "a3 a1A b2B", Description = "added")]
+    [TestCase("a1A b2", "a1 b7", "a1A b7", Description = "changed, with nothing to keep")]
     [TestCase("a1A a1B", "a1 a1", "a1A a1B")]
-    [TestCase("a1A a1B", "a1", "a1")]
     [TestCase("a1A a1A", "a1", "a1A")]
-    [TestCase("a1A a2B", "a2 a3", "a2B a3A")]
-    public void Elements_ThatAreAlike_AreMatchedOnlyWithoutDoubt(string stored, string written, string expected) =>
+    public void Elements_WithoutAnId_AreRecognizedIfUnchanged(string stored, string written, string expected) =>
         Assert.That(KeepLines(stored, written), Is.EqualTo(expected));
 
+    [TestCase("a1A b2B", "a7 b2", Description = "changed, or replaced by a similar one")]
+    [TestCase("a1A b2B", "c7 b2", Description = "changed in all members, or replaced")]
+    [TestCase("a1A a2B", "a2 a3", Description = "changed into its neighbour")]
+    [TestCase("a1A a1B", "a1", Description = "one of two equal ones removed")]
+    [TestCase("a1 a1B", "a1", Description = "the same, and only one has something to keep")]
+    public void Elements_ThatMayHaveBeenChangedOrReplaced_AreRefused(string stored, string written) =>
+        Assert.That(() => KeepLines(stored, written), Throws.Exception.With.Message.Contains("[Key]"));
+
     [Test]
-    public void Element_WithHalfOfItsMembersEdited_IsRecognized()
+    public async Task Write_ThatCannotPlaceAMember_ChangesNothingAndNamesIt()
     {
-        Assert.That(
-            Keep<Pack[]>("[{'Count':1,'Sku':'a','Weight':5,'N':1}]", [new(2, "a")]),
-            Is.EqualTo("[{'Count':2,'Sku':'a','Weight':10,'N':1}]"));
-        Assert.That(
-            Keep<Delivery[]>(
-                "[{'Product':'a','State':'open','N':1},{'Product':'b','State':'open','N':2}]",
-                [new("b", "sent"), new("a", "sent")]),
-            Is.EqualTo("[{'Product':'b','State':'sent','N':2},{'Product':'a','State':'sent','N':1}]"));
+        const string Stored = """{"Content":[{"Amount":5,"Currency":"EUR","Refunded":true}]}""";
+        using var store = KeyValueStore.OpenInMemory();
+        await store.PutAsync("p/1", Stored);
+        StoreCollection<Holder<Charge[]>> older = store.GetCollection<Holder<Charge[]>>("p/");
+        var replaced = new Holder<Charge[]>([new(9, "EUR")]);
+        Func<Task>[] writes =
+        [
+            async () => await older.PutAsync("1", replaced),
+            async () => await older.ChangeAsync("1", _ => replaced),
+            async () => await older.LoadAsync([replaced], static _ => "1"),
+            async () => await store.TransactAsync(async transaction =>
+            {
+                await transaction.GetAsync(older, "1");
+                transaction.Put(older, "1", replaced);
+            }),
+        ];
+        foreach (Func<Task> write in writes)
+        {
+            ArgumentException? refusal = await Assert.ThrowsAsync<ArgumentException>(async () => await write());
+            Assert.That(refusal!.Message, Does.StartWith("p/1: ").And.Contain("$.Content[0]").And.Contain("Refunded"));
+            Assert.That($"{store.Get("p/1")!.Value}", Is.EqualTo(Stored));
+        }
+
+        await older.PutAsync("1", new Holder<Charge[]>([]));
+        await older.PutAsync("1", replaced);
+        Assert.That($"{store.Get("p/1")!.Value}", Does.Not.Contain("Refunded"));
     }
 
-    [TestCase("[{'Product':'b','State':'open','N':1}]", Description = "nothing in common")]
-    [TestCase("[{'Product':'a','State':'open','N':1},{'Product':'b','State':'sent','N':2}]", Description = "a tie")]
-    public void Element_WithoutOneClosestSource_GetsNothing(string stored) => Assert.That(
-        Keep<Delivery[]>(stored, [new("a", "sent")]), Is.EqualTo("[{'Product':'a','State':'sent'}]"));
+    [TestCase("{'Weight':1.50,'Unit':'kg','N':1}", Description = "another spelling")]
+    [TestCase("{'Weight':1.5,'N':1}", Description = "an initial value")]
+    [TestCase("{'Weight':1.5,'Unit':'kg','Stamp':0,'N':1}", Description = "a computed member")]
+    public void Element_ThatIsWrittenAsItWasRead_IsUnchanged(string stored) =>
+        Assert.That(Keep<Pack[]>($"[{stored}]", [new(1.5)]), Does.EndWith(",'N':1}]"));
+
+    [Test]
+    public void Element_ReplacedByAnotherSubclassOrNull_GetsNothing() => Assert.That(
+        Keep<Animal?[]>("[{'$type':2,'N':1}]", [Dog.Named("Rex"), null]),
+        Is.EqualTo("[{'$type':'dog','Tricks':3,'Name':'Rex'},null]"));
+
+    [Test]
+    public void Elements_WithTheSameId_AreNotRecognizedByIt() => Assert.That(
+        () => Keep<Seat[]>("[{'Guest':'a','Number':0,'N':1},{'Guest':'b','Number':0}]", [new("c", 0), new("b", 0)]),
+        Throws.Exception.With.Message.Contains("[Key]"));
 
     [Test]
     public void Elements_WithAnId_AreMatchedByIt()
@@ -141,15 +171,15 @@ public sealed class UnknownMemberTests
     public void Members_WithPreservedReferences_AreKeptUnlessTheyAreLinked() => Assert.That(
         Keep(
             "{'$id':'1','$values':[{'$id':'2','Sku':'a','Count':1,'N':1,'Up':{'$ref':'1'}}]}",
-            new List<Line> { new("a", 2) },
+            new List<Line> { new("a", 1) },
             new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve }),
-        Is.EqualTo("{'$id':'1','$values':[{'$id':'2','Sku':'a','Count':2,'N':1}]}"));
+        Is.EqualTo("{'$id':'1','$values':[{'$id':'2','Sku':'a','Count':1,'N':1}]}"));
 
     /// <summary>In "a1A", a is the SKU, 1 the count, and A the value of an unknown member.</summary>
     private static string KeepLines(string stored, string written)
     {
         IEnumerable<string> before = stored.Split(' ')
-            .Select(static line => $"{{'Sku':'{line[0]}','Count':{line[1]},'N':'{line[2]}'}}");
+            .Select(static line => $"{{'Sku':'{line[0]}','Count':{line[1]},'N':'{line[2..]}'}}".Replace(",'N':''", ""));
         Line[] after = [.. written.Split(' ').Select(static line => new Line(line[..1], line[1] - '0'))];
         using JsonDocument kept = JsonDocument.Parse(Keep($"[{string.Join(',', before)}]", after).Replace('\'', '"'));
         return string.Join(' ', kept.RootElement.EnumerateArray()
@@ -169,12 +199,12 @@ public sealed class UnknownMemberTests
         return JsonValueSerializer<T>.For((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
     }
 
-    private sealed record Pack(int Count, string Sku)
+    private sealed record Pack(double Weight, string Unit = "kg")
     {
-        public int Weight => 5 * Count;
+        public long Stamp => Stopwatch.GetTimestamp() + Unit.Length;
     }
 
-    private sealed record Delivery(string Product, string State);
+    private sealed record Charge(int Amount, string Currency);
 
     private sealed record Seat(string Guest, [property: Key] int Number);
 }

@@ -42,6 +42,16 @@ internal sealed class InitialValues
     [field: ThreadStatic]
     public static long Suspicions { get; private set; }
 
+    /// <summary>Reads a value whose missing members have their initial values.</summary>
+    public static object? Read(ReadOnlySpan<byte> json, JsonTypeInfo contract)
+    {
+        long suspicions = Suspicions;
+        object? value = JsonSerializer.Deserialize(json, contract);
+        return Suspicions != suspicions && Complete(json, contract) is { } completed
+            ? completed.Deserialize(contract)
+            : value;
+    }
+
     /// <param name="contract">A contract that can still be changed, and can create its object.</param>
     public static void Keep(JsonTypeInfo contract)
     {

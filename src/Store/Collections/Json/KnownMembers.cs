@@ -88,10 +88,12 @@ internal sealed class KnownMembers
             ? Below(place, member.PropertyType)
             : null);
 
-    public bool IsComputed(int place) => _members[place] is { Set: null, AssociatedParameter: null };
-
-    public bool IsReferenceToAnother(int place) =>
-        DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
+    /// <summary>Whether reading skips the member.</summary>
+    public bool IsComputed(int place) =>
+        _members[place] is { Set: null, AssociatedParameter: null } member
+        && (member.ObjectCreationHandling
+            ?? _contract.PreferredPropertyObjectCreationHandling
+            ?? _contract.Options.PreferredObjectCreationHandling) != JsonObjectCreationHandling.Populate;
 
     /// <summary>Whether a name is the serializer's own. Beside its metadata, it refuses any name with $.</summary>
     public bool IsMetadata(string name) =>

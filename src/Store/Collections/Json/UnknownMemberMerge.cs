@@ -12,6 +12,7 @@ internal sealed class UnknownMemberMerge
     private bool _hasAdded;
 
     /// <summary>Null if there is nothing to add.</summary>
+    /// <inheritdoc cref="ElementMatching.Match" path="/exception"/>
     public static byte[]? Merge(JsonElement stored, JsonElement written, KnownMembers known)
     {
         var merge = new UnknownMemberMerge();
@@ -83,9 +84,7 @@ internal sealed class UnknownMemberMerge
         {
             int place = known.PlaceOf(member.Name);
             KnownMembers? below = place < 0 ? null : known.At(place);
-            JsonElement earlier = before.GetValueOrDefault(place);
-            WriteName(member);
-            Write(earlier, member.Value, ElementMatching.HaveOtherIds(earlier, member.Value, below) ? null : below);
+            WriteMember(before.GetValueOrDefault(place), member, below);
         }
 
         unknown[leading..].ForEach(WriteUnknown);
@@ -109,9 +108,7 @@ internal sealed class UnknownMemberMerge
         _output.Write("{"u8);
         foreach (JsonProperty entry in written.EnumerateObject())
         {
-            JsonElement earlier = before.GetValueOrDefault(entry.Name);
-            WriteName(entry);
-            Write(earlier, entry.Value, ElementMatching.HaveOtherIds(earlier, entry.Value, values) ? null : values);
+            WriteMember(before.GetValueOrDefault(entry.Name), entry, values);
         }
 
         _output.Write("}"u8);
@@ -119,15 +116,37 @@ internal sealed class UnknownMemberMerge
 
     private void WriteElements(JsonElement[] stored, JsonElement[] written, KnownMembers elements)
     {
-        JsonElement[] earlier = ElementMatching.Match(stored, written, elements);
+        JsonElement[] earlier = new ElementMatching(stored, written, elements).Match();
         _output.Write("["u8);
         for (int index = 0; index < written.Length; index++)
         {
             _output.Write(index == 0 ? [] : ","u8);
-            Write(earlier[index], written[index], elements);
+            try
+            {
+                Write(earlier[index], written[index], elements);
+            }
+            catch (UnplacedMemberException refusal)
+            {
+                refusal.Prepend($"[{index}]");
+                throw;
+            }
         }
 
         _output.Write("]"u8);
+    }
+
+    private void WriteMember(JsonElement stored, JsonProperty written, KnownMembers? known)
+    {
+        WriteName(written);
+        try
+        {
+            Write(stored, written.Value, ElementMatching.HaveOtherIds(stored, written.Value, known) ? null : known);
+        }
+        catch (UnplacedMemberException refusal)
+        {
+            refusal.Prepend($".{written.Name}");
+            throw;
+        }
     }
 
     private void WriteUnknown(JsonProperty member)

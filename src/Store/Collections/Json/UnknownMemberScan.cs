@@ -3,45 +3,53 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Keelson.Store.Collections.Json;
 
-/// <summary>Tells in one pass whether JSON may have a member that its contract does not know.</summary>
+/// <summary>Searches JSON in one pass for members that its contract does not know.</summary>
 internal static class UnknownMemberScan
 {
-    /// <summary>Reads the value at the reader's token, and stops at the first unknown member.</summary>
-    public static bool Finds(ref Utf8JsonReader reader, KnownMembers? known)
+    /// <summary>The name of the first unknown member that a write may have to keep, or null.</summary>
+    public static string? FindKept(ref Utf8JsonReader reader, KnownMembers known) =>
+        Find(ref reader, known, static (owner, name) => owner.KeepsOthers ? name : null);
+
+    /// <summary>Reads the value at the reader's token, and stops at the first unknown member with a result.</summary>
+    /// <param name="reader">At the value's first token.</param>
+    /// <param name="known">Of the value.</param>
+    /// <param name="test">Gets the object's contract and the name. Returns the result, or null to continue.</param>
+    public static string? Find(ref Utf8JsonReader reader, KnownMembers? known, Func<KnownMembers, string, string?> test)
     {
         switch (reader.TokenType, known?.Kind)
         {
             case (JsonTokenType.StartObject, JsonTypeInfoKind.Object):
-                return FindsInObject(ref reader, known!);
+                return FindInObject(ref reader, known!, test);
             case (JsonTokenType.StartObject, JsonTypeInfoKind.Dictionary or JsonTypeInfoKind.Enumerable):
                 // A list is an object with the member $values when it has an $id or a $type.
                 KnownMembers? values = known!.Kind == JsonTypeInfoKind.Dictionary ? known.Elements : known;
                 while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
                 {
-                    if (reader.Read() && Finds(ref reader, values))
+                    if (reader.Read() && Find(ref reader, values, test) is { } found)
                     {
-                        return true;
+                        return found;
                     }
                 }
 
-                return false;
+                return null;
             case (JsonTokenType.StartArray, JsonTypeInfoKind.Enumerable):
                 while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                 {
-                    if (Finds(ref reader, known!.Elements))
+                    if (Find(ref reader, known!.Elements, test) is { } found)
                     {
-                        return true;
+                        return found;
                     }
                 }
 
-                return false;
+                return null;
             default:
                 reader.Skip();
-                return false;
+                return null;
         }
     }
 
-    private static bool FindsInObject(ref Utf8JsonReader reader, KnownMembers declared)
+    private static string? FindInObject(
+        ref Utf8JsonReader reader, KnownMembers declared, Func<KnownMembers, string, string?> test)
     {
         KnownMembers known = declared;
         int expected = 0;
@@ -56,20 +64,21 @@ internal static class UnknownMemberScan
             }
 
             int place = known.PlaceOf(ref reader, expected);
-            if (place < 0 && known.KeepsOthers && !declared.IsMetadata(reader.GetString()!))
+            if (place < 0 && reader.GetString() is { } unknown && !declared.IsMetadata(unknown)
+                && test(known, unknown) is { } result)
             {
-                return true;
+                return result;
             }
 
             expected = place + 1;
             reader.Read();
             if (reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray
-                && Finds(ref reader, place < 0 ? null : known.At(place)))
+                && Find(ref reader, place < 0 ? null : known.At(place), test) is { } found)
             {
-                return true;
+                return found;
             }
         }
 
-        return false;
+        return null;
     }
 }
