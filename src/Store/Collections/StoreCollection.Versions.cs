@@ -80,7 +80,7 @@ public sealed partial class StoreCollection<T>
         {
             if (before is not null)
             {
-                value = _json.KeepUnknown(versions.Read(before), value);
+                value = _json.KeepUnknown(versions.Read(before, _json.TypeInfo), value);
             }
         }
         catch (UnplacedMemberException refusal)

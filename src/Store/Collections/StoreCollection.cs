@@ -115,7 +115,7 @@ public sealed partial class StoreCollection<T>
     {
         try
         {
-            return _serializer.Deserialize(_json is null ? found.Value : Versions.Read(found));
+            return _serializer.Deserialize(_json is null ? found.Value : Versions.Read(found, _json.TypeInfo));
         }
         catch (JsonException cause)
         {

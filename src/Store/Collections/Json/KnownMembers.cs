@@ -95,6 +95,13 @@ internal sealed class KnownMembers
             ?? _contract.PreferredPropertyObjectCreationHandling
             ?? _contract.Options.PreferredObjectCreationHandling) != JsonObjectCreationHandling.Populate;
 
+    /// <summary>The JSON name of the member that is read and has this name in C#, or null.</summary>
+    public string? StoredNameOf(string declaredName) =>
+        Array.FindIndex(_members, each => DeclaredName(each) == declaredName) is >= 0 and var place
+        && !IsComputed(place)
+            ? _members[place].Name
+            : null;
+
     /// <summary>Whether a name is the serializer's own. Beside its metadata, it refuses any name with $.</summary>
     public bool IsMetadata(string name) =>
         name == Discriminator || ((HasReferences || HasSubclasses) && name.StartsWith('$'));

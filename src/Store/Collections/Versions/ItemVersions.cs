@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Keelson.Store.Collections.Json;
 
 namespace Keelson.Store.Collections.Versions;
 
@@ -23,10 +25,10 @@ internal sealed class ItemVersions(Action<JsonObject>[] steps)
 
     /// <summary>The JSON of a stored item, in the latest version.</summary>
     /// <exception cref="ItemVersionException">Its version is later.</exception>
-    public Bytes Read(KeyValue item)
+    public Bytes Read(KeyValue item, JsonTypeInfo contract)
     {
         (int version, Bytes json) = Open(item);
-        return version == Latest ? json : Migrate(json, version);
+        return version == Latest ? json : MigratedNames.Require(Migrate(json, version), contract);
     }
 
     /// <inheritdoc cref="VersionEnvelope.Open"/>
