@@ -42,6 +42,9 @@ internal static class StoredContracts
             IncludeFields = true,
             TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(contract => Complete(contract, given)),
         };
+
+        // The first converter that fits is used, so the program's own have precedence.
+        copy.Converters.Add(new LocalTimeConverter());
         copy.MakeReadOnly();
         return copy;
     }
