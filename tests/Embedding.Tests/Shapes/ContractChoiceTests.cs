@@ -75,8 +75,8 @@ public sealed class ContractChoiceTests : StoreFixture
         Assert.That(Copy(new Dictionary<string, int> { ["a"] = 1 }, options), Has.Count.EqualTo(1));
         Assert.That(() => Copy(new Dictionary<string, int> { ["A"] = 1 }, options), Refused("other keys"));
         Assert.That(Copy(new Customer(), options).Name, Is.Null);
-        Assert.That(() => Copy(new Customer { Phones = null! }, options), Refused("Customer.Phones"));
-        Assert.That(() => Copy(new Settings { Theme = null! }, options), Refused("Theme"));
+        Assert.That(Copy(new Customer { Phones = null! }, options).Phones, Is.Null);
+        Assert.That(Copy(new Settings { Theme = null! }, options).Theme, Is.Null);
         Assert.That(() => Copy(Account.Open("a", 1), options), Refused("Account.Mail"));
     }
 

@@ -40,7 +40,7 @@ internal static class Corpus
         Of("type", new Box<Type> { Content = typeof(int) }, ".Content"),
         Of("cycle", Family(), ".Children[0].Parent"),
         Of("NaN", new Holder<Position>(new(double.NaN, 0)), ".Content.Latitude"),
-        Of("omitted default", new Switch { IsOn = false }, ".IsOn"),
+        Of("omitted default", new Switch { IsOn = false }),
         Of("half a character", new Line("\ud83d", 1), ".Sku"),
     ];
 

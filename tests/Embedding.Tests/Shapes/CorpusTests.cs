@@ -16,6 +16,7 @@ internal sealed class CorpusTests : StoreFixture
         "static and computed lists", "dictionary of objects", "ordinal keys", "set", "jagged array",
         "array behind an interface", "collection class", "private setters", "value object", "accessors with code",
         "constant members", "LiteDB's ObjectId", "LiteDB's constructor",
+        "omitted default",
     ];
 
     /// <summary>What LiteDB returns whole and a collection refuses. LiteDB stores the names of classes.</summary>
@@ -24,7 +25,7 @@ internal sealed class CorpusTests : StoreFixture
         "subclass without a discriminator",
         "undeclared subclass", "undeclared subclass as the item", "undeclared subclass in a list",
         "subclass beside declared ones", "interface", "object", "dictionary of anything", "constructor that changes",
-        "doubled list", "NaN", "omitted default",
+        "doubled list", "NaN",
     ];
 
     /// <summary>What needs a private field or constructor, and the member that the refusal names.</summary>

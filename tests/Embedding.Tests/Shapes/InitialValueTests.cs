@@ -39,6 +39,32 @@ public sealed partial class InitialValueTests
         Assert.That(Read("{}", Contracts.Default.Sparse).Size, Is.EqualTo(3));
     }
 
+    [Test]
+    public void Default_InPlaceOfAnInitialValue_IsWrittenAlthoughTheOptionsOmitIt([Values] bool isGenerated)
+    {
+        var reflecting = new JsonSerializerOptions(Omitting.Default.Options)
+        {
+            TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        };
+        reflecting.MakeReadOnly();
+        void Check<T>(T value, JsonTypeInfo<T> generated, string expected)
+        {
+            var reflected = (JsonTypeInfo<T>)reflecting.GetTypeInfo(typeof(T));
+            string json = $"{JsonValueSerializer<T>.For(isGenerated ? generated : reflected).Serialize(value)}";
+            Assert.That(json.Replace('"', '\''), Is.EqualTo(expected));
+            Assert.That(new[] { Read(json, generated), Read(json, reflected) }, Is.All.EqualTo(value));
+        }
+
+        Check(new Page("a") { Title = null }, Omitting.Default.Page, "{'Name':'a','Size':5,'Title':null}");
+        Check(new Page(null, Size: 0), Omitting.Default.Page, "{'Size':0,'Title':null}");
+        Check(new Switch { Active = false, Size = 0 }, Omitting.Default.Switch, "{'Active':false,'Size':0}");
+    }
+
+    /// <summary>Release 0.6.0 has stored this JSON for such a value.</summary>
+    [Test]
+    public void Default_ThatAnEarlierReleaseHasOmitted_StaysTheDefault() =>
+        Assert.That(Read("{'Size':1}", Omitting.Default.Switch), Is.EqualTo(new Switch { Active = false, Size = 1 }));
+
     private static T Read<T>(string json, JsonTypeInfo<T> contract) =>
         JsonValueSerializer<T>.For(contract).Deserialize(json.Replace('\'', '"'));
 
@@ -72,6 +98,23 @@ public sealed partial class InitialValueTests
 
         public int Size { get; init; } = 3;
     }
+
+    internal sealed record Page(string? Name, int Size = 5)
+    {
+        public string? Title { get; set; } = Name;
+    }
+
+    internal sealed record Switch
+    {
+        public bool Active { get; init; } = true;
+        public int Size { get; set; } = 3;
+        public string? Note { get; init; }
+    }
+
+    [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonSerializable(typeof(Page))]
+    [JsonSerializable(typeof(Switch))]
+    internal sealed partial class Omitting : JsonSerializerContext;
 
     [JsonSerializable(typeof(Member))]
     [JsonSerializable(typeof(Team))]

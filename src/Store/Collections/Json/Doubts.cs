@@ -39,11 +39,6 @@ internal static class Doubts
             {
                 Watch(layout.Contract, value => json.Get!(value) is not (null or JsonElement));
             }
-
-            if (member.IsRead && MayBeOmitted(json) && !MayBeMissing(layout, json))
-            {
-                Watch(layout.Contract, value => IsDefault(json, json.Get!(value)));
-            }
         }
     }
 
@@ -124,20 +119,4 @@ internal static class Doubts
             && isAssigned
             && member.Json.ObjectCreationHandling != JsonObjectCreationHandling.Populate;
     }
-
-    private static bool MayBeOmitted(JsonPropertyInfo json) =>
-        json.ShouldSerialize is not null || json.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never;
-
-    /// <summary>Whether reading JSON without the member gives null or the default, and not an initial value.</summary>
-    private static bool MayBeMissing(ObjectLayout layout, JsonPropertyInfo json) =>
-        !json.IsRequired
-        && (json.AssociatedParameter is null || !json.Options.RespectRequiredConstructorParameters)
-        && layout.CreateSample() is { } sample
-        && IsDefault(json, json.Get!(sample));
-
-    private static bool IsDefault(JsonPropertyInfo json, object? value) =>
-        value is null
-        || (value is ValueType
-            && value.GetType() == json.PropertyType
-            && value.Equals(RuntimeHelpers.GetUninitializedObject(value.GetType())));
 }

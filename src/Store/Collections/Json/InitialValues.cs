@@ -181,7 +181,7 @@ internal sealed class InitialValues
 
     private static MethodInfo? SetterOf(JsonPropertyInfo json) => (json.AttributeProvider as PropertyInfo)?.SetMethod;
 
-    /// <summary>If writing leaves out a default, a stored item that lacks the member may mean that default.</summary>
+    /// <summary>Release 0.6.0 has left out such a default, so an item that lacks the member may mean it.</summary>
     private static bool IsOmittedIfDefault(JsonPropertyInfo json)
     {
         JsonIgnoreCondition condition =

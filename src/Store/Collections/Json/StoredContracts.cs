@@ -77,6 +77,7 @@ internal static class StoredContracts
         }
 
         setters.AddAll();
+        OmittedDefaults.Limit(layout);
         Doubts.WatchObject(layout, isCreated);
     }
 

@@ -33,9 +33,7 @@ internal sealed record ValueFault(string Found, string Remedy, string Path = "")
         "give it a setter, and do not let JsonObjectCreationHandling.Populate add to initial elements");
 
     public static ValueFault Changed => new(
-        "would come back with another value",
-        "let its setter and the constructor take the value unchanged, and write it even if it is null or the default "
-        + "with [JsonIgnore(Condition = JsonIgnoreCondition.Never)]");
+        "would come back with another value", "let its setter and the constructor take the value unchanged");
 
     public static ValueFault NotRead => new(
         "is written but cannot be read back",
