@@ -1,3 +1,4 @@
+using Keelson.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Keelson.Caching;
@@ -36,10 +37,22 @@ internal static partial class CacheLogMessages
         + "it or its tags; found another, so the value is not cached")]
     public static partial void KeyRefused(this ILogger logger, int lengthMax);
 
+    public static void NoRoom(this ILogger logger, SpaceUse use, string shortage)
+    {
+        if (use == SpaceUse.Entries)
+        {
+            logger.NoRoomForEntries(shortage);
+        }
+        else
+        {
+            logger.NoRoomForRemovals(shortage);
+        }
+    }
+
     [LoggerMessage(9, LogLevel.Warning, "the cache stores no entries, so instances share no values: {Shortage}")]
-    public static partial void NoRoomForEntries(this ILogger logger, string shortage);
+    private static partial void NoRoomForEntries(this ILogger logger, string shortage);
 
     [LoggerMessage(
         10, LogLevel.Error, "the cache is paused in all instances, so each call runs its factory: {Shortage}")]
-    public static partial void NoRoomForRemovals(this ILogger logger, string shortage);
+    private static partial void NoRoomForRemovals(this ILogger logger, string shortage);
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using Keelson.Base.Identity;
 using Keelson.Store;
+using Keelson.Store.Host.Proposals;
 
 namespace Keelson.Caching;
 
@@ -19,7 +20,7 @@ internal sealed class SharedEntries(CacheContext context)
     /// <summary>The value of <see cref="RemovalKey"/> during a pause. As a subject, it means everything.</summary>
     public static readonly Bytes Pause = "p";
 
-    private readonly CacheSpace _space = new(context);
+    private readonly SpaceGuard _space = new(context.Store, context.Time, context.Logger.NoRoom);
     private readonly EntryLeases _leases = new(context);
     private readonly string _entries = context.Options.Prefix + "entry/";
     private readonly string _tags = context.Options.Prefix + "tag/";
@@ -91,7 +92,8 @@ internal sealed class SharedEntries(CacheContext context)
     /// <returns>Null if the cache is paused instead.</returns>
     public async Task<Revision?> RemoveAsync(CacheSubject subject, CancellationToken cancellation)
     {
-        using SpaceClaim claim = await _space.ClaimRemovalAsync(subject, cancellation);
+        using SpaceClaim claim =
+            await _space.ClaimAsync(SpaceUse.Messages, subject.Name.Length, new StoreCaller(cancellation));
         if (claim.Shortage is not null)
         {
             await PauseAsync(cancellation);
@@ -105,7 +107,8 @@ internal sealed class SharedEntries(CacheContext context)
     /// <summary>Ends a pause, if the store has room for entries again.</summary>
     public async Task<bool> TryResumeAsync(CancellationToken cancellation)
     {
-        using SpaceClaim claim = await _space.ClaimResumptionAsync(cancellation);
+        // With room only for removals, the pause would begin and end all the time.
+        using SpaceClaim claim = await _space.ClaimAsync(SpaceUse.Entries, bytes: 0, new StoreCaller(cancellation));
         var resumption = new Transaction { When = [IsPaused()], Then = Announce(CacheSubject.Everything) };
         return claim.Shortage is null && (await context.Store.TransactAsync(resumption, cancellation)).Succeeded;
     }
@@ -143,7 +146,9 @@ internal sealed class SharedEntries(CacheContext context)
     private async Task<TransactionResult?> WriteAsync(
         string key, SharedEntry entry, Func<Operation[], Transaction> around, CancellationToken cancellation)
     {
-        using SpaceClaim claim = await _space.ClaimEntryAsync(key, entry, cancellation);
+        // A tag is in the entry, and has a key of its own.
+        long bytes = key.Length + entry.Payload.Length + entry.Tags.Sum(static tag => 2L * tag.Length);
+        using SpaceClaim claim = await _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(cancellation));
         if (claim.Shortage is not null)
         {
             return null;

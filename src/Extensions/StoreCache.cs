@@ -16,8 +16,7 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     : IBufferDistributedCache
 {
     private readonly CacheLeases _leases = new();
-    private readonly SpaceGuard _space = new(store, time);
-    private readonly RareWarning _shortage = new(time);
+    private readonly SpaceGuard _space = new(store, time, (_, shortage) => logger.NoRoomForEntries(shortage));
 
     /// <summary>Entries whose deadline is being moved, so that only one of many readers does it.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();
@@ -187,17 +186,8 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         });
     }
 
-    private async ValueTask<SpaceClaim> ClaimAsync(CacheCaller caller, long bytes)
-    {
-        SpaceClaim claim =
-            await _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(caller.Cancellation, caller.Waits));
-        if (claim.Shortage is { } shortage && _shortage.IsDue())
-        {
-            logger.NoRoomForEntries(shortage);
-        }
-
-        return claim;
-    }
+    private ValueTask<SpaceClaim> ClaimAsync(CacheCaller caller, long bytes) =>
+        _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(caller.Cancellation, caller.Waits));
 
     private async ValueTask WriteAsync(CacheCaller caller, CacheExpiry expiry, Func<PutOptions, Transaction> put)
     {

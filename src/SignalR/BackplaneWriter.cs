@@ -17,8 +17,8 @@ internal sealed class BackplaneWriter(
 
     private readonly Lock _gate = new();
     private readonly Queue<WaitingBatch> _waiting = [];
-    private readonly SpaceGuard _space = new(context.Store, context.Time);
-    private readonly RareWarning _shortage = new(context.Time);
+    private readonly SpaceGuard _space =
+        new(context.Store, context.Time, (_, shortage) => context.Logger.NoRoomForMessages(context.Hub, shortage));
 
     /// <summary>The newest batch, while it takes more messages.</summary>
     private WaitingBatch? _open;
@@ -138,10 +138,6 @@ internal sealed class BackplaneWriter(
         if (claim.Shortage is { } shortage)
         {
             Array.ForEach(calls, call => batch.Refuse(call, StoreException.Because(StoreError.NoSpace, shortage)));
-            if (_shortage.IsDue())
-            {
-                context.Logger.NoRoomForMessages(context.Hub, shortage);
-            }
         }
 
         return claim;

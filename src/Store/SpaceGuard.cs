@@ -6,7 +6,8 @@ namespace Keelson.Store;
 /// Keeps a cache or a hub from filling its store. It measures the store now and then, and adds the writes that a
 /// measurement may lack. It compacts nothing, because the history is the program's.
 /// </summary>
-internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
+/// <param name="warn">Logs a shortage. It is called at most once a minute for each use.</param>
+internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time, Action<SpaceUse, string> warn)
 {
     /// <summary>About what a store needs for a write besides its keys and values.</summary>
     private const int WriteOverheadBytes = 256;
@@ -25,6 +26,8 @@ internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
     private static readonly TimeSpan CountingDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();
+    private readonly RareWarning _entriesWarning = new(time);
+    private readonly RareWarning _messagesWarning = new(time);
     private SpaceSample? _latest;
 
     /// <summary>How much may be written on one measurement.</summary>
@@ -53,7 +56,27 @@ internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
         CallerContext.Leave();
         SpaceSample measurement = Measure(measured);
         StoreSpace space = await caller.FollowAsync(new ValueTask<StoreSpace>(measurement.Space));
-        bytes += WriteOverheadBytes;
+        SpaceClaim claim = Claim(use, bytes + WriteOverheadBytes, measurement, space);
+        if (claim.Shortage is { } shortage && (use == SpaceUse.Entries ? _entriesWarning : _messagesWarning).IsDue())
+        {
+            warn(use, shortage);
+        }
+
+        return claim;
+    }
+
+    /// <summary>Notes the end of a write, for <see cref="SpaceClaim"/>.</summary>
+    public void Finish(long bytes)
+    {
+        lock (_gate)
+        {
+            Settle();
+            (_finished, _finishedAt) = (_finished + bytes, time.GetTimestamp());
+        }
+    }
+
+    private SpaceClaim Claim(SpaceUse use, long bytes, SpaceSample measurement, StoreSpace space)
+    {
         lock (_gate)
         {
             _strideBytes = space.ReserveBytes / StrideDivisor;
@@ -65,16 +88,6 @@ internal sealed class SpaceGuard(IKeelsonStore store, TimeProvider time)
 
             _claimed += bytes;
             return new SpaceClaim(this, bytes, shortage: null);
-        }
-    }
-
-    /// <summary>Notes the end of a write, for <see cref="SpaceClaim"/>.</summary>
-    public void Finish(long bytes)
-    {
-        lock (_gate)
-        {
-            Settle();
-            (_finished, _finishedAt) = (_finished + bytes, time.GetTimestamp());
         }
     }
 
