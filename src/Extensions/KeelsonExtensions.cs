@@ -46,7 +46,8 @@ public static class KeelsonExtensions
 
     /// <summary>
     /// Adds an <see cref="IDistributedCache"/> whose entries outlive the program. Expired entries are deleted by the
-    /// store itself. While the store is short of space, the cache stores nothing, and logs a warning.
+    /// store itself. While the store is short of space, setting an entry removes it and throws a
+    /// <see cref="StoreException"/> with <see cref="StoreError.NoSpace"/>.
     /// </summary>
     /// <param name="services">The services, with a store.</param>
     /// <param name="prefix">What the keys of the entries begin with.</param>

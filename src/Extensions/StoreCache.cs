@@ -101,11 +101,11 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         }
 
         using SpaceClaim claim = await ClaimAsync(caller, key.Length + value.Length);
-        if (claim.Shortage is not null)
+        if (claim.Shortage is { } shortage)
         {
             // The earlier value must not stay. Once it is gone, further deletions add nothing to the history.
             await RemoveAsync(caller, key);
-            return;
+            throw StoreException.Because(StoreError.NoSpace, shortage);
         }
 
         byte[] entry = new byte[CacheExpiry.Length + value.Length];
@@ -172,9 +172,9 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     private async ValueTask MoveAsync(CacheCaller caller, KeyValue entry, CacheExpiry expiry)
     {
         using SpaceClaim claim = await ClaimAsync(caller, entry.Key.Length + entry.Value.Length);
-        if (claim.Shortage is not null)
+        if (claim.Shortage is { } shortage)
         {
-            return;
+            throw StoreException.Because(StoreError.NoSpace, shortage);
         }
 
         byte[] moved = entry.Value.Memory.ToArray();

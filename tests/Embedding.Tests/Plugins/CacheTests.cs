@@ -1,4 +1,5 @@
 using System.Buffers;
+using Keelson.Embedding.Tests.ScaleOut;
 using Keelson.Extensions;
 using Keelson.Store;
 using Microsoft.Extensions.Caching.Distributed;
@@ -126,6 +127,30 @@ public sealed class CacheTests
         isFull = false;
         cache.Refresh("a");
         Assert.That(store.Get("cache/a")?.Version, Is.EqualTo(2));
+    }
+
+    [Test]
+    public async Task Writes_InAStoreThatIsShortOfSpace_FailAndLeaveNoEarlierValue()
+    {
+        using var store = KeyValueStore.OpenInMemory();
+        var link = new UnreliableStore(store);
+        var time = new VirtualTime();
+        await using ServiceProvider provider = new ServiceCollection()
+            .AddSingleton<TimeProvider>(time)
+            .AddSingleton<IKeelsonStore>(link)
+            .AddDistributedKeelsonCache()
+            .BuildServiceProvider();
+        IDistributedCache cache = provider.GetRequiredService<IDistributedCache>();
+        await cache.SetAsync("a", "old"u8.ToArray(), new() { SlidingExpiration = TimeSpan.FromMinutes(20) });
+        link.Space = new StoreSpace(UsedBytes: 700_000, CapacityBytes: 1_000_000);
+        time.Pass(TimeSpan.FromMinutes(5));
+
+        Assert.That(await cache.GetStringAsync("a"), Is.EqualTo("old"));
+        await Assert.ThrowsAsync<StoreException>(() => cache.RefreshAsync("a"));
+        StoreException? refusal = await Assert.ThrowsAsync<StoreException>(() => cache.SetStringAsync("a", "new"));
+        Assert.That(refusal!.Error, Is.EqualTo(StoreError.NoSpace));
+        Assert.That(refusal.Message, Does.Contain("at most 600000 bytes").And.Contain("raise the quota"));
+        Assert.That(await cache.GetAsync("a"), Is.Null);
     }
 
     // Above its quota, etcd 3.5 refuses every transaction (etcdserver/quota.go: Available).

@@ -82,18 +82,21 @@ public sealed class QuotaTests(string kind) : IAsyncDisposable
     }
 
     [Test]
-    public async Task DistributedCache_WithManyEntriesAtOnce_StopsStoring()
+    public async Task DistributedCache_WithManyEntriesAtOnce_RefusesThoseThatItDoesNotStore()
     {
         await using ServiceProvider services =
             new ServiceCollection().AddSingleton(_store).AddDistributedKeelsonCache().BuildServiceProvider();
         IDistributedCache cache = services.GetRequiredService<IDistributedCache>();
         await cache.SetStringAsync("k", "old");
 
-        await Task.WhenAll(Enumerable.Range(0, Writes).Select(number => cache.SetStringAsync($"{number}", Value)));
+        Task[] sets = [.. Enumerable.Range(0, Writes).Select(number => cache.SetStringAsync($"{number}", Value))];
+        await Assert.ThrowsAsync<StoreException>(() => Task.WhenAll(sets));
 
         await RequireRoomAsync();
-        Assert.That((await _store.RangeAsync(KeyRange.Prefix("cache/"))).Count, Is.InRange(10, 110));
-        await cache.SetAsync("k", new byte[QuotaBytes / 2]);
+        Assert.That(
+            (await _store.RangeAsync(KeyRange.Prefix("cache/"))).Count,
+            Is.InRange(10, 110).And.EqualTo(1 + sets.Count(static set => set.IsCompletedSuccessfully)));
+        await Assert.ThrowsAsync<StoreException>(() => cache.SetAsync("k", new byte[QuotaBytes / 2]));
         Assert.That(await cache.GetAsync("k"), Is.Null, "no earlier value stays");
     }
 

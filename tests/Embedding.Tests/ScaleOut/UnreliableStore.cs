@@ -97,7 +97,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
     public ValueTask<bool> KeepLeaseAliveAsync(LeaseId id, CancellationToken cancellationToken = default) =>
         Reached.KeepLeaseAliveAsync(id, cancellationToken);
 
-    public KeyValue? Get(Bytes key) => throw new NotSupportedException();
+    public KeyValue? Get(Bytes key) => Reached.Get(key);
 
     public RangeResult Range(RangeQuery query) => throw new NotSupportedException();
 
@@ -117,7 +117,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
         CancellationToken cancellationToken = default) => throw new NotSupportedException();
 
     public ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default) =>
-        throw new NotSupportedException();
+        Reached.DeleteAsync(keys, cancellationToken);
 
     public ValueTask CompactAsync(
         Revision revision, bool physical = false, CancellationToken cancellationToken = default) =>
