@@ -16,8 +16,7 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     : IBufferDistributedCache
 {
     private readonly CacheLeases _leases = new();
-    private readonly SpaceGuard _space = new(store, time);
-    private readonly RareWarning _shortage = new(time);
+    private readonly SpaceGuard _space = new(store, time, (_, shortage) => logger.NoRoomForEntries(shortage));
 
     /// <summary>Entries whose deadline is being moved, so that only one of many readers does it.</summary>
     private readonly ConcurrentDictionary<string, bool> _touched = new();
@@ -102,11 +101,11 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         }
 
         using SpaceClaim claim = await ClaimAsync(caller, key.Length + value.Length);
-        if (claim.Shortage is not null)
+        if (claim.Shortage is { } shortage)
         {
             // The earlier value must not stay. Once it is gone, further deletions add nothing to the history.
             await RemoveAsync(caller, key);
-            return;
+            throw StoreException.Because(StoreError.NoSpace, shortage);
         }
 
         byte[] entry = new byte[CacheExpiry.Length + value.Length];
@@ -173,9 +172,9 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
     private async ValueTask MoveAsync(CacheCaller caller, KeyValue entry, CacheExpiry expiry)
     {
         using SpaceClaim claim = await ClaimAsync(caller, entry.Key.Length + entry.Value.Length);
-        if (claim.Shortage is not null)
+        if (claim.Shortage is { } shortage)
         {
-            return;
+            throw StoreException.Because(StoreError.NoSpace, shortage);
         }
 
         byte[] moved = entry.Value.Memory.ToArray();
@@ -187,17 +186,8 @@ internal sealed class StoreCache(IKeelsonStore store, string prefix, TimeProvide
         });
     }
 
-    private async ValueTask<SpaceClaim> ClaimAsync(CacheCaller caller, long bytes)
-    {
-        SpaceClaim claim =
-            await _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(caller.Cancellation, caller.Waits));
-        if (claim.Shortage is { } shortage && _shortage.IsDue())
-        {
-            logger.NoRoomForEntries(shortage);
-        }
-
-        return claim;
-    }
+    private ValueTask<SpaceClaim> ClaimAsync(CacheCaller caller, long bytes) =>
+        _space.ClaimAsync(SpaceUse.Entries, bytes, new StoreCaller(caller.Cancellation, caller.Waits));
 
     private async ValueTask WriteAsync(CacheCaller caller, CacheExpiry expiry, Func<PutOptions, Transaction> put)
     {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Keelson.Store.Collections.Json;
 using Keelson.Store.Collections.Versions;
 using Keelson.Store.Collections.Writes;
 
@@ -80,8 +81,12 @@ public sealed partial class StoreCollection<T>
         {
             if (before is not null)
             {
-                value = _json.KeepUnknown(versions.Read(before), value);
+                value = _json.KeepUnknown(versions.Read(before, _json.TypeInfo), value);
             }
+        }
+        catch (UnplacedMemberException refusal)
+        {
+            throw new ArgumentException($"{before!.Key}: {refusal.Message}", nameof(value));
         }
         catch (Exception exception) when (exception is not (ItemVersionException or OutOfMemoryException))
         {

@@ -20,6 +20,7 @@ public sealed partial class IndexFormatTests : StoreFixture
             static each => TextOf(Convert.FromHexString(each.Groups[1].Value)));
 
         IEnumerable<string> stored = Store.Enumerate(KeyRange.Prefix("keelson/"))
+            .Where(static each => !each.Key.Span.EndsWith("%1"u8))
             .Select(static each => $"{TextOf(each.Key)} = {TextOf(each.Value)}".TrimEnd(' '));
         Assert.That(string.Join('\n', stored), Is.EqualTo(shown));
     }

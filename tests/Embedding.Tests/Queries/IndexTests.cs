@@ -54,7 +54,7 @@ public sealed class IndexTests : StoreFixture
         await Store.RevokeLeaseAsync(lease);
 
         IEnumerable<string> left = Store.Enumerate(KeyRange.All).Select(static each => $"{each.Key}");
-        Assert.That(left, Has.All.Match("\0~[dmst][0-9]*$"));
+        Assert.That(left, Has.All.Match("\0(%|~[dmst])[0-9]*$"));
     }
 
     [Test]

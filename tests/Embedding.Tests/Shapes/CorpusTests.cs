@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Store;
 
@@ -16,6 +17,7 @@ internal sealed class CorpusTests : StoreFixture
         "static and computed lists", "dictionary of objects", "ordinal keys", "set", "jagged array",
         "array behind an interface", "collection class", "private setters", "value object", "accessors with code",
         "constant members", "LiteDB's ObjectId", "LiteDB's constructor",
+        "omitted default",
     ];
 
     /// <summary>What LiteDB returns whole and a collection refuses. LiteDB stores the names of classes.</summary>
@@ -24,7 +26,7 @@ internal sealed class CorpusTests : StoreFixture
         "subclass without a discriminator",
         "undeclared subclass", "undeclared subclass as the item", "undeclared subclass in a list",
         "subclass beside declared ones", "interface", "object", "dictionary of anything", "constructor that changes",
-        "doubled list", "NaN", "omitted default",
+        "doubled list", "NaN",
     ];
 
     /// <summary>What needs a private field or constructor, and the member that the refusal names.</summary>
@@ -67,9 +69,10 @@ internal sealed class CorpusTests : StoreFixture
 
     /// <summary>Release 0.6.0 used the program's contract as it is.</summary>
     [Test]
-    public void Value_OfThePlainSerializer_IsStillRead_AndIfWholeHasTheSameJson([Values] bool isGenerated)
+    public void Value_OfThePlainSerializer_IsStillRead_AndIfWholeHasTheSameJsonButForEnums([Values] bool isGenerated)
     {
         JsonSerializerOptions options = isGenerated ? ShapeJson.Default.Options : JsonSerializerOptions.Default;
+        var withNames = new JsonSerializerOptions(options) { Converters = { new JsonStringEnumConverter() } };
 
         // The JSON of a session changes with the clock.
         foreach (Shape shape in Generated.Where(static shape => shape.Value is not Session))
@@ -81,7 +84,8 @@ internal sealed class CorpusTests : StoreFixture
                 Assert.That(() => shape.Read(Store, contract, json!), Throws.Nothing, shape.Name);
                 if (FieldComparison.AreEqual(shape.Value, WithFilledCaches(copy)))
                 {
-                    Assert.That(shape.Write(Store, contract), Is.EqualTo(new Bytes(json)), shape.Name);
+                    Bytes named = JsonSerializer.SerializeToUtf8Bytes(shape.Value, shape.ContractIn(withNames));
+                    Assert.That(shape.Write(Store, contract), Is.EqualTo(named), shape.Name);
                 }
             }
         }

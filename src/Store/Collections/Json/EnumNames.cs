@@ -6,7 +6,7 @@ namespace Keelson.Store.Collections.Json;
 
 /// <summary>
 /// Stores an enum by its members' names, because their numbers change when a programmer inserts one. It also reads the
-/// numbers that earlier releases have stored. A converter that the program has chosen comes first.
+/// numbers that earlier releases have stored. An enum that names its own converter is left to that.
 /// </summary>
 internal sealed class EnumNames : JsonConverterFactory
 {

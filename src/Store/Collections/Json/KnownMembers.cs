@@ -88,10 +88,28 @@ internal sealed class KnownMembers
             ? Below(place, member.PropertyType)
             : null);
 
-    public bool IsComputed(int place) => _members[place] is { Set: null, AssociatedParameter: null };
+    /// <summary>Whether reading skips the member.</summary>
+    public bool IsComputed(int place) =>
+        _members[place] is { Set: null, AssociatedParameter: null } member
+        && (member.ObjectCreationHandling
+            ?? _contract.PreferredPropertyObjectCreationHandling
+            ?? _contract.Options.PreferredObjectCreationHandling) != JsonObjectCreationHandling.Populate;
 
-    public bool IsReferenceToAnother(int place) =>
-        DeclaredName(_members[place]).EndsWith("Id", StringComparison.Ordinal);
+    /// <summary>Whether a member is a number, flag, enum or time that does not say which thing its object is.</summary>
+    public bool IsQuantity(int place)
+    {
+        JsonPropertyInfo member = _members[place];
+        Type type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
+        return type.IsValueType && type != typeof(Guid) && place != IdPlace
+            && !DeclaredName(member).EndsWith("Id", StringComparison.Ordinal);
+    }
+
+    /// <summary>The JSON name of the member that is read and has this name in C#, or null.</summary>
+    public string? StoredNameOf(string declaredName) =>
+        Array.FindIndex(_members, each => DeclaredName(each) == declaredName) is >= 0 and var place
+        && !IsComputed(place)
+            ? _members[place].Name
+            : null;
 
     /// <summary>Whether a name is the serializer's own. Beside its metadata, it refuses any name with $.</summary>
     public bool IsMetadata(string name) =>

@@ -42,7 +42,10 @@ internal static class StoredContracts
             IncludeFields = true,
             TypeInfoResolver = given.TypeInfoResolver!.WithAddedModifier(contract => Complete(contract, given)),
         };
+
+        // The first converter that fits is used, so the program's own have precedence.
         copy.Converters.Add(new EnumNames());
+        copy.Converters.Add(new LocalTimeConverter());
         copy.MakeReadOnly();
         return copy;
     }
@@ -75,6 +78,7 @@ internal static class StoredContracts
         }
 
         setters.AddAll();
+        OmittedDefaults.Limit(layout);
         Doubts.WatchObject(layout, isCreated);
     }
 
