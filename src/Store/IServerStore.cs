@@ -8,8 +8,8 @@ namespace Keelson.Store;
 /// </summary>
 internal interface IServerStore : IKeelsonStore
 {
-    /// <summary>The clock by which programs take turns. A simulation has its own.</summary>
-    TimeProvider Time => TimeProvider.System;
+    /// <summary>The clock of a simulation; null for the real one.</summary>
+    TimeProvider? Time => null;
 
     /// <summary>
     /// Renews a lease, and returns how long it lives from then on; zero if it has ended. A leader whose disk stalls

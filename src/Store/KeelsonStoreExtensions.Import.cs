@@ -22,6 +22,15 @@ public static partial class KeelsonStoreExtensions
         this IKeelsonStore store,
         IEnumerable<KeyValuePair<Bytes, Bytes>> entries,
         IProgress<long>? progress = null,
-        CancellationToken cancellationToken = default) =>
-        new KeyImport(store, progress).RunAsync(entries, cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        // Below a store's default limit.
+        const int OperationsMax = 100;
+        ArgumentNullException.ThrowIfNull(entries);
+        Task WriteAsync(List<Operation> puts) => store.TransactAsync(new() { Then = puts }, cancellationToken).AsTask();
+        IEnumerable<(Bytes, int, Operation)> writes =
+            entries.Select(static each => (each.Key, each.Value.Length, Operation.Put(each.Key, each.Value)));
+        return new WriteBatches<Operation>(OperationsMax, WriteAsync, progress)
+            .RunAsync(writes.ToAsyncEnumerable(), cancellationToken);
+    }
 }

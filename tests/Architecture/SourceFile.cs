@@ -56,7 +56,7 @@ internal sealed class SourceFile
     {
         "Collections" or "Collections/Queries" or "Collections/Writes" or "Indexes" or "Locks" => true,
         "" => Name.Split('.')[0] is "KeyValueStore" or "IKeelsonStore" or "KeelsonStoreExtensions" or "RenewedLease"
-            or "StoreSection" or "CallerContext" or "KeyImport" or "RetentionLoop" or "LatestReads" or "RangePages"
+            or "StoreSection" or "CallerContext" or "WriteBatches" or "RetentionLoop" or "LatestReads" or "RangePages"
             or "IServerStore" or "IMeasuredStore" or "SpaceGuard" or "PageSigner",
         _ => false,
     };

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using Keelson.Store.Collections;
 using Keelson.Store.Collections.Json;
 using Keelson.Store.Collections.Versions;
 using Keelson.Store.Collections.Writes;
@@ -53,9 +54,12 @@ public sealed partial class StoreCollection<T>
         IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         CallerContext.Leave();
-        await (_gate?.ShutEarlierOutAsync(cancellationToken) ?? default);
-        return await new ItemBatches(Store, progress).RunAsync(
-            ListMigrationsAsync(cancellationToken), cancellationToken);
+        if (_gate is not null)
+        {
+            await _gate.ShutEarlierOutAsync(cancellationToken);
+        }
+
+        return await WriteAllAsync(ListMigrationsAsync(cancellationToken), progress, cancellationToken);
     }
 
     /// <inheritdoc cref="VersionGate.RequireAsync(CancellationToken)"/>
@@ -111,7 +115,7 @@ public sealed partial class StoreCollection<T>
         _json is not null && VersionEnvelope.Open(item.Value).Version < Versions.Latest && !IsNoItem(item);
 
     /// <summary>Each page is read at the newest revision, so that a compaction does not end a long migration.</summary>
-    private async IAsyncEnumerable<(ItemWrite, int)> ListMigrationsAsync(
+    private async IAsyncEnumerable<(Bytes, int, ItemWrite)> ListMigrationsAsync(
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         var pages = new RangePages(Store, Keys) { ReadsNewest = true };
@@ -119,7 +123,7 @@ public sealed partial class StoreCollection<T>
         {
             foreach (KeyValue item in page.KeyValues.Where(IsOld))
             {
-                yield return (WriteOf(item.Key, Migrating), item.Value.Length);
+                yield return (item.Key, item.Value.Length, WriteOf(item.Key, Migrating));
             }
         }
     }

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Store.Collections;
 using Keelson.Store.Collections.Queries;
-using Keelson.Store.Collections.Versions;
 using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
@@ -273,11 +272,12 @@ public sealed partial class StoreCollection<T>
         CallerContext.Leave();
         ArgumentNullException.ThrowIfNull(items);
         ArgumentNullException.ThrowIfNull(keyOf);
-        IEnumerable<(ItemWrite, int)> writes =
+        IEnumerable<(Bytes, int, ItemWrite)> writes =
             from item in items
+            let key = KeyOf(keyOf(item))
             let value = Serialize(item)
-            select (WriteOf(KeyOf(keyOf(item)), before => new ItemStep(Replace(before, value))), value.Length);
-        return await new ItemBatches(Store, progress).RunAsync(writes.ToAsyncEnumerable(), cancellationToken);
+            select (key, value.Length, WriteOf(key, before => new ItemStep(Replace(before, value))));
+        return await WriteAllAsync(writes.ToAsyncEnumerable(), progress, cancellationToken);
     }
 
     /// <summary>All keys and values in ascending order, at one revision.</summary>
@@ -341,6 +341,17 @@ public sealed partial class StoreCollection<T>
     /// <param name="key">With the prefix.</param>
     internal ItemWrite WriteOf(Bytes key, Func<KeyValue?, ItemStep?> decide) =>
         new(Prefix, key, Indexes, typeof(T), _gate, decide);
+
+    /// <summary>Each transaction has so few conditions that none is nested: etcd logs the conflicts of those.</summary>
+    private Task<long> WriteAllAsync(
+        IAsyncEnumerable<(Bytes, int, ItemWrite)> writes, IProgress<long>? progress, CancellationToken cancellation)
+    {
+        const int OfAllItems = 5;
+        int ofEach = Indexes is { } set ? 2 + set.Declared.Count(static index => index.IsUnique) : 1;
+        Task WriteAsync(List<ItemWrite> batch) => new ItemWriter(Store, [.. batch]).WriteAsync(cancellation).AsTask();
+        return new WriteBatches<ItemWrite>((GuardedWrite.FlatMax - OfAllItems) / ofEach, WriteAsync, progress)
+            .RunAsync(writes, cancellation);
+    }
 
     private async ValueTask<PutResult> PutAnyAsync(
         Bytes key, T value, PutOptions? options, CancellationToken cancellation)

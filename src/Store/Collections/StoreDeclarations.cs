@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Keelson.Store.Collections.Versions;
 using Keelson.Store.Indexes;
 using Keelson.Store.Indexes.Layout;
 

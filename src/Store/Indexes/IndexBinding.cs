@@ -1,5 +1,4 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Collections;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 

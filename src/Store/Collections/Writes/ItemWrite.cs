@@ -1,5 +1,4 @@
 using Keelson.Base.Identity;
-using Keelson.Store.Collections.Versions;
 using Keelson.Store.Indexes;
 
 namespace Keelson.Store.Collections.Writes;

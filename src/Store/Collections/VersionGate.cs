@@ -2,11 +2,12 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
-namespace Keelson.Store.Collections.Versions;
+namespace Keelson.Store.Collections;
 
 /// <summary>
 /// Keeps a collection of JSON values from reading or writing items under the wrong version, and records its own.
@@ -72,7 +73,7 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
         await RecordAsync(Versions.Latest, cancellation);
     }
 
-    private static IEnumerable<string> ListMembers(JsonTypeInfo contract, HashSet<Type> visited)
+    private static List<string> ListMembers(JsonTypeInfo contract, HashSet<Type> visited)
     {
         IEnumerable<Type?> parts =
         [

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
+using Keelson.Store.Collections.Versions;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Indexes.Layout;
 
-namespace Keelson.Store.Collections.Versions;
+namespace Keelson.Store.Collections;
 
 /// <summary>
 /// What a program knows of the <see cref="VersionRecord"/> of one prefix. It reads the record once. Each write is on
