@@ -39,6 +39,9 @@ internal static partial class StartLogMessages
     public static partial void WaitsForReplacement(
         this ILogger logger, string startCase, string cause, string obstacle);
 
+    [LoggerMessage(231, LogLevel.Error, "several clusters list this member, so it joins none of them")]
+    public static partial void WaitsForChoice(this ILogger logger, string startCase, string obstacle);
+
     [LoggerMessage(135, LogLevel.Warning, "this member is new, and waits for the others")]
     public static partial void WaitsToJoin(this ILogger logger, string startCase, string obstacle);
 }

@@ -20,7 +20,7 @@ internal static class JoinRules
         MemberReport cluster = home.Report;
         MemberReport[] reports =
             [.. survey.Replies.Select(static reply => reply.Report).Where(cluster.SharesGeneration)];
-        bool isOwn = facts.Origin is not null && cluster.SharesGeneration(facts.Own);
+        bool isOwn = facts.IsOf(cluster);
         bool mayHaveLeader = Array.Exists(reports, static report => report.HasLeader);
         if (facts is { Origin: not null, Content.HasEntries: true, Verdict: null, WantsRejoin: false } && !isOwn)
         {
@@ -40,7 +40,8 @@ internal static class JoinRules
 
         if (Array.Exists(reports, report => report.HasRun(place.ID)) || (isOwn && place.ID == facts.Own.Self.Value))
         {
-            return DecideReplacement(facts, place) with { Witness = home, Place = place };
+            StartDecision replacement = DecideReplacement(facts, place) with { Witness = home, Place = place };
+            return ContestRules.Decide(facts, survey, home, replacement) ?? replacement;
         }
 
         // Without a leader the list may be old, and a member that knows better may be about to call.
@@ -63,7 +64,7 @@ internal static class JoinRules
         var clusters =
             from reply in survey.Replies
             where reply.Report.HasEntries || reply.Report.Generation.Kind == GenerationKind.Restored
-            where !(facts.Verdict is { EndsGeneration: true } && reply.Report.SharesGeneration(facts.Own))
+            where !facts.HasOutlived(reply.Report)
             group reply by (reply.Report.Cluster, reply.Report.Generation.Id) into replies
             let newest = replies.MaxBy(static reply => (reply.Report.Leads, reply.Report.Seen))
             let place = facts.FindPlace(newest.Report, survey)
@@ -78,6 +79,7 @@ internal static class JoinRules
                 hasLeader descending,
                 // Of two clusters that expect it, the one to which a person has added it last has not seen it run.
                 place is not null && !newest.Report.HasRun(place.ID) descending,
+                facts.IsOf(newest.Report) descending,
                 isNamed descending,
                 replies.Any(reply => reply.Url == facts.Verdict?.Witness) descending,
                 newest.Report.Lineage.Count descending,
@@ -95,6 +97,11 @@ internal static class JoinRules
     public static bool IsNewMachine(MemberFacts facts) =>
         facts is { Options.Introducers.Count: > 0, Origin: null, Loss: null };
 
+    /// <summary>Nobody should be told to force, or to join, a cluster that has been restored or forced since.</summary>
+    public static bool HasTakenOver(PeerReply other, MemberReport cluster) =>
+        other.Report is { HasLeader: true, IsSuccessor: true } && other.Report.DescendsFrom(cluster)
+        && cluster.FindAt([$"{other.Url}"]) is not null;
+
     /// <summary>A member adds itself only to its own cluster, or to one that a person has named.</summary>
     private static bool MayRejoin(MemberFacts facts, PeerReply reply) => facts.RejoinsAt is { } named
         ? reply.Url == named
@@ -111,11 +118,6 @@ internal static class JoinRules
             && !caller.HasFlagsOf(NodeIdentity.Of(facts.Options).Cluster);
         return !hasLeft && !IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name);
     }
-
-    /// <summary>Nobody should be told to force a cluster that has been restored or forced already.</summary>
-    private static bool HasTakenOver(PeerReply other, MemberReport cluster) =>
-        other.Report is { HasLeader: true, IsSuccessor: true } && other.Report.DescendsFrom(cluster)
-        && cluster.FindAt([$"{other.Url}"]) is not null;
 
     private static StartDecision DecideUnlisted(MemberFacts facts, Survey survey, PeerReply home, bool mayHaveLeader)
     {

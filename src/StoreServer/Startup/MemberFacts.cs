@@ -70,6 +70,12 @@ internal sealed record MemberFacts(StoreServerOptions Options)
             .Except(Options.InitialAdvertisePeerUrls),
     ];
 
+    /// <summary>Whether the directory's identity is of that member's generation.</summary>
+    public bool IsOf(MemberReport other) => Origin is not null && other.SharesGeneration(Own);
+
+    /// <summary>Whether that member is of this directory's generation, which is known to be over.</summary>
+    public bool HasOutlived(MemberReport other) => Verdict is { EndsGeneration: true } && other.SharesGeneration(Own);
+
     /// <summary>
     /// Whether a member's cluster is this one's own: its generation, that generation's successor, or one that has a
     /// place for it. Addresses, flags and the cluster's ID alone show nothing, because machines take the first two to
@@ -83,7 +89,7 @@ internal sealed record MemberFacts(StoreServerOptions Options)
         // only its flags, so the cluster must have recorded those.
         bool hasPlace = other.FindAt(AdvertisedUrls) is { } place
             && (!other.HasRun(place.ID) || hasOwnId || (Cluster is null && other.HasFlagsOf(ofFlags)));
-        return (Origin is not null && other.SharesGeneration(Own)) || (other.IsSuccessor && hasOwnId) || hasPlace;
+        return IsOf(other) || (other.IsSuccessor && hasOwnId) || hasPlace;
     }
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>

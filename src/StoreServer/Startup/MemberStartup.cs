@@ -85,10 +85,11 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         HashSet<EndpointUrl> named = [];
         while (true)
         {
+            IReadOnlyList<EndpointUrl> callers = self.Callers.Urls;
             Survey survey = await surveyor.RunAsync(
-                _facts.Contacts.Union(named), [.. self.Callers.Urls, .. unnamed], IsEnough, stopping);
+                _facts.Contacts.Union(named), [.. callers, .. unnamed], sofar => IsEnough(sofar, callers), stopping);
             StartDecision decision = StartRules.Decide(_facts, survey);
-            Remember(decision);
+            Remember(decision.Postponed ?? decision);
             if (IsFinal(decision))
             {
                 return decision;
@@ -102,22 +103,35 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
                 obstacle = StartAdvice.Refused(_facts, await ApplyAsync(decision, surveyor, self.Id, stopping));
             }
 
-            obstacle += obstacle.Length > 0 ? StartAdvice.OtherCluster(_facts, survey, decision.Witness) : "";
+            bool mayLackAdvice = obstacle.Length > 0 && decision.Case != StartCase.Contested;
+            obstacle += mayLackAdvice ? StartAdvice.OtherCluster(_facts, survey, decision.Witness) : "";
             if (obstacle.Length > 0 && JoinRules.IsNewMachine(_facts) && survey.Waited >= IntroductionTimeout)
             {
                 throw new IOException(StartAdvice.NotIntroduced(options, obstacle));
             }
 
             Log(decision.Case, obstacle, survey.Waited);
-            bool isEarly = survey.Waited < StartRules.ListeningTime;
+            bool isEarly = survey.Waited < StartRules.ListeningTime
+                || decision is { Case: StartCase.Listening, Postponed: not null };
             await Task.Delay(isEarly ? RetryDelays.UntilReady : RetryDelays.UntilOthersAct, platform.Time, stopping);
         }
     }
 
-    /// <summary>A cluster that only calls must not win over one in the flags by responding first.</summary>
-    private bool IsEnough(Survey survey) => survey.Echoes.Count > 0
-        && StartRules.Decide(_facts, survey)
-            is { Step: StartStep.Join or StartStep.Replace, Witness: { Report.Leads: true, IsNamed: true } };
+    /// <summary>No cluster must win by responding first, whether it is in the flags or only calls.</summary>
+    private bool IsEnough(Survey survey, IReadOnlyList<EndpointUrl> callers)
+    {
+        if (survey.Echoes.Count == 0)
+        {
+            return false;
+        }
+
+        StartDecision decision = StartRules.Decide(_facts, survey);
+        bool replaces =
+            decision.Step == StartStep.Replace || decision is { Case: StartCase.Applicant, Place: not null };
+        return decision.Witness is { Report.Leads: true, IsNamed: true } && (replaces
+            ? callers.All(url => survey.Replies.Any(reply => reply.Url == url))
+            : decision.Step == StartStep.Join || decision.Case == StartCase.Listening);
+    }
 
     private void Remember(StartDecision decision)
     {
@@ -182,6 +196,10 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         if (found is StartCase.Listening or StartCase.Applicant)
         {
             platform.Logger.WaitsToJoin($"{found}", obstacle);
+        }
+        else if (found == StartCase.Contested)
+        {
+            platform.Logger.WaitsForChoice($"{found}", obstacle);
         }
         else
         {

@@ -79,6 +79,18 @@ internal static class StartAdvice
             + Rejoin(facts, other);
     }
 
+    public static string Contested(MemberFacts facts, IEnumerable<PeerReply> clusters) =>
+        $"more than one cluster has a member at {string.Join(", ", facts.AdvertisedUrls)}, and nothing in {facts.Path} "
+        + "shows to which this machine belongs. Remove the member from the cluster that it has left, and it joins the "
+        + "other by itself. Or stop it, and choose"
+        + string.Concat(clusters.Select(each =>
+            $". To join the cluster {each.Report.Cluster} of {NamesOf(each.Report)}, {Rejoin(facts, each)}"));
+
+    public static string ListedByAnother(MemberFacts facts, PeerReply other) =>
+        $"expected members of the generation {facts.Own.Generation}, found the generation {other.Report.Generation} at "
+        + $"{other.Url}, which also lists this member. Start the members of this member's own cluster. To join the "
+        + $"other instead, stop this member, then {Rejoin(facts, other)}";
+
     public static string NotAdded(MemberFacts facts, PeerReply home)
     {
         (StoreServerOptions options, MemberReport cluster) = (facts.Options, home.Report);
@@ -209,6 +221,9 @@ internal static class StartAdvice
             ? $"the leader replaces no members: stop this one, then {Rejoin(facts)}"
             : status.Message ?? "";
     }
+
+    private static string NamesOf(MemberReport cluster) =>
+        string.Join(", ", cluster.Members.Select(static member => member.Name).Where(static name => name.Length > 0));
 
     private static string TokenCommand(MemberFacts facts) =>
         $"`keelson token create {(facts.Options.IsArbiter ? "--arbiter" : "--master")}`";

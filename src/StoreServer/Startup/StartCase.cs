@@ -20,6 +20,7 @@ internal enum StartCase
     FalseStart,
     Listening,
     NoMajority,
+    Contested,
     Removed,
     LeftOut,
     Superseded,

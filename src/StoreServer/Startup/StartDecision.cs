@@ -22,6 +22,12 @@ internal sealed record StartDecision(StartCase Case, string Reason = "")
     /// <summary>What a restored member has found at its first start; null at all other starts.</summary>
     public Succession? Succession { get; init; }
 
+    /// <summary>
+    /// The replacement that waits until no other cluster lists this process. Its verdict holds at once, so that the
+    /// process founds no cluster if the witness falls silent.
+    /// </summary>
+    public StartDecision? Postponed { get; init; }
+
     public StartStep Step => Case switch
     {
         StartCase.Intact or StartCase.Rivalled => StartStep.Resume,
@@ -29,7 +35,7 @@ internal sealed record StartDecision(StartCase Case, string Reason = "")
         StartCase.Founder or StartCase.Forced => StartStep.Found,
         StartCase.Cofounder or StartCase.Added or StartCase.Applicant => StartStep.Join,
         StartCase.Forgetful or StartCase.Replaced or StartCase.Diverged or StartCase.FalseStart => StartStep.Replace,
-        StartCase.Listening or StartCase.NoMajority => StartStep.Wait,
+        StartCase.Listening or StartCase.NoMajority or StartCase.Contested => StartStep.Wait,
         _ => StartStep.Stop,
     };
 

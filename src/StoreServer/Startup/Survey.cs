@@ -11,6 +11,9 @@ internal sealed record Survey
 
     public IReadOnlyList<PeerReply> Replies { get; init; } = [];
 
+    /// <summary>The last replies of the URLs that have responded to an earlier survey, but not to this one.</summary>
+    public IReadOnlyList<PeerReply> EarlierReplies { get; init; } = [];
+
     /// <summary>The URLs at which this process has reached itself, whatever its flags advertise.</summary>
     public IReadOnlyList<EndpointUrl> Echoes { get; init; } = [];
 
@@ -22,6 +25,12 @@ internal sealed record Survey
 
     /// <summary>For how long the process had been listening when it began to ask.</summary>
     public TimeSpan Waited { get; init; }
+
+    /// <summary>
+    /// How much of <see cref="Waited"/> has passed since a cluster first responded. Before that, the machine may have
+    /// had no network, and then no other cluster could call.
+    /// </summary>
+    public TimeSpan SinceFirstCluster { get; init; }
 
     public PeerReply? FindAt(IEnumerable<string> urls) =>
         Replies.FirstOrDefault(reply => PeerUrls.Overlap([$"{reply.Url}"], urls));

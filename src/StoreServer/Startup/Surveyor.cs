@@ -16,6 +16,8 @@ internal sealed class Surveyor(MemberPlatform platform, Func<MemberReport, bool>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private readonly long _started = platform.Time.GetTimestamp();
+    private IReadOnlyList<PeerReply> _heard = [];
+    private long? _firstCluster;
 
     /// <param name="isEnough">
     /// Whether the responses so far decide the matter, so that silent URLs delay nothing.
@@ -27,7 +29,12 @@ internal sealed class Surveyor(MemberPlatform platform, Func<MemberReport, bool>
         Func<Survey, bool> isEnough,
         CancellationToken stopping)
     {
-        var survey = new Survey { Waited = platform.Time.GetElapsedTime(_started) };
+        var survey = new Survey
+        {
+            Waited = platform.Time.GetElapsedTime(_started),
+            SinceFirstCluster = _firstCluster is { } first ? platform.Time.GetElapsedTime(first) : TimeSpan.Zero,
+            EarlierReplies = _heard,
+        };
         HashSet<EndpointUrl> asked = [];
         HashSet<EndpointUrl> known = [.. named];
         List<Task<(EndpointUrl Url, PeerResponse Response)>> pending = [];
@@ -50,6 +57,7 @@ internal sealed class Surveyor(MemberPlatform platform, Func<MemberReport, bool>
         round.Cancel();
         await Task.WhenAll(pending);
         stopping.ThrowIfCancellationRequested();
+        _heard = [.. survey.Replies.Concat(survey.EarlierReplies).Take(UrlsMax)];
         return survey;
 
         void Ask(IEnumerable<EndpointUrl> urls) =>
@@ -107,9 +115,21 @@ internal sealed class Surveyor(MemberPlatform platform, Func<MemberReport, bool>
         try
         {
             MemberReport report = MemberReportCodec.Decode(response);
-            return isSelf(report)
-                ? survey with { Echoes = [.. survey.Echoes, url] }
-                : survey with { Replies = [.. survey.Replies, new PeerReply(url, report)] };
+            if (isSelf(report))
+            {
+                return survey with { Echoes = [.. survey.Echoes, url] };
+            }
+
+            if (!report.IsUndecided)
+            {
+                _firstCluster ??= platform.Time.GetTimestamp();
+            }
+
+            return survey with
+            {
+                Replies = [.. survey.Replies, new PeerReply(url, report)],
+                EarlierReplies = [.. survey.EarlierReplies.Where(earlier => earlier.Url != url)],
+            };
         }
         catch (InvalidProtocolBufferException exception)
         {

@@ -10,6 +10,15 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
 
     private readonly Dictionary<HistoryMachine, Volume> _snapshots = [];
 
+    /// <summary>Deletes the files of a stopped machine whose names begin with the prefix.</summary>
+    public static void Lose(HistoryStage stage, HistoryMachine machine, string prefix)
+    {
+        stage.Tell($"{machine} loses {prefix}");
+        SimulatedDisk disk = machine.Volume.Disk;
+        disk.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).ToList().ForEach(disk.Delete);
+        disk.Sync();
+    }
+
     /// <summary>Takes snapshots of some volumes, for later steps.</summary>
     public void TakeSnapshots()
     {
@@ -44,10 +53,7 @@ internal sealed class DiskSteps(HistoryStage stage, OperatedCluster cluster, Res
 
         cluster.Stop(machine);
         string prefix = stage.Pick(["log-", "log-", "tree-", "root-", IdentityFile.FileName, DirectoryIds.FileName])!;
-        stage.Tell($"{machine} loses {prefix}");
-        SimulatedDisk disk = machine.Volume.Disk;
-        disk.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).ToList().ForEach(disk.Delete);
-        disk.Sync();
+        Lose(stage, machine, prefix);
         StartAmongOthers(machine);
         return true;
     }

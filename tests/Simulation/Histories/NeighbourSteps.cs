@@ -1,4 +1,5 @@
 using Keelson.Etcd;
+using Keelson.StoreServer.Options;
 using Keelson.StoreServer.Peers;
 
 namespace Keelson.Simulation.Histories;
@@ -127,19 +128,59 @@ internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster
         Withdraw(machine, from);
         from.Learners.Remove(machine);
         machine.Volume = machine.CreateVolume();
-        machine.Flags = machine.Flags with { InitialClusterToken = to.Members[0].Flags.InitialClusterToken };
+        StoreServerOptions old = machine.Flags;
+        machine.Flags = old with { InitialClusterToken = to.Members[0].Flags.InitialClusterToken };
         receiver.Add(machine);
         RequireBothServe(from, to);
+        if (stage.OneIn(2) && to.IsDispensable(machine))
+        {
+            LoseDiskBetween(machine, to, stage.OneIn(3) ? machine.Flags : old);
+        }
+
         from.Change(
             PeerRequestKind.MemberRemove,
             new MemberRemoveRequest { ID = id },
             roster => OperatedCluster.Find(roster, machine.Url) is null);
         from.Absent.Remove(machine);
         from.Settle();
+        to.Settle();
         stage.Await(() => from.Running.Concat(to.Running).FirstOrDefault(HasAlarm) is { } alarmed
             ? $"{alarmed} still raises its alarm"
             : null);
         return true;
+    }
+
+    /// <summary>
+    /// A machine that both clusters list runs with the given flags, and then loses its disk or its log. Without a disk,
+    /// it waits until it is told its cluster, or until the other one removes it.
+    /// </summary>
+    private void LoseDiskBetween(HistoryMachine machine, OperatedCluster own, StoreServerOptions flags)
+    {
+        own.Stop(machine);
+        machine.Flags = flags;
+        own.Start(machine);
+        AwaitCalm();
+        own.Settle();
+        own.Stop(machine);
+        if (stage.OneIn(3))
+        {
+            DiskSteps.Lose(stage, machine, "log-");
+            own.Start(machine);
+            own.Settle();
+            return;
+        }
+
+        stage.Tell($"{machine} loses its disk");
+        machine.Volume = machine.CreateVolume();
+        machine.Enable(0);
+        stage.Await(() => own.OffersRejoin(machine) ? null : $"{machine} does not ask to which cluster it belongs");
+        stage.Wait(stage.Random.Below(5 * Second));
+        stage.Require(machine.Serving is null, $"{machine} serves, although two clusters list it");
+        if (stage.OneIn(2))
+        {
+            own.Rejoin(machine);
+            own.Settle();
+        }
     }
 
     /// <summary>

@@ -36,6 +36,18 @@ internal sealed class StartRulesTests
     private static readonly MemberReport Expecting =
         Without with { Members = [new Member(Listed(1)) { ID = 99 }, .. Without.Members] };
 
+    private static readonly MemberFacts WithoutLog = FactsOf(Unused(1, First)) with { Loss = "" };
+
+    /// <summary>The leader of another cluster, in which m1 has run with the same flags.</summary>
+    private static readonly MemberReport Neighbour = Leader with
+    {
+        Cluster = new ClusterId(5),
+        Self = Id(9),
+        Generation = Refounded,
+        Members = [Started(1), Started(8), Started(9)],
+        Foundable = [Leader.Cluster],
+    };
+
     private static IEnumerable<TestCaseData> WithoutIdentity()
     {
         MemberFacts joining = new(Flags with { InitialClusterState = "existing" });
@@ -43,7 +55,7 @@ internal sealed class StartRulesTests
         MemberFacts told = Empty with { Verdict = new StartVerdict(StartCase.Forgetful, "", Url(2)) };
         MemberFacts replica = new(Flags with { Replicas = ["m1", "m2", "m3"] });
         Survey gone = Hears(new MemberReport(), new MemberReport());
-        Survey called = new() { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)], Waited = Hears().Waited };
+        Survey called = Hears() with { Replies = [new PeerReply(Url(2), Leader, IsNamed: false)] };
         yield return Case("silence", StartCase.Founder, Empty, Hears());
         yield return Case("not asked yet", StartCase.Listening, Empty, Survey.None);
         yield return Case("alone, not asked yet", StartCase.Listening, alone, Survey.None);
@@ -242,6 +254,39 @@ internal sealed class StartRulesTests
         yield return Case("added by hand", StartCase.Added, told, Hears(stranger with { Members = Expecting.Members }));
     }
 
+    private static IEnumerable<TestCaseData> ListedTwice()
+    {
+        MemberFacts told = Empty with { WantsRejoin = true };
+        MemberReport other = Neighbour;
+        Survey early = Hears(Leader) with { SinceFirstCluster = TimeSpan.Zero };
+        yield return Case("another may call", StartCase.Listening, Empty, early);
+        yield return Case("told, another may call", StartCase.Listening, told, early);
+        yield return Case("named, at once", StartCase.Applicant, told with { RejoinsAt = Url(2) }, early);
+        yield return Case("its own, at once", StartCase.Forgetful, Used with { Loss = "" }, early);
+        yield return Case("added, at once", StartCase.Added, Empty, early with { Replies = Hears(Expecting).Replies });
+        yield return Case("twice", StartCase.Contested, Empty, Called(other));
+        yield return Case("twice, told", StartCase.Contested, told, Called(other));
+        yield return Case("twice, named", StartCase.Applicant, told with { RejoinsAt = Url(9) }, Called(other));
+        yield return Case(
+            "twice, other flags", StartCase.Contested, Empty, Called(other with { Foundable = [new(5)] }));
+        yield return Case("twice, one elects", StartCase.Contested, Empty, Called(other with { HasLeader = false }));
+        yield return Case("twice, by a copy", StartCase.Contested, Empty, Called(other with { Lineage = [First.Id] }));
+        MemberFacts replica = new(Flags with { Replicas = ["m1", "m2", "m3"] });
+        yield return Case("twice, a replica", StartCase.Contested, replica, Called(other));
+        MemberFacts master = new(Flags with { IsUnattended = true, Introducers = [Url(2)] });
+        yield return Case("twice, a master's store", StartCase.Contested, master with { Loss = "" }, Called(other));
+        yield return Case("twice, a master with a token", StartCase.Applicant, master, Called(other));
+        Survey silent = Hears(Leader) with { EarlierReplies = [new PeerReply(Url(9), other)] };
+        yield return Case("twice, then silence", StartCase.Contested, Empty, silent);
+        PeerReply removing = new(Url(8), other with { Members = [Started(8), Started(9)], Seen = new LogIndex(20) });
+        yield return Case(
+            "twice, then removed", StartCase.Forgetful, Empty, silent with { Replies = [.. silent.Replies, removing] });
+        MemberReport successor = Leader with { Generation = Restore, Lineage = [First.Id], IsSuccessor = true };
+        yield return Case("by a successor too", StartCase.Forgetful, Empty, Hears(successor, Of(3)));
+        yield return Case("lost log, only by another", StartCase.NoMajority, WithoutLog, Hears(other));
+    }
+
+    [TestCaseSource(nameof(ListedTwice))]
     [TestCaseSource(nameof(ToldToRejoin))]
     [TestCaseSource(nameof(WithoutIdentity))]
     [TestCaseSource(nameof(InItsGeneration))]
@@ -280,6 +325,24 @@ internal sealed class StartRulesTests
         MemberReport adding = Expecting with { Cluster = new(5), Generation = Refounded with { Began = began } };
         StartDecision decision = StartRules.Decide(Empty, Hears(Leader, adding));
         Assert.That((decision.Case, decision.Witness!.Report.Cluster), Is.EqualTo((StartCase.Added, adding.Cluster)));
+    }
+
+    [Test]
+    public void Start_EmptiedAndListedTwice_PrintsACommandForEachCluster_AndNotesThatItHasRun()
+    {
+        StartDecision decision = StartRules.Decide(Empty with { Path = "/data" }, Called(Neighbour));
+
+        Assert.That(decision.Reason, Does.Contain($"m2, m3, run `keelson store rejoin /data --peer-url {Url(2)}`"));
+        Assert.That(decision.Reason, Does.Contain($"m8, m9, run `keelson store rejoin /data --peer-url {Url(9)}`"));
+        Assert.That((decision.Place, decision.Postponed!.IsVerdict), Is.EqualTo(((Member?)null, true)));
+    }
+
+    [Test]
+    public void Start_WithoutItsLogAndListedTwice_ReturnsToItsOwnGeneration([Values(3ul, 99ul)] ulong other)
+    {
+        Survey survey = Hears(Leader, Neighbour with { Generation = Refounded with { Id = other } });
+        StartDecision decision = StartRules.Decide(WithoutLog, survey);
+        Assert.That((decision.Case, decision.Witness!.Report.Generation), Is.EqualTo((StartCase.Forgetful, First)));
     }
 
     [Test]
@@ -342,7 +405,10 @@ internal sealed class StartRulesTests
         StartCase[] all = Enum.GetValues<StartCase>();
         Assert.That(rows, Is.EqualTo(all.Select(static each => $"{new StartDecision(each).Step} {each}")));
         IEnumerable<TestCaseData> tests =
-            [.. WithoutIdentity(), .. InItsGeneration(), .. BesideARestore(), .. AmongRestored(), .. BesideAFounding()];
+        [
+            .. WithoutIdentity(), .. InItsGeneration(), .. BesideARestore(), .. AmongRestored(), .. BesideAFounding(),
+            .. ListedTwice(),
+        ];
         Assert.That(tests.Select(static test => test.ExpectedResult).Distinct(), Is.EquivalentTo(all));
     }
 
@@ -358,7 +424,12 @@ internal sealed class StartRulesTests
                 new PeerReply(Url(position + 2), MemberReportCodec.Decode(MemberReportCodec.Encode(report)))),
         ],
         Waited = TimeSpan.FromMinutes(1),
+        SinceFirstCluster = TimeSpan.FromMinutes(1),
     };
+
+    /// <summary>The leader in the flags responds, and so does m9, which is known only because it has called.</summary>
+    private static Survey Called(MemberReport caller) =>
+        Hears() with { Replies = [.. Hears(Leader).Replies, new PeerReply(Url(9), caller, IsNamed: false)] };
 
     private static MemberFacts FactsOf(MemberReport own) => new(Flags)
     {
