@@ -6,7 +6,8 @@
 suite_seconds_max=2400
 # The same for one test: see tests/HangDetector.cs.
 export KEELSON_HANG_SECONDS=${KEELSON_HANG_SECONDS:-600}
-declare -A suites_max=([waits]=3 [computes]=1) suites_now=([waits]=0 [computes]=0)
+# How many suites of each lane run at once. A part may have other numbers.
+declare -A suites_max=([waits]=3 [sleeps]=0 [computes]=1) suites_now=([waits]=0 [sleeps]=0 [computes]=0)
 # Further settings of the test adapter, which a part may have for its suites.
 suite_settings=()
 passed=0 failed=0 skipped=0
@@ -28,10 +29,14 @@ suites_with() {
 # $1: categories, with | between them. Prints the expression that finds them as an attribute, or in a test case.
 category() { echo "Category(\(| = )\"($1)\""; }
 
-# $1: a suite. Suites that compute have no deadline on a real clock, so they can run at a low priority.
+# $1: a suite. Suites that compute have no deadline on a real clock, so they can run at a low priority. Those that
+# sleep use a third of a processor or less in their long tests, which wait for elections, containers and the browser.
 lane() {
     case ${1#Keelson.} in
         Simulation | Raft.Tests | Network.Tests | Kinds.Tests | Cel.Tests) echo computes ;;
+        NodeAgent.Tests | StoreServer.Tests | Cli.Tests | Dashboard.Tests | Testing.Tests)
+            if [ "${suites_max[sleeps]}" -gt 0 ]; then echo sleeps; else echo waits; fi
+            ;;
         *) echo waits ;;
     esac
 }
@@ -39,8 +44,8 @@ lane() {
 # $1: a suite. The longest start first, so that none of them is left to run alone at the end.
 rank() {
     case ${1#Keelson.} in
-        Cli.Tests | Compatibility | NodeAgent.Tests | StoreServer.Tests | Simulation) echo 1 ;;
-        Store.Tests | ApiServer.Tests | Embedding.Tests | Chaos.Tests | Hosting.Tests) echo 2 ;;
+        Cli.Tests | Compatibility | Embedding.Tests | NodeAgent.Tests | StoreServer.Tests | Simulation) echo 1 ;;
+        Store.Tests | ApiServer.Tests | Chaos.Tests | Hosting.Tests) echo 2 ;;
         Package.Tests | Dashboard.Tests | Testing.Tests | Architecture) echo 3 ;;
         *) echo 4 ;;
     esac
@@ -69,7 +74,7 @@ run_beside() {
 # $1: a suite. Leaves the seconds that passed and those of the processors, with the programs that it waited for.
 run_suite() {
     local TIMEFORMAT='%0R %0U %0S' command=(timeout --kill-after=30 "$suite_seconds_max")
-    [ "$(lane "$1")" = waits ] || command+=(nice -n 5)
+    [ "$(lane "$1")" != computes ] || command+=(nice -n 5)
     command+=(dotnet test "$(output_folder "$1")/$1.dll" --results-directory "$logs")
     command+=(--logger "console;verbosity=normal" --logger "trx;LogFileName=$1.trx" -- "NUnit.Where=$selection")
     command+=("${suite_settings[@]}")

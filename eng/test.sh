@@ -49,7 +49,9 @@ part_lint() {
     check "the check of the dashboard's page" eng/page.sh
 }
 
+# Three suites of any kind would leave a third of two processors idle. Four of any kind would at times miss deadlines.
 part_system() {
+    local -A suites_max=([waits]=2 [sleeps]=2 [computes]=1)
     local suites
     provide_release
     mapfile -t suites < <(suites_with "$(category 'Long|System')")
