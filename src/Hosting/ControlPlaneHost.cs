@@ -8,6 +8,7 @@ using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
@@ -151,12 +152,14 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
 
     private async Task StartInOrderAsync(CancellationToken cancellation)
     {
-        MachineDirectory.RequireSettled(Directory);
-        if (_machine is { HasJoined: true } && !_options.HasJoined)
+        MachineLife.In(Directory).Settle(
+            _options.HasJoined
+                ? new MachineCommand.Join(MachineRole.Master, NamesMaster: false)
+                : new MachineCommand.Up(HasOwnStore: _options.ExternalStore is null),
+            _context.Warnings.WriteLine);
+        if (_options is { Store.ForceNewCluster: true, ExternalStore: null })
         {
-            throw new IOException(
-                $"{Directory} has joined a cluster, whose flags it needs: `keelson join --data-dir {Directory}` "
-                + "starts it");
+            MachineLife.In(Directory).Settle(new MachineCommand.Force());
         }
 
         // Before the store starts: a master that becomes a member and then exits may cost the majority.
@@ -168,7 +171,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         SpareSpace.ReleaseIfNeeded(Directory);
         _resources.Push(AddressMonitor.Start(_options.AddressTracking, _context));
         // The store's own lock is enough for a single machine.
-        _resources.Push(_options.HoldsElections ? MachineDirectory.Hold(Directory) : null);
+        _resources.Push(_options.HoldsElections ? MachineLife.In(Directory).Hold() : null);
         _administration?.Prepare();
         CertificateFiles certificates =
             _resources.Push(new CertificateFiles(Directory, _context.CertificateTime ?? _context.Time));
@@ -300,12 +303,12 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private async Task StartServicesAsync(ApiServerOptions api, IKeyValueStore store)
     {
         new Troubles(Directory, _context.Warnings.WriteLine).ClearAll();
-        bool hasRunBefore = File.Exists(HintFile.Flags.PathIn(Directory));
+        bool hasRunBefore = MachineLife.In(Directory).Read().LastFlags is not null;
         ILogger logger = _context.LoggerOf("ApiServer");
         api = _administration?.Complete(api) ?? api;
         Server = _services.Push(await ApiServerNode.StartAsync(api, store, logger));
         var url = new Uri(Server.Address);
-        SaveMachineFile(url);
+        RecordStart(url);
         ControlPlaneComponents components = _services.Push(new ControlPlaneComponents(Server, _metrics, _context)
         {
             ReadStoreTerm = () => MasterStore.ReadTerm(_store),
@@ -339,39 +342,43 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Records the master's address and flags in its file, for other commands on this machine.</summary>
-    private void SaveMachineFile(Uri server)
+    /// <summary>Records the master's address and flags, for its next start and for commands on this machine.</summary>
+    private void RecordStart(Uri server)
     {
-        HintFile.Flags.Write(Directory, _options.Cluster.Flags.ToWords());
-        PodNetworkChoice.EndFirstStart(Directory);
         ContainerRuntimes.Record(_options.Node?.RuntimeEndpoint ?? "", Directory, _context);
-        if (_options.IsRealMachine)
+        var life = MachineLife.In(Directory);
+        life.Change(record => record with
         {
-            HintFile.LastName.TryWrite(Directory, [_options.Name], _context.Warnings.WriteLine);
-        }
-
-        if (_options.StartArguments is { } arguments)
-        {
-            HintFile.Command.TryWrite(Directory, arguments, _context.Warnings.WriteLine);
-        }
-
-        if (_options.Address is { } address)
-        {
-            var machine = new MachineFile
+            LastFlags = _options.Cluster.Flags.ToWords(),
+            BeginsEncrypted = false,
+            Membership = _options.Address is { } address ? DescribeMembership(address, server) : record.Membership,
+        });
+        life.TryChange(
+            record => record with
             {
-                IsMaster = true,
-                HasJoined = _options.HasJoined,
-                Name = _options.Name,
-                Address = $"{address}",
-                LacksAddress = IPAddress.IsLoopback(address)
-                    && _options.AddressTracking?.Origin == AddressOrigin.DefaultRoute,
-                PublicAddress = _options.PublicAddress,
-                PreferredAddress = _machine?.PreferredAddress,
-                Servers = [$"{server.Host}:{server.Port}"],
-                Introducers = _machine?.Introducers ?? [],
-                Flags = _options.Cluster.Flags.ToWords(),
-            };
-            (machine.HasJoined ? machine : machine.At(machine.Address)).Write(Directory);
-        }
+                HasHadStore = _store is not null && OwnFiles.HasStore(Directory),
+                LastName = _options.IsRealMachine ? _options.Name : record.LastName,
+                LastCommand = _options.StartArguments ?? record.LastCommand,
+            },
+            _context.Warnings.WriteLine);
+    }
+
+    private MachineFile DescribeMembership(IPAddress address, Uri server)
+    {
+        var machine = new MachineFile
+        {
+            IsMaster = true,
+            HasJoined = _options.HasJoined,
+            Name = _options.Name,
+            Address = $"{address}",
+            LacksAddress =
+                IPAddress.IsLoopback(address) && _options.AddressTracking?.Origin == AddressOrigin.DefaultRoute,
+            PublicAddress = _options.PublicAddress,
+            PreferredAddress = _machine?.PreferredAddress,
+            Servers = [$"{server.Host}:{server.Port}"],
+            Introducers = _machine?.Introducers ?? [],
+            Flags = _options.Cluster.Flags.ToWords(),
+        };
+        return machine.HasJoined ? machine : machine.At(machine.Address);
     }
 }

@@ -5,6 +5,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
@@ -57,7 +58,9 @@ internal sealed class NodeHost(
         await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {
-            MachineDirectory.Forget(_node.DataDirectory, isDrained: true);
+            // Its pods have ended.
+            OwnFiles.Delete(_node.DataDirectory, [HintFile.Runtime.Name]);
+            MachineLife.In(_node.DataDirectory).Clear();
         }
 
         await context.Output.WriteLineAsync("this node has left its cluster");
@@ -87,7 +90,8 @@ internal sealed class NodeHost(
             context,
             stop);
         ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
-        HintFile.LastName.TryWrite(_node.DataDirectory, [_node.Name], context.Warnings.WriteLine);
+        MachineLife.In(_node.DataDirectory)
+            .TryChange(record => record with { LastName = _node.Name }, context.Warnings.WriteLine);
         session.Informers.Start();
         network.Start();
         await context.Output.WriteLineAsync($"node {_node.Name} is registered");

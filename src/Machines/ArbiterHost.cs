@@ -2,6 +2,7 @@ using Keelson.EtcdServer;
 using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Keys;
 using Keelson.Rpc.Server;
@@ -54,14 +55,18 @@ internal sealed class ArbiterHost : IAsyncDisposable
     private async Task StartInOrderAsync(ArbiterOptions options, HostContext context, CancellationToken cancellation)
     {
         string directory = options.DataDirectory;
-        _resources.Push(MachineDirectory.Hold(directory));
+        var life = MachineLife.In(directory);
+        _resources.Push(life.Hold());
         _resources.Push(AddressMonitor.Start(options.AddressTracking, context));
         _resources.Push(SpareSpace.Keep(directory, context.Time));
 
         // `keelson status` reads these, which may be from the machine's earlier role.
         new Troubles(directory, context.Warnings.WriteLine).ClearAll();
-        HintFile.Flags.Write(directory, [$"{FlagNames.PeerPort}={options.Listen.Port}"]);
-        (MachineFile.Find(directory)! with { Name = options.Store.Name }).Write(directory);
+        life.Change(record => record with
+        {
+            LastFlags = [$"{FlagNames.PeerPort}={options.Listen.Port}"],
+            Membership = record.Membership! with { Name = options.Store.Name },
+        });
 
         var service = new MachineService(directory, options.Store.Name, MachineRole.Arbiter, options.Upgrades, context)
         {
@@ -85,7 +90,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
         if (store.KeyValues is { } values)
         {
             service.Store = store;
-            HintFile.LastName.TryWrite(directory, [member.Name], context.Warnings.WriteLine);
+            life.TryChange(record => record with { LastName = member.Name }, context.Warnings.WriteLine);
 
             // The member reads its certificates at each handshake, so nothing has to be reloaded.
             var follower = new RotationFollower(

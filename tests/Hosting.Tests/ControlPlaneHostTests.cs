@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines;
@@ -72,6 +73,6 @@ internal sealed class ControlPlaneHostTests : HostFixture
             Options with { ExternalStore = new($"unix://{Root}/none.sock") }, new HostContext(Clock), stop.Token);
         await stop.CancelAsync();
         await Assert.ThatAsync(() => start, Throws.InstanceOf<OperationCanceledException>());
-        await MachineDirectory.Hold(Root).DisposeAsync();
+        MachineLife.In(Root).Hold().Dispose();
     }
 }

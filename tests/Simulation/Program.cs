@@ -3,6 +3,7 @@ using Keelson.Simulation.Cluster;
 using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.Histories;
 using Keelson.Simulation.Indexes;
+using Keelson.Simulation.Lives;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Users;
 using Keelson.Simulation.Watches;
@@ -28,6 +29,7 @@ internal static class Program
         ["devices"] = static seed => new ControlPlaneRun(seed) { IsAboutDevices = true }.Run(),
         ["histories"] = static seed => new HistoryRun(seed).Run(),
         ["indexes"] = static seed => new IndexRun(seed).Run(),
+        ["lives"] = static seed => new LifeRun(seed).Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
         ["watches"] = static seed => new WatchRun(seed).Run(),

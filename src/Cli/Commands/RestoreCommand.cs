@@ -14,17 +14,30 @@ internal static class RestoreCommand
         var file = new Argument<string>("file")
         {
             Description = "Backup file or its URL; or a folder or s3://BUCKET/FOLDER, for the last moment there.",
+            Arity = ArgumentArity.ZeroOrOne,
         };
+        Option<bool> abandons = Define.Switch(
+            "--abandon", "Restore nothing, and let this master serve again if it waits for another machine's restore.");
         Option<string> directory = Define.DataDirectory();
         var command = new Command("restore", "Restore a cluster backup into a data directory")
         {
-            file, directory,
+            file, directory, abandons,
         };
         var moment = new MomentFlags();
         command.Add(Define.Config());
         moment.AddTo(command);
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(async () =>
         {
+            if (flags.GetValue(abandons) == (flags.GetValue(file) is not null))
+            {
+                throw new FormatException($"expected either a backup or {abandons.Name}");
+            }
+
+            if (flags.GetValue(abandons))
+            {
+                return await MachineRestore.AbandonAsync(flags.FindDataDirectory(directory));
+            }
+
             CancellationToken stop = new StopSignals().Token;
             string target = flags.GetResult(directory) is { Implicit: true } && MachineRestore.FindSetUp() is { } own
                 ? own

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;
@@ -22,6 +23,9 @@ internal static class SetupCommand
     private static readonly Option<string?> Backup = Define.Flag<string?>(
         "--restore", "Backup to restore first, as for `keelson restore`. The machine's former state is set aside.");
 
+    private static readonly Option<bool> IsDrill = Define.Switch(
+        SetupRestore.DrillFlag, "With --restore: start a copy of the cluster here, and leave the real one alone.");
+
     private static readonly Option<bool> Rejoins = Define.Switch(
         SetupRecovery.RejoinFlag, "Set this master's former state aside first, to join a restored cluster.");
 
@@ -37,7 +41,7 @@ internal static class SetupCommand
     {
         var command = new Command("setup", "Check this machine, install the service, and start a cluster or join one")
         {
-            Args, IgnoresFaults, Timeout, Backup, Moment.At, Rejoins, Forces, Agrees,
+            Args, IgnoresFaults, Timeout, Backup, Moment.At, IsDrill, Rejoins, Forces, Agrees,
         };
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() => RunAsync(flags)));
         return command.WithExamples("""
@@ -56,7 +60,8 @@ internal static class SetupCommand
         (string role, string[] words) = typed is ["join" or "up", ..] ? (typed[0], typed[1..]) : ("up", typed);
         FlagSet given = FlagSet.Parse(words);
         FormerMachine former = SetupLine.FindMachine(given).Former;
-        ReplacedState.UndoInterrupted(former.Directory, Console.Error.WriteLine);
+        var life = MachineLife.In(former.Directory);
+        life.Settle(new MachineCommand.Prepare(), Console.Error.WriteLine);
         if (flags.GetValue(Rejoins)
             && await new SetupRecovery(former, UpFlags.Shared).RunsInClusterOfAsync(given.Find("--token")))
         {
@@ -76,14 +81,12 @@ internal static class SetupCommand
         }
 
         await RecoverAsync(flags, (role, given), naming, interruption);
-        if (role == "up")
-        {
-            MachineDirectory.RequireSettled(former.Directory);
-        }
-
         SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         UnitPlan plan = new UnitPlanner(root).Read(role, line.Flags);
+        life.Settle(role == "up"
+            ? new MachineCommand.Up(HasOwnStore: plan.Machine!.Cluster.StoreUrls is null)
+            : new MachineCommand.Join(plan.Machine!.Role, NamesMaster: plan.Machine.Join?.Masters is not null));
         var recovery = new SetupRecovery(line.Former, UpFlags.Shared);
         await recovery.RequireNoRejoinAsync(plan.Machine!);
         naming.RequireTokenForNewName(plan.Machine!);
@@ -102,10 +105,12 @@ internal static class SetupCommand
     private static void RequireOneRecovery(ParseResult flags, string role)
     {
         (string? backup, bool rejoins) = (flags.GetValue(Backup), flags.GetValue(Rejoins));
-        if ((backup is null && flags.GetValue(Moment.At) is not null) || (role == "up" ? rejoins : backup is not null))
+        bool needsBackup = flags.GetValue(Moment.At) is not null || flags.GetValue(IsDrill);
+        if ((backup is null && needsBackup) || (role == "up" ? rejoins : backup is not null))
         {
             throw new FormatException(
-                $"{Backup.Name} and its {Moment.At.Name} are for the first master, {Rejoins.Name} for those that join");
+                $"{Backup.Name} with its {Moment.At.Name} and {IsDrill.Name} is for the first master, and "
+                + $"{Rejoins.Name} for those that join");
         }
 
         if (flags.GetValue(Forces) && (backup is not null || rejoins))
@@ -142,6 +147,7 @@ internal static class SetupCommand
             ConfigFile.Find(typed, option.Name, option.FindPathKind()) ?? kept.Find(option.Name);
         var restore = new SetupRestore(former, UpFlags.Shared, new Confirmation(flags.GetValue(Agrees)))
         {
+            IsDrill = flags.GetValue(IsDrill),
             SharedPlace = MasterTaskFlags.FindPlaceOf(backup, Find),
             IsGiven = name => typed.Has(name) || ConfigFile.Find(typed, name, path: null) is not null,
         };

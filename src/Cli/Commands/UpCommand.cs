@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Keelson.Client;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Tools.Serving;
@@ -33,7 +34,9 @@ internal static class UpCommand
         {
             if (joined is null)
             {
-                ReplacedState.UndoInterrupted(UpFlags.ReadSettings(flags).DataDirectory, Console.Error.WriteLine);
+                // Whether the store is external is known only later, when the master asks again.
+                MachineLife.In(UpFlags.ReadSettings(flags).DataDirectory)
+                    .Settle(new MachineCommand.Up(HasOwnStore: false), Console.Error.WriteLine);
                 flags = UpFlags.WithOwnDefaults(flags);
             }
 

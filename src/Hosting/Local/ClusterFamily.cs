@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Base.Net;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 
 namespace Keelson.Hosting.Local;
 
@@ -41,9 +42,10 @@ internal static class ClusterFamily
     public static FlagSet FindRanges(string directory, FlagSet given, IPAddress address)
     {
         FlagSet missing = IPv6Ranges.Without(given);
-        if (HintFile.Flags.IsIn(directory) || File.Exists(Path.Combine(directory, "admin.kubeconfig")))
+        IReadOnlyList<string>? last = MachineLife.In(directory).Read().LastFlags;
+        if (last is not null || File.Exists(Path.Combine(directory, "admin.kubeconfig")))
         {
-            var earlier = FlagSet.Parse(HintFile.Flags.Read(directory));
+            var earlier = FlagSet.Parse(last ?? []);
             return missing.Where(flag => earlier.Find(flag.Name) == flag.Value);
         }
 

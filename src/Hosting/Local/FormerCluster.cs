@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;
 
@@ -40,13 +41,14 @@ internal sealed class FormerCluster(string directory)
     public Task<byte[]?> AskAsync(string url, string path, CancellationToken cancellation) =>
         new MachineRequests(ArbiterFiles.PeerSecurityOf(Folder, isArbiter: true)).CallAsync(url, path, cancellation);
 
-    public void Delete()
+    /// <param name="root">A folder of the directory that has it; empty for the directory itself.</param>
+    public static void Delete(IMachineFiles files, string root = "")
     {
-        if (Directory.Exists(Folder))
-        {
-            OwnFiles.Delete(Folder, [Members.Name]);
-            OwnFiles.DeleteMembership(Folder);
-            OwnFiles.DeleteIfEmpty(Folder);
-        }
+        string folder = Path.Combine(root, FolderName);
+        files.Delete(Path.Combine(folder, Members.Name));
+        OwnFiles.DeleteMembership(files, folder);
+        files.Delete(folder);
     }
+
+    public void Delete() => Delete(new MachineFolder(directory));
 }

@@ -10,12 +10,6 @@ internal sealed record HintFile(string Name)
     /// <summary>The socket of the container runtime at the last start.</summary>
     public static HintFile Runtime { get; } = new("runtime");
 
-    /// <summary>The arguments that start this machine as it was started last.</summary>
-    public static HintFile Command { get; } = new("command");
-
-    /// <summary>The name under which this machine has last run, which outlasts a new host name.</summary>
-    public static HintFile LastName { get; } = new("name");
-
     /// <summary>The masters given to <c>keelson reconnect</c>, as HOST:PORT.</summary>
     public static HintFile Contacts { get; } = new("contacts");
 
@@ -27,12 +21,6 @@ internal sealed record HintFile(string Name)
 
     /// <summary>Where a node's pods reach the masters, if not at the masters' own addresses.</summary>
     public static HintFile Detour { get; } = new(Path.Combine("node", "api-detour"));
-
-    /// <summary>The shared flags of the last start, for backups: a single machine has no machine.json.</summary>
-    public static HintFile Flags { get; } = new("flags");
-
-    /// <summary>Empty. It says that a new cluster uses WireGuard, until <see cref="Flags"/> is written.</summary>
-    public static HintFile BeginsEncrypted { get; } = new("begins-encrypted");
 
     /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
     public static HintFile Applied { get; } = new("applied");
@@ -49,24 +37,6 @@ internal sealed record HintFile(string Name)
     /// <summary>Where this master's continuous backup goes.</summary>
     public static HintFile ContinuousBackup { get; } = new("backing-up");
 
-    /// <summary>The IDs of the tokens for which this machine has set its state aside, or must not do so.</summary>
-    public static HintFile Rejoined { get; } = new("rejoined");
-
-    /// <summary>The restores for which this master or arbiter has stopped serving.</summary>
-    public static HintFile Held { get; } = new("held");
-
-    /// <summary>A restore's hold, and the peer URLs of the masters that this machine has stopped with it.</summary>
-    public static HintFile Stopped { get; } = new("stopped-masters");
-
-    /// <summary>The entries that <see cref="ReplacedState"/> is exchanging.</summary>
-    public static HintFile Replacing { get; } = new("replacing");
-
-    /// <summary>Empty. The machine has set its state aside in order to join a restored cluster.</summary>
-    public static HintFile Rejoining { get; } = new("rejoining");
-
-    /// <summary>A setup has restored a backup, and has yet to print the line for the other masters.</summary>
-    public static HintFile Restored { get; } = new("restore-pending");
-
     /// <summary>The cluster's ID, and the revisions of the backups from which this master's data descends.</summary>
     public static HintFile BackupLineage { get; } = new("backup-lineage");
 
@@ -75,9 +45,6 @@ internal sealed record HintFile(string Name)
 
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
     public static HintFile ImageErrors { get; } = new("image-errors");
-
-    /// <summary>Empty. It says that <c>keelson setup</c> has installed the machine.</summary>
-    public static HintFile SetUp { get; } = new("set-up");
 
     /// <summary>The flags that the next <c>keelson setup</c> keeps, a word on each line.</summary>
     public static HintFile KeptFlags { get; } = new("kept-flags");
@@ -89,17 +56,17 @@ internal sealed record HintFile(string Name)
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
-    public static IEnumerable<HintFile> OfMembership =>
-        [Masters, Detour, Contacts, Command, Held, Stopped, Generation, Rejoining];
+    public static IEnumerable<HintFile> OfMembership => [Masters, Detour, Contacts, Generation];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
-            Runtime, Command, Contacts, Flags, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, SetUp,
-            KeptFlags, UnitFlags, ContinuousBackup, Rejoined, Restored, LastName, Held, Generation, BeginsEncrypted,
-            Replacing, Rejoining, BackupKey, StaleSecrets, Stopped,
+            Runtime, Contacts, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, KeptFlags, UnitFlags,
+            ContinuousBackup, Generation, BackupKey, StaleSecrets,
         ],
         static file => file.Name);
+
+    public static string TextOf(IEnumerable<string> lines) => string.Concat(lines.Select(static line => $"{line}\n"));
 
     public bool IsIn(string directory) => File.Exists(PathIn(directory));
 
@@ -122,7 +89,7 @@ internal sealed record HintFile(string Name)
         .OfType<IPEndPoint>();
 
     public void Write(string directory, IEnumerable<string> lines) =>
-        PrivateFiles.Write(PathIn(directory), string.Concat(lines.Select(static line => $"{line}\n")));
+        PrivateFiles.Write(PathIn(directory), TextOf(lines));
 
     /// <summary>Only warns of a failure, because a start has to go on with a full disk.</summary>
     public void TryWrite(string directory, IEnumerable<string> lines, Action<string> warn)

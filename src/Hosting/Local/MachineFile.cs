@@ -2,11 +2,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Local;
 
-/// <summary>What a data directory knows of its cluster of several machines: <c>machine.json</c>.</summary>
+/// <summary>What a <see cref="MachineRecord"/> says of a cluster of several machines.</summary>
 internal sealed record MachineFile
 {
     /// <summary>False for a machine that is only a node, or an arbiter.</summary>
@@ -72,30 +73,14 @@ internal sealed record MachineFile
         ? null
         : $"{new UriBuilder { Host = PublicAddress }.Host}:{new Uri($"https://{Servers[0]}").Port}";
 
-    public static string PathIn(string directory) => Path.Combine(directory, "machine.json");
-
     /// <summary>Null for a standalone machine, and for an empty directory.</summary>
-    /// <exception cref="IOException">The file is damaged.</exception>
-    public static MachineFile? Find(string directory)
-    {
-        string path = PathIn(directory);
-        try
-        {
-            return File.Exists(path)
-                ? JsonSerializer.Deserialize(File.ReadAllText(path), MachineJson.Default.MachineFile)
-                    ?? throw new JsonException("it is null")
-                : null;
-        }
-        catch (JsonException exception)
-        {
-            throw new IOException($"{path} is damaged: {exception.Message}", exception);
-        }
-    }
+    /// <exception cref="IOException">The record is damaged.</exception>
+    public static MachineFile? Find(string directory) => MachineLife.In(directory).Read().Membership;
 
     /// <summary>The error of a command that is for masters, on a machine that is none.</summary>
     public IOException RefuseAsNoMaster(string directory) =>
         new($"{directory} belongs to the {Role.Noun()} {Name}: run this on a master, such as {Servers[0]}");
 
     public void Write(string directory) =>
-        PrivateFiles.Write(PathIn(directory), JsonSerializer.Serialize(this, MachineJson.Default.MachineFile) + "\n");
+        MachineLife.In(directory).Change(record => record with { Membership = this });
 }

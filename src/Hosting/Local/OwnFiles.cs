@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Keelson.ApiServer.Certificates;
+using Keelson.Hosting.Life;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
@@ -29,8 +30,11 @@ internal static partial class OwnFiles
     /// <summary>
     /// Whether a master has kept its objects here. The folder "member" is etcd's, and can be taken over.
     /// </summary>
-    public static bool HasStore(string directory) =>
-        StoreFilesIn(directory).Length > 0 || Directory.Exists(Path.Combine(directory, "store", "member"));
+    public static bool HasStore(string directory) => HasStore(new MachineFolder(directory));
+
+    /// <inheritdoc cref="HasStore(string)"/>
+    public static bool HasStore(IMachineFiles files) =>
+        FilesIn(files, "store", IsStoreFile).Length > 0 || files.Exists(Path.Combine("store", "member"));
 
     /// <summary>The peer URLs of the other masters and arbiters, as this machine's member knew them last.</summary>
     public static string[] ListPeerUrls(string directory) =>
@@ -44,30 +48,32 @@ internal static partial class OwnFiles
     {
         string[] signs =
         [
-            ClusterInfo.ServingCAFile, MachineDirectory.LockFile, HintFile.SetUp.Name, "store.sock",
+            ClusterInfo.ServingCAFile, MachineDirectory.LockFile, MachineDirectory.RestoreLockFile, "store.sock",
             Path.Combine("store", "root-0"), Path.Combine("node", "pods"),
         ];
-        return Array.Exists(signs, name => Path.Exists(Path.Combine(directory, name)));
+        return Array.Exists(signs, name => Path.Exists(Path.Combine(directory, name)))
+            || MachineLife.In(directory).TryRead() is { IsSetUp: true } or { Stopped: not null };
     }
 
     /// <summary>
     /// Deletes the store, the keys and the kubeconfigs. An attempt that is cut short can be repeated.
     /// </summary>
-    public static void DeleteMembership(string directory)
+    /// <param name="root">A folder of the directory that has such files; empty for the directory itself.</param>
+    public static void DeleteMembership(IMachineFiles files, string root = "")
     {
-        Array.ForEach(StoreFilesIn(directory), File.Delete);
-        DeleteIfEmpty(Path.Combine(directory, "store"));
-        Delete(directory, [StorePeers, .. Kubeconfigs]);
+        (string store, string keys) = (Path.Combine(root, "store"), Path.Combine(root, "pki"));
+        string authority = Path.Combine(root, ClusterInfo.ServingCAFile);
+        string[] paths =
+        [
+            .. FilesIn(files, store, IsStoreFile), store,
+            .. Kubeconfigs.Append(StorePeers).Select(name => Path.Combine(root, name)),
 
-        // Other programs have folders named pki too. The CA shows that this one is ours, so it goes last.
-        string authority = Path.Combine(directory, ClusterInfo.ServingCAFile);
-        string folder = Path.GetDirectoryName(authority)!;
-        if (File.Exists(authority))
-        {
-            Array.ForEach([.. FilesIn(folder, IsKeyFile).OrderBy(path => path == authority)], File.Delete);
-        }
-
-        DeleteIfEmpty(folder);
+            // Other programs have folders named pki too. The CA shows that this one is ours, so it goes last.
+            .. FilesIn(files, keys, name => IsKeyFile(name) && files.Exists(authority)).OrderBy(
+                path => path == authority),
+            keys,
+        ];
+        Array.ForEach(paths, files.Delete);
     }
 
     /// <summary>Deletes files that are replaced as a whole, with what an interrupted replacement has left.</summary>
@@ -91,8 +97,6 @@ internal static partial class OwnFiles
     public static bool IsElsewhere(string folder) =>
         new DirectoryInfo(folder).LinkTarget is not null || MountPoints.IsListed(folder);
 
-    private static string[] StoreFilesIn(string directory) => FilesIn(Path.Combine(directory, "store"), IsStoreFile);
-
     private static bool IsStoreFile(string name) =>
         DamagedFiles.HasData(DamagedFiles.FindOriginal(name) ?? name) || SplitDisk.IsOfLog(name)
         || LogReach.IsFileName(name) || MemberFile().IsMatch(name);
@@ -101,16 +105,13 @@ internal static partial class OwnFiles
         || name is SecretsKeyFile.Name or ArbiterFiles.Own
         || KeyFile().IsMatch(name);
 
-    private static string[] FilesIn(string folder, Func<string, bool> isOwn)
-    {
-        bool HasOwnName(string path)
-        {
-            bool isUnfinished = Path.GetExtension(path) == PrivateFiles.UnfinishedSuffix;
-            return isOwn(isUnfinished ? Path.GetFileNameWithoutExtension(path) : Path.GetFileName(path));
-        }
-
-        return Directory.Exists(folder) ? Array.FindAll(Directory.GetFiles(folder), HasOwnName) : [];
-    }
+    private static string[] FilesIn(IMachineFiles files, string folder, Func<string, bool> isOwn) =>
+    [
+        .. from name in files.List(folder) ?? []
+           let isUnfinished = Path.GetExtension(name) == PrivateFiles.UnfinishedSuffix
+           where isOwn(isUnfinished ? Path.GetFileNameWithoutExtension(name) : name)
+           select Path.Combine(folder, name),
+    ];
 
     [GeneratedRegex(
         @"^((identity|peers|initial-cluster|wal-dir|scrubbed|damage-found|timeline|verdict|committed)(\.new)?"

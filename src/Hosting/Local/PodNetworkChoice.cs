@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 
 namespace Keelson.Hosting.Local;
 
@@ -19,9 +20,10 @@ internal static class PodNetworkChoice
         }
 
         // An external store may hold a cluster already, and so does a restored one.
-        bool usesWireGuard = HintFile.Flags.IsIn(directory)
-            ? IsChosenBy(FlagSet.Parse(HintFile.Flags.Read(directory)))
-            : HintFile.BeginsEncrypted.IsIn(directory)
+        MachineRecord record = MachineLife.In(directory).Read();
+        bool usesWireGuard = record.LastFlags is { } last
+            ? IsChosenBy(FlagSet.Parse(last))
+            : record.BeginsEncrypted
                 || (given.Has(FlagNames.PublicAddress)
                     && !(OwnFiles.HasStore(directory) || given.Has(FlagNames.StoreUrls)));
         return usesWireGuard ? [new(FlagNames.PodNetwork, WireGuard)] : [];
@@ -30,14 +32,12 @@ internal static class PodNetworkChoice
     /// <summary>Otherwise the store of a first start that fails would pass for that of an existing cluster.</summary>
     public static void RecordFirstStart(string directory, FlagSet flags)
     {
-        if (IsChosenBy(flags) && !OwnFiles.HasStore(directory) && !HintFile.Flags.IsIn(directory))
+        if (IsChosenBy(flags) && !OwnFiles.HasStore(directory))
         {
-            HintFile.BeginsEncrypted.Write(directory, []);
+            MachineLife.In(directory).Change(
+                static record => record with { BeginsEncrypted = record.LastFlags is null });
         }
     }
-
-    /// <summary>The recorded flags say the same from now on.</summary>
-    public static void EndFirstStart(string directory) => OwnFiles.Delete(directory, [HintFile.BeginsEncrypted.Name]);
 
     private static bool IsChosenBy(FlagSet flags) => flags.Find(FlagNames.PodNetwork) == WireGuard;
 }

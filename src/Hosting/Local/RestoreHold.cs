@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Keelson.Base.Tasks;
+using Keelson.Hosting.Life;
 
 namespace Keelson.Hosting.Local;
 
@@ -30,46 +31,19 @@ internal static class RestoreHold
 
     private const int IdLength = 16;
 
-    private static readonly Lock Changing = new();
-
     public static string Create(string machine) => $"{machine}#{RandomNumberGenerator.GetHexString(IdLength)}";
 
     /// <summary>The holds, with commas between them; null if this machine is not held.</summary>
-    public static string? Find(string directory) => HintFile.Held.IsIn(directory)
-        ? string.Join(',', HintFile.Held.Read(directory).DefaultIfEmpty("another machine"))
-        : null;
+    public static string? Find(string directory) =>
+        MachineLife.In(directory).Read().Holds is { } holds ? string.Join(',', holds) : null;
 
     /// <summary>The machine whose restore has come last; null if this one is not held.</summary>
     public static string? FindRestorer(string directory) => Find(directory)?.Split(',')[^1].Split('#')[0];
 
-    public static void Add(string directory, string hold)
-    {
-        lock (Changing)
-        {
-            HintFile.Held.Write(directory, [.. HintFile.Held.Read(directory).Except([hold]), hold]);
-            DurableFiles.SyncDirectory(directory);
-        }
-    }
+    public static void Add(string directory, string hold) =>
+        MachineLife.In(directory).Change(record => record.WithHold(hold));
 
     /// <param name="hold">Null for all.</param>
-    /// <returns>Whether no hold is left.</returns>
-    public static bool Release(string directory, string? hold)
-    {
-        lock (Changing)
-        {
-            string path = HintFile.Held.PathIn(directory);
-            string[] left = hold is null || !File.Exists(path) ? [] : [.. File.ReadAllLines(path).Except([hold])];
-            if (left.Length > 0)
-            {
-                HintFile.Held.Write(directory, left);
-            }
-            else
-            {
-                File.Delete(path);
-            }
-
-            DurableFiles.SyncDirectory(directory);
-            return left.Length == 0;
-        }
-    }
+    public static void Release(string directory, string? hold) =>
+        MachineLife.In(directory).Change(record => record.WithoutHold(hold));
 }

@@ -9,6 +9,8 @@ namespace Keelson.Hosting.Local;
 /// </summary>
 internal static class SpareSpace
 {
+    public const string Name = "spare";
+
     private const long Bytes = 48 << 20;
     private const long StartBytes = 16 << 20;
     private const long FreeBytesMin = 512 << 20;
@@ -28,7 +30,7 @@ internal static class SpareSpace
     public static ITimer Keep(string directory, TimeProvider time) =>
         time.CreateTimer(_ => Adjust(directory), null, TimeSpan.Zero, Interval);
 
-    public static string PathIn(string directory) => Path.Combine(directory, "spare");
+    public static string PathIn(string directory) => Path.Combine(directory, Name);
 
     private static long FreeIn(string directory) => DiskSpace.Of(directory).FreeBytes;
 

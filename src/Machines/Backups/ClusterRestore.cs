@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
@@ -22,22 +23,20 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     /// <summary>What a new file system or an interrupted restore has, and what people put there first.</summary>
     private static readonly string[] Harmless =
     [
-        "lost+found", "node", "backups", "images", "manifests", HintFile.Flags.Name, HintFile.LaterBackups.Name,
+        "lost+found", "node", "backups", "images", "manifests", "flags", HintFile.LaterBackups.Name,
         SnapshotRestore.PartialSuffix, UnpackedBackup.FolderName,
     ];
-
-    private ReplacedState? _replaced;
 
     /// <summary>Adds files to the folder that it is given. They take effect together with the restored state.</summary>
     public Action<BackupManifest, string>? Stage { get; init; }
 
-    /// <summary>Whether the backup is in place, also if something has failed afterwards.</summary>
-    public bool IsDone => _replaced is { IsDone: true };
+    /// <summary>Completes the record that the restored machine begins with.</summary>
+    public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
 
     /// <exception cref="IOException">The directory is foreign, or has parts on other disks.</exception>
     public static void RequireUsable(string directory)
     {
-        ReplacedState.RequireWhole(directory);
+        MachineLife.In(directory).Settle(new MachineCommand.Prepare());
         RequireEmptyOrOfMachine(directory);
         RequireOneDisk(directory);
     }
@@ -58,13 +57,13 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
         RequireUsable(directory);
         string[] made = ListMissing(directory);
         bool hadLock = File.Exists(Path.Combine(directory, MachineDirectory.LockFile));
-        (string work, string stage) = (ReplacedState.WorkIn(directory), ReplacedState.StageIn(directory));
-        _replaced = null;
-        await using FileStream held = MachineDirectory.Hold(directory);
+        var life = MachineLife.In(directory);
+        (string work, string stage) = (life.Files.PathOf(StateExchange.Work), life.Files.PathOf(StateExchange.Stage));
+        using IDisposable held = life.Hold();
         await using FileStream? heldStore = HoldStore(directory);
         try
         {
-            ReplacedState.RemoveWork(directory);
+            life.Files.DeleteTree(StateExchange.Work);
             (BackupManifest manifest, long laterRevisions) = await source.UnpackAsync(work);
             RestoreResult store = await RestoreStoreAsync(manifest, laterRevisions, work, stop);
             PrivateFiles.CreateDirectory(stage);
@@ -72,20 +71,18 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             LaterBackups.Forget(directory, manifest, stage);
             Stage?.Invoke(manifest, stage);
             Array.ForEach(made, DurableFiles.SyncName);
-            ReplacedState replaced = _replaced = new ReplacedState(directory, time.GetUtcNow());
-            replaced.Exchange();
-            bool hadState = Array.Exists(Parts, part => Directory.Exists(Path.Combine(replaced.Folder, part)));
-            return (manifest, store, hadState ? replaced.Folder : null);
+            MachineRecord Next(MachineRecord own) => Record(own with { HasHadStore = true });
+            return (manifest, store, new StateExchange(life).Run(Next, time.GetUtcNow()));
         }
-        catch when (!IsDone && !HintFile.Replacing.IsIn(directory))
+        catch when (life.TryRead()?.Exchange is null)
         {
-            ReplacedState.RemoveWork(directory);
+            life.Files.DeleteTree(StateExchange.Work);
             if (!hadLock)
             {
-                File.Delete(held.Name);
+                life.Files.Delete(MachineDirectory.LockFile);
             }
 
-            Array.ForEach(made, Directory.Delete);
+            Array.ForEach(made, OwnFiles.DeleteIfEmpty);
             throw;
         }
     }
@@ -130,7 +127,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
                 .Where(static path => !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path).Any())
                 .Select(static path => Path.GetFileName(path)).Order(StringComparer.Ordinal),
         ];
-        bool isOfMachine = OwnFiles.IsDataDirectory(directory) || names.Any(ReplacedState.IsFolder);
+        bool isOfMachine = OwnFiles.IsDataDirectory(directory) || names.Any(StateExchange.IsFolder);
         if (!isOfMachine && names.Except(Harmless).FirstOrDefault() is { } found)
         {
             throw new IOException($"{directory} is not empty (it has {found}), and is not a data directory of "

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Backups;
@@ -29,39 +30,19 @@ internal sealed class DataRemoval(string directory)
             return [];
         }
 
-        if (HintFile.Replacing.IsIn(directory))
-        {
-            ReplacedState.RemoveWork(directory);
-        }
-
+        var life = MachineLife.In(directory);
+        life.BeginLeaving();
         DeleteTimeline();
         DeleteIn("backups", FindBackups);
         OwnFiles.DeleteIfEmpty(Path.Combine(directory, "manifests"));
         OwnFiles.DeleteIfEmpty(Path.Combine(directory, "images"));
         DeleteIn("node", FindNodeEntries);
         DeleteIn("containerd", FindRuntimeEntries);
-        foreach (string replaced in Directory.GetDirectories(directory).Where(ReplacedState.IsFolder))
-        {
-            new FormerCluster(replaced).Delete();
-            OwnFiles.DeleteMembership(replaced);
-            IEnumerable<string> setAside = HintFile.OfMembership.Select(static hint => Path.GetFileName(hint.Name));
-            OwnFiles.Delete(replaced, ["machine.json", .. HintFile.Names.Union(setAside)]);
-            OwnFiles.DeleteIfEmpty(replaced);
-        }
-
-        new FormerCluster(directory).Delete();
         UnpackedBackup.RemoveLeftover(directory);
         DeleteIn(Troubles.FolderName, static folder => Directory.GetFiles(folder, $"*{Troubles.Suffix}*"));
-        OwnFiles.DeleteMembership(directory);
-        List<string> hints = [.. HintFile.Names];
-        if (HintFile.LaterBackups.Read(directory).Length > 0)
-        {
-            // Without this record, the machine would prune those backups if it joined the cluster again.
-            hints.Remove(HintFile.LaterBackups.Name);
-        }
-
+        life.Erase();
         string[] locks = [MachineDirectory.RestoreLockFile, MachineDirectory.LockFile];
-        OwnFiles.Delete(directory, ["machine.json", "ingress.yaml", "spare", "store.sock", .. hints, .. locks]);
+        OwnFiles.Delete(directory, ["ingress.yaml", "store.sock", .. locks]);
         FileSystemInfo[] rest = new DirectoryInfo(directory).GetFileSystemInfos();
         OwnFiles.DeleteIfEmpty(directory);
         return [.. rest.Select(static entry => entry.Name).Order(StringComparer.Ordinal)];

@@ -2,6 +2,7 @@ using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
@@ -85,19 +86,14 @@ internal sealed class MachineRemoval(HostContext context)
 
     public async Task ClearAsync(string directory, string? name)
     {
-        MachineFile machine = MachineFile.Find(directory)
-            ?? throw new IOException($"{directory} does not belong to a machine in a cluster: name it with --data-dir");
-        if (name is not null && name != machine.Name)
-        {
-            throw new IOException($"--force clears this machine, {machine.Name}: leave it out to remove {name}");
-        }
-
-        await using FileStream held = MachineDirectory.Hold(directory);
+        var life = MachineLife.In(directory);
+        life.Settle(new MachineCommand.Leave(name));
+        using IDisposable held = life.Hold();
         BackupFolder? backups = BackupResult.Find(directory)?.Folder;
         string? place = backups?.FindTimes("").Any() == true
             ? backups.Folder
             : HintFile.ContinuousBackup.Read(directory).FirstOrDefault();
-        MachineDirectory.Forget(directory);
+        life.Clear();
         await context.Output.WriteLineAsync($"{directory} is cleared, except for pod files, and can join again");
         if (place is not null)
         {

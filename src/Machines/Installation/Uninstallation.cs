@@ -1,4 +1,5 @@
 using Keelson.Hosting;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
@@ -39,7 +40,7 @@ internal sealed class Uninstallation(string directory, HostContext context)
         await File.WriteAllTextAsync(Marker, "");
         await context.Output.WriteLineAsync("stopping the service and its pods");
         await DisableAsync(ServiceStart.Unit);
-        await using FileStream? held = HasData ? MachineDirectory.Hold(directory) : null;
+        using IDisposable? held = HasData ? MachineLife.In(directory).Hold() : null;
         var pods = new NodeRemoval(MachineNode.SettingsOf(_node, nameServer: null), context.Time);
         string? runtime = await FindRuntimeAsync(ofUnit);
         CniFolders plugins = runtime is null ? CniFolders.Default : await ClearRuntimeAsync(runtime, pods);

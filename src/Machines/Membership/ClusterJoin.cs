@@ -3,6 +3,7 @@ using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
@@ -54,29 +55,28 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         await RequireFreeNameAsync(master, machine, time);
         await master.RequireReleaseAsync();
         MasterSecrets? secrets = Key is null ? null : MasterSecrets.Decrypt(await ReadSecretsAsync(master, time), Key);
-        PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
-        if (secrets is null)
+        return MachineLife.In(directory).Join(() =>
         {
-            WriteNodeFiles(directory, master);
-        }
-        else if (IsArbiter)
-        {
-            ArbiterFiles.Install(directory, secrets.Files);
-            machine = machine with { Flags = secrets.Flags, Introducers = secrets.Members };
-        }
-        else
-        {
-            machine = machine with
+            PrivateFiles.CreateDirectory(Path.Combine(directory, "pki"));
+            if (secrets is null)
+            {
+                WriteNodeFiles(directory, master);
+                return machine;
+            }
+
+            if (IsArbiter)
+            {
+                ArbiterFiles.Install(directory, secrets.Files);
+                return machine with { Flags = secrets.Flags, Introducers = secrets.Members };
+            }
+
+            return machine with
             {
                 Flags = secrets.Install(shared, directory),
                 Introducers = secrets.Members,
                 Digests = secrets.Digests,
             };
-        }
-
-        // Last: with this file the directory counts as joined.
-        machine.Write(directory);
-        return machine;
+        });
     }
 
     /// <exception cref="IOException">The cluster does not respond, or the token or the key is wrong.</exception>

@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer.Membership;
@@ -96,7 +97,7 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     private async Task<string> DescribeJoinAsync(ClusterInfo info, MachineRole role, string token)
     {
         string server = Machine.Cluster.ServerFor(Machine.Servers[0]);
-        string command = HintFile.SetUp.IsIn(Directory) ? "keelson setup join" : "keelson join";
+        string command = MachineLife.In(Directory).Read().IsSetUp ? "keelson setup join" : "keelson join";
         bool namesOwn = NamesOwnAddress || new FormerCluster(Directory).ListMembers(Time.GetUtcNow()).Length > 0
             || (server != Machine.Servers[0] && await IsOfOtherClusterAsync(server, token));
         string servers = namesOwn ? Machine.Servers[0] : server;

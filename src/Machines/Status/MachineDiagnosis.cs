@@ -35,7 +35,7 @@ internal static class MachineDiagnosis
         $"it has stopped serving, because {restorer} restores the cluster from a backup; its pods keep running",
         $"it rejoins before `keelson setup` ends on {restorer}. If it has not, add --rejoin to the line of "
             + $"`keelson token create --{(facts.IsArbiter ? "arbiter" : "master")}` there, and run that here. If the "
-            + $"restore was given up, delete {HintFile.Held.PathIn(facts.Directory)} and restart the service");
+            + $"restore was given up, run `keelson restore --abandon --data-dir {ShellLine.Of(facts.Directory)}`");
 
     private static Finding[] OfAll(MachineFacts facts) =>
     [

@@ -6,6 +6,7 @@ using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
@@ -51,7 +52,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Process = IsInside ? ProcessSurvey.Read(Environment.ProcessId) : ProcessSurvey.Find(directory),
             DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
             IsInstalled = DataDirectories.FindInstalled() == directory,
-            StartArguments = HintFile.Command.Read(directory),
+            StartArguments = [.. MachineLife.In(directory).Read().LastCommand ?? []],
             NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)
                 ? null
                 : AddressChoice.FindByRoute(machine, directory) ?? "none",

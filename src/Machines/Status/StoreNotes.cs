@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Repairs;
@@ -30,7 +31,7 @@ internal static class StoreNotes
             from folder in Directory.Exists(directory)
                 ? Directory.GetDirectories(directory, "*", new EnumerationOptions { IgnoreInaccessible = true })
                 : []
-            where ReplacedState.IsFolder(folder)
+            where StateExchange.IsFolder(folder)
             from loss in DiskNotes.Read(Path.Combine(folder, "store"), now).Losses
             select loss;
         return notes with { Losses = [.. earlier, .. notes.Losses] };

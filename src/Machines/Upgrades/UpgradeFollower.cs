@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Keelson.Base;
 using Keelson.Hosting;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Status;
@@ -39,6 +40,8 @@ internal sealed class UpgradeFollower(
 
     private TimeProvider Time => context.Time;
 
+    private bool IsUpgrading => Exclusion is null && Directory.Exists(UpgradeFolder.Files);
+
     private GuardUnit Guard => new(Time);
 
     /// <param name="version">That of the plan.</param>
@@ -59,7 +62,8 @@ internal sealed class UpgradeFollower(
     {
         // The machine's start does not wait for this.
         await Task.Yield();
-        if (Exclusion is null && Directory.Exists(UpgradeFolder.Files))
+        ConvertRecord();
+        if (IsUpgrading)
         {
             _wake.Writer.TryWrite(true);
         }
@@ -75,10 +79,20 @@ internal sealed class UpgradeFollower(
             }
 
             _troubles.Clear(Topic);
-            if (Exclusion is null && Directory.Exists(UpgradeFolder.Files))
+            ConvertRecord();
+            if (IsUpgrading)
             {
                 reminder.Change(ReminderDelay, never);
             }
+        }
+    }
+
+    /// <summary>The release from before an upgrade needs its own files until the upgrade has ended.</summary>
+    private void ConvertRecord()
+    {
+        if (!IsUpgrading)
+        {
+            MachineLife.In(directory).Convert(context.Warnings.WriteLine);
         }
     }
 

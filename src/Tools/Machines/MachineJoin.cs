@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Membership;
@@ -23,11 +24,11 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
     public async Task<MachineSettings> RunAsync()
     {
         string[] masters = _request.ParseMasters();
-        ReplacedState.UndoInterrupted(_directory, Console.Error.WriteLine);
-        using FileStream held = MachineDirectory.Hold(_directory);
+        var life = MachineLife.In(_directory);
+        life.Settle(new MachineCommand.Join(settings.Role, masters.Length > 0), Console.Error.WriteLine);
+        using IDisposable held = life.Hold();
         SpareSpace.ReleaseIfNeeded(_directory);
         MachineFile? machine = MachineFile.Find(_directory);
-        RequireSameRole(machine);
         await RequireSameClusterAsync(machine);
         if (settings.Name is { } name && string.IsNullOrWhiteSpace(name))
         {
@@ -46,14 +47,13 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
         }
 
-        OwnFiles.Delete(_directory, [HintFile.Rejoining.Name]);
         if (settings.Name is { } chosen && chosen != MachineDirectory.FindName(_directory) && chosen != machine.Name)
         {
             await MachineNames.RequireFreeAsync(_directory, machine, chosen, TimeProvider.System);
         }
 
         machine = AddressChoice.Update(_directory, machine, settings.Address, Console.Out);
-        HintFile.Command.TryWrite(_directory, settings.StartArguments, Console.Error.WriteLine);
+        life.TryChange(record => record with { LastCommand = settings.StartArguments }, Console.Error.WriteLine);
         return machine.IsMaster ? PrepareMaster(machine) : Inherit(machine);
     }
 
@@ -132,23 +132,6 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             }
         });
         return isRefused;
-    }
-
-    /// <summary>A directory keeps its role until it leaves.</summary>
-    private void RequireSameRole(MachineFile? machine)
-    {
-        if (machine is { HasJoined: false } || (machine is null && OwnFiles.HasStore(_directory)))
-        {
-            throw new IOException(
-                $"{_directory} has a cluster of its own, which `keelson up` starts: name another --data-dir");
-        }
-
-        if (machine is not null && machine.Role != settings.Role)
-        {
-            throw new IOException(
-                $"{_directory} belongs to {machine.Role.WithArticle()}: "
-                + $"run `keelson leave {machine.Name}` on a master first");
-        }
     }
 
     public ClusterJoin CreateJoin()

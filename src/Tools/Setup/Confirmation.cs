@@ -6,9 +6,6 @@ internal sealed record Confirmation(bool IsGiven)
 {
     public const string Flag = "--yes";
 
-    /// <summary>Whether anybody can agree to more than the command itself says.</summary>
-    public bool CanBeHad => IsGiven || HasTerminal;
-
     private static bool HasTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected;
 
     /// <summary>Without a terminal, the command itself counts as consent.</summary>
@@ -32,7 +29,7 @@ internal sealed record Confirmation(bool IsGiven)
     /// <exception cref="IOException">Nobody agrees.</exception>
     public async Task RequireAsync(string loss, CancellationToken stop)
     {
-        if (!CanBeHad)
+        if (!IsGiven && !HasTerminal)
         {
             throw new IOException($"{loss}. Nothing was changed: add {Flag} if that is meant");
         }

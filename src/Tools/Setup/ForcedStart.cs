@@ -1,4 +1,5 @@
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
@@ -36,14 +37,14 @@ internal static class ForcedStart
     {
         Systemd.RequireControl();
         MachineDirectory.RequireMaster(directory);
-        MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, TimeProvider.System).RunAsync();
-        if (facts.Store is not { IsExternal: false } store)
+        if (MachineDirectory.ReadSettings(directory).StoreUrls is not null)
         {
-            throw new IOException(facts.HeldBy is null
-                ? $"{Flag} is for the masters' own store, and this cluster's is external"
-                : $"this master has stopped for a restore by {facts.HeldBy}: `keelson status` says what to do");
+            throw new IOException($"{Flag} is for the masters' own store, and this cluster's is external");
         }
 
+        MachineLife.In(directory).Settle(new MachineCommand.Force());
+        MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, TimeProvider.System).RunAsync();
+        StoreFacts store = facts.Store!;
         StoreMemberFacts[] others = [.. store.Members.Where(member => member.Name != facts.Machine?.Name)];
         if (facts.Machine is null || (others.Length == 0 && store.Leader is [_, ..]))
         {

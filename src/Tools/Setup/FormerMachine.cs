@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Backups;
@@ -66,7 +67,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
     public Task<int> WhileStoppedAsync(Func<Task<int>> work)
     {
         Systemd.RequireControl();
-        return Unit is null ? work() : ServicePause.RunAsync(work);
+        return Unit is null ? work() : new InstalledService().PauseAsync(work);
     }
 
     /// <summary>Saves what would be lost with the unit.</summary>
@@ -107,10 +108,12 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
 
     private FlagSet FindLastFlags()
     {
-        MachineFile? machine = MachineFile.Find(Directory);
+        MachineRecord record = MachineLife.In(Directory).Read();
+        MachineFile? machine = record.Membership;
+        FlagSet flags = Unit?.Flags ?? FlagSet.Parse(record.LastCommand?.Skip(1) ?? []);
         if (machine is { HasJoined: true })
         {
-            return Unit?.Flags ?? FlagSet.Parse(HintFile.Command.Read(Directory).Skip(1));
+            return flags;
         }
 
         if (File.Exists(Path.Combine(Directory, MachineDirectory.LockFile))
@@ -126,11 +129,10 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
             return Unit?.Flags ?? [];
         }
 
-        FlagSet flags = Unit?.Flags ?? FlagSet.Parse(HintFile.Command.Read(Directory).Skip(1));
         if (flags.Count == 0)
         {
             // Version 0.3 was started by hand, and has recorded only this much.
-            flags = FlagSet.Parse(HintFile.Flags.Read(Directory));
+            flags = FlagSet.Parse(record.LastFlags ?? []);
             if (machine is not null)
             {
                 flags = [.. flags, new(FlagNames.NodeName, machine.Name)];

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Keelson.Base;
 using Keelson.Base.Codec;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Membership;
@@ -31,7 +32,7 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
     /// <returns>The exit code; null if the machine is not held.</returns>
     public static async Task<int?> TryRunAsync(string directory, IPEndPoint listen)
     {
-        _ = StoppedMasters.ReleaseAbandonedAsync(directory);
+        _ = ReleaseAbandonedAsync(directory);
         if (RestoreHold.FindRestorer(directory) is not { } restorer || MachineFile.Find(directory) is not { } machine)
         {
             return null;
@@ -40,12 +41,13 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
         using var process = new ProcessHost("StoreServer", "warn");
         return await ToolRunner.RunAsync(async () =>
         {
-            await using FileStream held = MachineDirectory.Hold(directory);
+            using IDisposable held = MachineLife.In(directory).Hold();
             Task serving = new MachineRequests(ArbiterFiles.PeerSecurityOf(directory, machine.IsArbiter)).ServeAsync(
                 EndpointUrl.Https(listen), new HeldMachine(directory, machine).RespondAsync, process.Signals.Received);
             await Console.Out.WriteLineAsync(
                 $"not serving: {restorer} restores the cluster from a backup. `keelson status` says what comes next");
             process.NotifyReady();
+            _ = RestartWhenReleasedAsync(directory);
             await serving;
             return ExitCode.Success;
         });
@@ -64,11 +66,7 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
                 RestoreHold.Add(directory, Finding.Printable(hold));
                 return [];
             case [RestoreHold.Path, RestoreHold.End, .. var named]:
-                if (RestoreHold.Release(directory, named.FirstOrDefault()))
-                {
-                    _ = RestartAfterResponseAsync();
-                }
-
+                RestoreHold.Release(directory, named.FirstOrDefault());
                 return [];
             case [RestoreHold.Path, RestoreHold.Rejoin, var server, var token, var hash, var key]
                 when IPText.TryParseEndPoint(server, out _) && JoinTokens.IsToken(token) && Digest().IsMatch(hash)
@@ -80,10 +78,41 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
         }
     }
 
-    private static async Task RestartAfterResponseAsync()
+    /// <summary>The restoring machine releases it, or <c>keelson restore --abandon</c> does.</summary>
+    private static async Task RestartWhenReleasedAsync(string directory)
     {
+        while (MachineLife.In(directory).TryRead() is not { Holds: null })
+        {
+            await Task.Delay(RetryDelays.UntilOthersAct);
+        }
+
+        // The response to the release is still on its way.
         await Task.Delay(RetryDelays.UntilOthersAct);
         StopSignals.Restart("the restore was given up");
+    }
+
+    /// <summary>Returns once no master waits for a restore that was killed on this machine.</summary>
+    private static async Task ReleaseAbandonedAsync(string directory)
+    {
+        var life = MachineLife.In(directory);
+        if (life.TryRead() is not { Stopped: not null, Membership: { } machine })
+        {
+            return;
+        }
+
+        var requests = new MachineRequests(ArbiterFiles.PeerSecurityOf(directory, machine.IsArbiter));
+        var stopped = new StoppedMasters(life, new OldMasters(requests.CallAsync).ReleaseAsync);
+        for (bool isDone = false; !isDone; await Task.Delay(RetryDelays.AfterLastingFailure))
+        {
+            try
+            {
+                isDone = await stopped.ReleaseAbandonedAsync();
+            }
+            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+            {
+                await Console.Error.WriteLineAsync($"the masters that a restore has stopped wait: {exception.Message}");
+            }
+        }
     }
 
     private async Task<MachineReport> ReportAsync()

@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Text;
@@ -22,19 +23,20 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
           others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
         """;
 
-    private ClusterRestore? _restore;
-
-    /// <inheritdoc cref="ClusterRestore.IsDone"/>
-    public bool IsDone => _restore is { IsDone: true };
+    /// <inheritdoc cref="ClusterRestore.Record"/>
+    public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
 
     /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>
     public static string? FindSetUp() =>
-        DataDirectories.FindInstalled() is { } installed && HintFile.SetUp.IsIn(installed) ? installed : null;
+        DataDirectories.FindInstalled() is { } installed && MachineLife.In(
+            installed).TryRead() is null or { IsSetUp: true }
+            ? installed
+            : null;
 
     public static async Task<int> RunAsync(
         ClusterSource source, string directory, SharedFlags shared, CancellationToken stop)
     {
-        ReplacedState.UndoInterrupted(directory, Console.Error.WriteLine);
+        MachineLife.In(directory).Settle(new MachineCommand.Prepare(), Console.Error.WriteLine);
         var former = FormerMachine.In(directory);
         (BackupManifest manifest, string? name) =
             await new MachineRestore(former, shared).RestoreAsync(source, stage: null, stop);
@@ -48,6 +50,18 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         return ExitCode.Success;
     }
 
+    /// <summary>Lets a master or arbiter serve again that waits for a restore.</summary>
+    public static async Task<int> AbandonAsync(string directory)
+    {
+        MachineDirectory.Read(directory);
+        string? restorer = RestoreHold.FindRestorer(directory);
+        RestoreHold.Release(directory, hold: null);
+        await Console.Out.WriteLineAsync(restorer is null
+            ? "This machine waits for no restore."
+            : $"This machine no longer waits for the restore by {restorer}, and serves its own cluster again.");
+        return ExitCode.Success;
+    }
+
     /// <param name="stage">Writes further files for the restored machine, which is given with its name so far.</param>
     /// <returns>Also the machine's name so far; null if it had none.</returns>
     public async Task<(BackupManifest Manifest, string? Name)> RestoreAsync(
@@ -55,8 +69,9 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
     {
         string directory = former.Directory;
         (string? name, FlagSet kept) = FindOwnFlags(former);
-        _restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
+        var restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
         {
+            Record = Record,
             Stage = (manifest, folder) =>
             {
                 FormerMachine staged = former with { Directory = folder };
@@ -65,7 +80,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
             },
         };
         (BackupManifest manifest, RestoreResult store, string? replaced) =
-            await _restore.RunAsync(source, directory, stop);
+            await restore.RunAsync(source, directory, stop);
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}

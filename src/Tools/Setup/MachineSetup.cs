@@ -1,6 +1,7 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Installation;
@@ -28,9 +29,9 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     private string NodeName => MachineNaming.Of(_settings);
 
     /// <summary>A second restore would be no continuation.</summary>
-    private string Continuation => HintFile.Restored.IsIn(_directory)
-        ? SetupRestore.Continuation
-        : "Repeat this command to go on.";
+    private string Continuation => IsRestored ? SetupRestore.Continuation : "Repeat this command to go on.";
+
+    private bool IsRestored => MachineLife.In(_directory).Read().Stage == MachineStage.Restored;
 
     public required Interruption Interruption { get; init; }
 
@@ -60,7 +61,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         if (code == ExitCode.Success)
         {
             KeepFlags(folder);
-            HintFile.SetUp.Write(_directory, []);
+            MachineLife.In(_directory).Change(static record => record with { IsSetUp = true });
             DataDirectories.Forget(former.Directory);
             await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
             Interruption.State = $"The service may still be starting, as `keelson status` shows. {Continuation}";
@@ -87,7 +88,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             await FindNeedsAsync() with
             {
                 RunsContainerd = RunsContainerd,
-                IsRunning = await ServicePause.IsRunningAsync(),
+                IsRunning = await new InstalledService().IsRunningAsync(),
             });
         bool hasProxy = Environment.GetEnvironmentVariable("HTTPS_PROXY") is [_, ..]
             || Environment.GetEnvironmentVariable("https_proxy") is [_, ..];
@@ -207,7 +208,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         bool joinsAgain =
             plan.Role == "join" && MachineFile.Find(_directory) is not null && plan.FindUnusablePath() is null;
         Task<int> WriteAsync() => installer.InstallAsync(settled);
-        return joinsAgain ? ServicePause.RunAsync(WriteAsync) : WriteAsync();
+        return joinsAgain ? new InstalledService().PauseAsync(WriteAsync) : WriteAsync();
     }
 
     private void KeepFlags(UnitFolder folder)
@@ -234,7 +235,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         bool IsPending() => HintFile.RotationKey.IsIn(_directory)
             || (_settings.EncryptsSecrets && !SecretsKeyFile.Encrypts(_directory));
         // A backup from before the encryption gets it by default, and the other masters can rejoin only afterwards.
-        if (!(_settings.EncryptsSecrets || HintFile.Restored.IsIn(_directory)) || !IsPending())
+        if (!(_settings.EncryptsSecrets || IsRestored) || !IsPending())
         {
             return;
         }

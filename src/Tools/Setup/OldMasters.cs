@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Keelson.Base;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
@@ -21,6 +22,8 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
     private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<string, bool> _missed = [];
 
     private static TimeProvider Time => TimeProvider.System;
 
@@ -63,16 +66,20 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
     public Task HoldAsync(IEnumerable<OldMaster> masters, string hold, CancellationToken stop) =>
         Task.WhenAll(masters.Select(master => HoldAsync(master, hold, stop)));
 
-    /// <summary>Lets masters serve again, unless another restore holds them. It names those that it missed.</summary>
-    public async Task ReleaseAsync(OldMaster[] masters, string hold)
+    /// <summary>Lets a master serve again, unless another restore holds it. It reports the first failure.</summary>
+    /// <returns>False if the master may still wait.</returns>
+    public async Task<bool> ReleaseAsync(string url, string hold)
     {
-        string?[] errors = await Task.WhenAll(masters.Select(master => ReleaseAsync(master, hold)));
-        foreach ((OldMaster master, string? error) in masters.Zip(errors))
+        OldMaster master = await AskAsync(url);
+        string? error = await EndHoldAsync(master, hold);
+        if (error is null || _missed.TryAdd(url, true))
         {
             await Console.Error.WriteLineAsync(error is null
                 ? $"{master} no longer waits for this restore"
                 : $"{master} may stay stopped ({error}): `keelson status` there says what to do");
         }
+
+        return error is null;
     }
 
     /// <param name="line">Joins the restored cluster in its role.</param>
@@ -156,7 +163,7 @@ internal sealed class OldMasters(Func<string, string, CancellationToken, Task<by
     }
 
     /// <summary>A master that is still stopping cannot be told yet.</summary>
-    private async Task<string?> ReleaseAsync(OldMaster master, string hold)
+    private async Task<string?> EndHoldAsync(OldMaster master, string hold)
     {
         const string Path = $"{RestoreHold.Path}/{RestoreHold.End}";
         long started = Time.GetTimestamp();

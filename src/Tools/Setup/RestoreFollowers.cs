@@ -21,7 +21,6 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly FormerCluster _former = new(master.Directory);
-    private readonly bool _isCopy = HintFile.Restored.Read(master.Directory).Contains(SetupRestore.CopyNote);
 
     /// <param name="line">Joins a master.</param>
     public async Task RunAsync(string line)
@@ -75,10 +74,7 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
               {line} {SetupRecovery.RejoinFlag}
             On an arbiter, add {SetupRecovery.RejoinFlag} to the line of `keelson token create --arbiter`.
             """);
-        if (!_isCopy)
-        {
-            await TellNodesAsync([.. others.Where(static node => !HasLabel(node, NodeFacts.MasterLabel))]);
-        }
+        await TellNodesAsync([.. others.Where(static node => !HasLabel(node, NodeFacts.MasterLabel))]);
     }
 
     private static bool HasLabel(Node node, string label) => node.Metadata.Labels?.ContainsKey(label) == true;
@@ -95,11 +91,6 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
         if (await OldMasters.HasJoinedAsync(old, master.Directory))
         {
             return null;
-        }
-
-        if (_isCopy)
-        {
-            return $"it was not stopped, as the command had no {Confirmation.Flag}";
         }
 
         if (!old.IsHeld)

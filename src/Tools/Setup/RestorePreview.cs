@@ -16,7 +16,7 @@ internal sealed record RestorePreview(
     public bool Grows { get; init; }
 
     /// <summary>Whether the former cluster goes on beside the restored one.</summary>
-    public bool IsCopy { get; init; }
+    public bool IsDrill { get; init; }
 
     public bool EndsUpgrade { get; init; }
 
@@ -57,7 +57,11 @@ internal sealed record RestorePreview(
 
     private IEnumerable<string> DescribeUnknownMasters()
     {
-        if (ClusterSettings.Parse(Manifest.Flags).StoreUrls is not null)
+        if (IsDrill)
+        {
+            yield return "drill    no other machine is contacted, and the copy takes no virtual IP or balancer address";
+        }
+        else if (ClusterSettings.Parse(Manifest.Flags).StoreUrls is not null)
         {
             yield return "masters  others cannot be stopped from here, and go on with the external store: "
                 + "stop them first";
@@ -68,17 +72,9 @@ internal sealed record RestorePreview(
         }
     }
 
-    private string DescribeFate(OldMaster master)
-    {
-        if (IsCopy)
-        {
-            return $"{master} goes on with its cluster, so this is a second one: {Confirmation.Flag} replaces that";
-        }
-
-        return master.Report is null
-            ? $"{master} cannot be stopped from here ({master.Response.Error}): if it runs, stop it first"
-            : $"{master} stops serving, and then rejoins; its pods keep running";
-    }
+    private static string DescribeFate(OldMaster master) => master.Report is null
+        ? $"{master} cannot be stopped from here ({master.Response.Error}): if it runs, stop it first"
+        : $"{master} stops serving, and then rejoins; its pods keep running";
 
     private string DescribeAuthorities()
     {

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Status;
@@ -25,7 +26,9 @@ internal static class ServiceRemoval
         }
 
         Systemd.RequireControl();
-        MachineFile? machine = MachineFile.Find(directory);
+        var life = MachineLife.In(directory);
+        life.Settle(new MachineCommand.Uninstall(deletesData), Console.Error.WriteLine);
+        MachineFile? machine = life.TryRead()?.Membership;
         bool hasData = Directory.Exists(directory)
             && (OwnFiles.IsDataDirectory(directory) || DataDirectories.FindInstalled() == directory);
         var former = FormerMachine.In(directory);

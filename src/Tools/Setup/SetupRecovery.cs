@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Membership;
 using Keelson.Rpc.Certificates;
@@ -17,18 +18,21 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 {
     public const string RejoinFlag = "--rejoin";
 
-    private const int TokensMax = 100;
+    private const string DrillNote =
+        "\nThis is a drill: the cluster of the backup goes on as before, and its machines are NotReady here. "
+        + "`keelson uninstall --delete-data` ends the drill.";
 
     private readonly string _directory = former.Directory;
+    private readonly MachineLife _life = MachineLife.In(former.Directory);
 
     /// <summary>Ends a restore, also in the setup after one that was cut short.</summary>
     /// <param name="timeout">How long each old master may take to rejoin.</param>
     public async Task FinishAsync(TimeSpan timeout)
     {
-        if (HintFile.Restored.IsIn(_directory))
+        if (_life.Read() is { Stage: MachineStage.Restored } restored)
         {
-            await GatherOthersAsync(timeout);
-            File.Delete(HintFile.Restored.PathIn(_directory));
+            await (restored.IsDrill ? Console.Out.WriteLineAsync(DrillNote) : GatherOthersAsync(timeout));
+            _life.Change(static record => record with { Stage = MachineStage.Settled });
         }
     }
 
@@ -49,7 +53,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         LocalMaster master = LocalMaster.Open(_directory, TimeProvider.System) with { NamesOwnAddress = true };
         string join = await master.CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
         // The line must not set the restored state aside if it is pasted here.
-        Remember(FlagSet.Parse(join.Split(' ')).Find("--token")!);
+        _life.Change(record => record.WithToken(IdOf(FlagSet.Parse(join.Split(' ')).Find("--token")!)));
         await new RestoreFollowers(master, shared, timeout).RunAsync(join);
     }
 
@@ -84,8 +88,8 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 
     /// <summary>A restart for nothing would stop a cluster of one or two masters for a while.</summary>
     public async Task<bool> RunsInClusterOfAsync(string? token) =>
-        token is not null && HintFile.Rejoined.Read(_directory).Contains(IdOf(token))
-        && File.Exists(MachineFile.PathIn(_directory)) && await ServicePause.IsRunningAsync();
+        token is not null && _life.TryRead() is { Membership: not null, UsedTokens: { } used }
+        && used.Contains(IdOf(token)) && await new InstalledService().IsRunningAsync();
 
     /// <summary>
     /// Does nothing the second time: by then the machine is a member, without which there may be no majority.
@@ -97,7 +101,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
             throw new FormatException($"{RejoinFlag} needs the whole line that joins a master or an arbiter");
         }
 
-        if (HintFile.Rejoined.Read(_directory).Contains(IdOf(token)))
+        if (_life.Settle(new MachineCommand.Rejoin(IdOf(token))) != MachineAction.SetAside)
         {
             return;
         }
@@ -106,18 +110,15 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         {
             // Nothing is given up for a cluster that does not respond, or would refuse this line.
             RequireOther(await new MachineJoin(settings, shared).CreateJoin().OpenSecretsAsync(TimeProvider.System));
-            await former.WhileStoppedAsync(SetStateAsideAsync);
+            await former.WhileStoppedAsync(() => SetStateAsideAsync(IdOf(token)));
         }
-
-        PrivateFiles.CreateDirectory(_directory);
-        Remember(token);
+        else
+        {
+            _life.Change(record => record.WithToken(IdOf(token)));
+        }
     }
 
     private static string IdOf(string token) => token.Split('.')[0];
-
-    /// <summary>A second restore brings back the token of the first one's line, which must stay harmless.</summary>
-    private void Remember(string token) =>
-        HintFile.Rejoined.Write(_directory, HintFile.Rejoined.Read(_directory).Append(IdOf(token)).TakeLast(TokensMax));
 
     /// <summary>A cluster may have no majority without its member.</summary>
     private void RequireOther(MasterSecrets cluster)
@@ -131,22 +132,20 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         }
     }
 
-    private async Task<int> SetStateAsideAsync()
+    private async Task<int> SetStateAsideAsync(string token)
     {
-        await using FileStream held = MachineDirectory.Hold(_directory);
+        using IDisposable held = _life.Hold();
         (string? name, FlagSet flags) = MachineRestore.FindOwnFlags(former);
-        var replaced = new ReplacedState(_directory, TimeProvider.System.GetUtcNow());
-        string stage = ReplacedState.StageIn(_directory);
-        ReplacedState.RemoveWork(_directory);
+        string stage = _life.Files.PathOf(StateExchange.Stage);
+        _life.Files.DeleteTree(StateExchange.Work);
         PrivateFiles.CreateDirectory(stage);
         FlagSet own = flags.Where(flag => shared.Find(flag.Name) is null && flag.Name != FlagNames.SimulatedNodes);
         (former with { Directory = stage }).Keep(FormerMachine.WithName(own, name));
-        HintFile.Rejoining.Write(stage, []);
-        replaced.Exchange();
-        if (Directory.Exists(Path.Combine(replaced.Folder, "pki")))
+        if (new StateExchange(_life).Run(record => record.Rejoining(token), TimeProvider.System.GetUtcNow())
+            is { } replaced)
         {
             await Console.Out.WriteLineAsync(
-                $"The former store and keys are in {replaced.Folder}: delete that when all is well.");
+                $"The former store and keys are in {replaced}: delete that when all is well.");
         }
 
         return ExitCode.Success;

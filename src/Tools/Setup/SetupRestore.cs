@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
+using Keelson.Base;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Status;
@@ -21,11 +23,16 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     public const string Continuation =
         "The backup is restored, and the old masters wait for it: `keelson setup`, without --restore, goes on.";
 
-    /// <summary>In <see cref="HintFile.Restored"/>, it says that the former cluster keeps its machines.</summary>
-    public const string CopyNote = "copy";
+    public const string DrillFlag = "--drill";
+
+    /// <summary>The service has the lock of restores only for one round of requests.</summary>
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _directory = former.Directory;
-    private readonly MachineRestore _restore = new(former, shared);
+    private readonly MachineLife _life = MachineLife.In(former.Directory);
+
+    /// <summary>Whether the backup is only tried, in a copy beside its cluster.</summary>
+    public bool IsDrill { get; init; }
 
     /// <summary>The flag by which new backups would go to where the restored one is; null for none.</summary>
     public string? SharedPlace { get; init; }
@@ -38,44 +45,45 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     public async Task<int> RunAsync(ClusterSource source, CancellationToken stop)
     {
         Systemd.RequireControl();
+        if (IsDrill)
+        {
+            RequireRoomForDrill();
+        }
+
         using UnpackedBackup backup = await UnpackedBackup.OpenAsync(source, _directory);
         KeySummary keys = KeySummary.Read(backup.Folder);
-        KeySummary? present = await FindPresentKeysAsync(backup.Manifest, keys);
+        KeySummary? present = IsDrill ? null : await FindPresentKeysAsync(backup.Manifest, keys);
         var flags = new RestoredFlags(shared, FlagSet.Parse(backup.Manifest.Flags), IsGiven);
         flags.RequireFiles();
         var cluster = new FormerCluster(backup.Folder);
         cluster.Create(HasOwnAuthority(present) ? _directory : backup.Folder, Time.GetUtcNow());
         var masters = new OldMasters(cluster.AskAsync);
-        // A machine outside the cluster has no service that could let the masters serve again.
-        using StoppedMasters? stopped = present is null ? null : await StoppedMasters.OpenAsync(_directory, stop);
+        using IDisposable? restoring = OwnFiles.IsDataDirectory(_directory) ? await LockAsync(stop) : null;
+
         // Those that have missed an earlier restore may still serve.
         string[] own = present is null
             ? []
             : [.. OwnFiles.ListPeerUrls(_directory), .. new FormerCluster(_directory).ListMembers(Time.GetUtcNow())];
-        OldMaster[] all = await masters.FindAsync([.. own, .. backup.Manifest.Peers ?? []]).WaitAsync(stop);
+        OldMaster[] all =
+            IsDrill ? [] : await masters.FindAsync([.. own, .. backup.Manifest.Peers ?? []]).WaitAsync(stop);
         OldMaster[] serving = Array.FindAll(all, static master => master is { Report: not null, IsHeld: false });
-        // An earlier copy has the cluster's keys too, so only the masters can say that this machine is one of them.
-        bool replacesOthers = Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs));
-        bool isCopy = replacesOthers && !confirmation.CanBeHad && FindObstacleToCopy(backup.Manifest) is null;
-        if (isCopy)
-        {
-            serving = [];
-        }
-
-        bool grows = source.MayGrow && (serving.Length > 0 || await ServicePause.IsRunningAsync());
+        OldMaster[] held = Array.FindAll(all, static master => master.IsHeld);
+        bool grows =
+            !IsDrill && source.MayGrow && (serving.Length > 0 || await new InstalledService().IsRunningAsync());
         var preview = new RestorePreview(backup.Manifest, keys, present, all)
         {
             Grows = grows,
-            IsCopy = isCopy,
+            IsDrill = IsDrill,
             FlagChanges = present is null ? null : FindFlagChanges(flags),
             EndsUpgrade = Array.Exists(Troubles.ReadAll(_directory), static each => each.Topic == UpgradeDriver.Topic),
         };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
-        await ConfirmAsync(replacesOthers && !isCopy, backup.Manifest, stop);
-        OldMaster[] held = isCopy ? [] : Array.FindAll(all, static master => master.IsHeld);
-        string hold = RestoreHold.Create(Finding.Printable(MachineSettings.HostName));
-        hold = stopped?.Record([.. serving, .. held], hold) ?? hold;
-        try
+
+        // An earlier drill has the cluster's keys too, so only the masters can say that this machine is one of them.
+        await ConfirmAsync(Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs)), stop);
+        string[] urls = [.. serving.Concat(held).Select(static master => master.Url)];
+        string newHold = RestoreHold.Create(Finding.Printable(MachineSettings.HostName));
+        return await new StoppedMasters(_life, masters.ReleaseAsync).RunAsync(urls, newHold, async hold =>
         {
             // Those that wait for another restore must stay stopped if that one releases them.
             await masters.HoldAsync(held, hold, stop);
@@ -86,18 +94,40 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 backup.DropStore();
             }
 
-            ClusterSource chosen = grows ? source : backup.Source;
-            return await former.WhileStoppedAsync(() => ReplaceAsync(chosen, isCopy, cluster, all, stop));
-        }
-        catch when (!_restore.IsDone)
+            return await former.WhileStoppedAsync(
+                () => ReplaceAsync(grows ? source : backup.Source, cluster, all, stop));
+        });
+    }
+
+    /// <exception cref="IOException">The drill would touch a real cluster's service or backups.</exception>
+    private void RequireRoomForDrill()
+    {
+        foreach (string directory in new[] { _directory, DataDirectories.FindInstalled() }.OfType<string>())
         {
-            await masters.ReleaseAsync([.. serving, .. held], hold);
-            throw;
+            MachineLife.In(directory).Settle(new MachineCommand.Drill());
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+
+        if (SharedPlace is not null)
         {
-            throw new IOException($"{exception.Message.TrimEnd('.')}. {Continuation}", exception);
+            throw new IOException(
+                $"a drill must not write into the backups that it restores: give it another {SharedPlace}");
         }
+    }
+
+    /// <exception cref="IOException">Another restore is running on this machine.</exception>
+    private async Task<IDisposable> LockAsync(CancellationToken stop)
+    {
+        for (TimeSpan waited = default; waited < LockTimeout; waited += RetryDelays.UntilReady)
+        {
+            if (_life.Files.TryHold(MachineDirectory.RestoreLockFile) is { } held)
+            {
+                return held;
+            }
+
+            await Task.Delay(RetryDelays.UntilReady, stop);
+        }
+
+        throw new IOException($"another restore is running in {_directory}: wait for it, or end it");
     }
 
     /// <param name="grows">Whether the backup still takes their writes, so that it must get the last ones.</param>
@@ -132,36 +162,28 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         }
     }
 
-    /// <summary>A copy must not take the working cluster's writes, nor pass for it in its backups.</summary>
-    private string? FindObstacleToCopy(BackupManifest manifest)
-    {
-        FlagSet flags = FlagSet.Parse(manifest.Flags);
-        // The other values of that flag are words, which claim no address.
-        if (flags.Find(FlagNames.VirtualIP) is not null
-            || flags.Find(FlagNames.BalancerRange)?.Any(char.IsAsciiDigit) == true)
-        {
-            return "a copy would take its virtual IP or its load balancers' addresses, but `keelson restore` tries a "
-                + "backup and starts nothing";
-        }
-
-        return SharedPlace is null ? null : $"for a copy, give another {SharedPlace} than the one that is restored";
-    }
-
     /// <summary>
-    /// A machine outside the cluster may only be trying the backup, as in a nightly drill, and must not end the cluster
-    /// by accident. A script that has not agreed therefore gets a copy beside it.
+    /// Whether a flag gives the cluster an address that a copy of it must not take. The other values of the balancers'
+    /// flag are words.
     /// </summary>
-    private Task ConfirmAsync(bool replacesOthers, BackupManifest manifest, CancellationToken stop) => replacesOthers
-        ? confirmation.RequireAsync(
-            "the cluster of this backup still works on other machines, and this restore replaces it "
-                + $"({FindObstacleToCopy(manifest) ?? "`keelson restore` tries a backup, and leaves them alone"})",
-            stop)
+    private static bool ClaimsAddress(GivenFlag flag) => flag.Name == FlagNames.VirtualIP
+        || (flag.Name == FlagNames.BalancerRange && flag.Value?.Any(char.IsAsciiDigit) == true);
+
+    /// <param name="replacesOthers">Whether the cluster works without this machine, which may only mean to try.</param>
+    private Task ConfirmAsync(bool replacesOthers, CancellationToken stop) => replacesOthers && !confirmation.IsGiven
+        ? throw new IOException(
+            "the cluster of this backup still works on other machines, so nothing was changed. Add "
+            + $"{Confirmation.Flag} to stop and replace it, or {DrillFlag} to try the backup beside it")
         : confirmation.AskAsync("Restore it?", stop);
 
     private async Task<int> ReplaceAsync(
-        ClusterSource source, bool isCopy, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
+        ClusterSource source, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
     {
-        await _restore.RestoreAsync(source, Stage, stop);
+        var restore = new MachineRestore(former, shared)
+        {
+            Record = record => record with { Stage = MachineStage.Restored, IsDrill = IsDrill },
+        };
+        await restore.RestoreAsync(source, Stage, stop);
         if (masters.Length == 0)
         {
             new FormerCluster(_directory).Delete();
@@ -176,13 +198,13 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
             FlagSet flags = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
                 .Where(flag => RestorePlan.Keeps(shared, flag.Name));
-            staged.Keep(FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]));
-            if (isCopy)
+            FlagSet kept = FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]);
+            staged.Keep(kept.Where(flag => !(IsDrill && ClaimsAddress(flag))));
+            if (IsDrill)
             {
                 Succession.Copy.Write(new FolderNotes(Path.Combine(staged.Directory, "store")));
             }
 
-            HintFile.Restored.Write(staged.Directory, isCopy ? [CopyNote] : []);
             if (masters.Length > 0)
             {
                 cluster.KeepMembers(masters.Select(static master => master.Url));

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Tools.Settings;
 
@@ -45,7 +46,7 @@ internal sealed record UnitPlan(string Role, FlagSet Flags)
     public string? Condition => Role switch
     {
         "up" => Path.Combine(Directory!, "pki"),
-        "join" => MachineFile.PathIn(Directory!),
+        "join" => Path.Combine(Directory!, RecordFile.Name),
         _ => null,
     };
 

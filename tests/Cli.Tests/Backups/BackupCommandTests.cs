@@ -1,6 +1,7 @@
 using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Objects.CoreV1;
 
@@ -58,13 +59,10 @@ internal sealed class BackupCommandTests
         await machines.UpAsync(1, "--simulated-nodes", "0");
         await WriteAsync(machines, 1, "precious");
         await machines[1].KillAsync();
-        string directory = machines.DirectoryOf(1);
-        Directory.CreateDirectory(ReplacedState.StageIn(directory));
-        foreach (Action step in new ReplacedState(directory, DateTimeOffset.UnixEpoch).ListSteps()
-            .TakeWhile(_ => Directory.Exists(Path.Combine(directory, "store"))))
-        {
-            step();
-        }
+        var life = MachineLife.In(machines.DirectoryOf(1));
+        var plan = new ExchangePlan("replaced-1", ["store"], [], life.Files.Read(RecordFile.Name));
+        life.Change(record => record with { Exchange = plan });
+        life.Files.Move("store", "replaced-1/store");
 
         Assert.That((await machines.RunAsync(1, "status")).Text, Does.Contain("has not finished exchanging"));
         await machines.UpAsync(1, "--simulated-nodes", "0");

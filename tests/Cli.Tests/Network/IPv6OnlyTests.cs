@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Processes;
 
@@ -63,9 +64,9 @@ internal sealed class IPv6OnlyTests
         Assert.That(FindRanges("--cluster-cidr=10.1.0.0/16"), Is.Empty);
         string[] first = FindRanges();
         Assert.That(first, Has.Length.EqualTo(2));
-        HintFile.Flags.Write(_folder, first);
+        MachineLife.In(_folder).Change(record => record with { LastFlags = first });
         Assert.That(FindRanges(), Is.EqualTo(first));
-        HintFile.Flags.Write(_folder, []);
+        MachineLife.In(_folder).Change(static record => record with { LastFlags = [] });
         Assert.That(FindRanges(), Is.Empty, "a cluster that began with IPv4 ranges keeps them");
     }
 

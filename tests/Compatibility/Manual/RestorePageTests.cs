@@ -8,6 +8,7 @@ internal sealed class RestorePageTests : PageFixture
     private const string Data = "/var/lib/keelson";
     private const string Restore = $"keelson setup --restore {Data}/backups";
     private const string IsUntouched = $"systemctl is-active keelson && test ! -e {Data}/replaced-*";
+    private const string Record = $"{Data}/machine.json";
     private const string VirtualIP = "10.0.0.100";
 
     /// <summary>The one restore on machines that runs for each change, so it has few machines and commands.</summary>
@@ -64,7 +65,7 @@ internal sealed class RestorePageTests : PageFixture
         Array.ForEach(all, static machine => machine.Await("keelson status"));
 
         // The setup after one that was killed goes on, and the masters have not served in between.
-        string isExchanged = $"[ -e {Data}/restore-pending ] && [ ! -e {Data}/replacing ]";
+        string isExchanged = $"grep -q '\"stage\": \"Restored' {Record} && ! grep -q exchange {Record}";
         second.Try($"{Restore} --at {revision} & until {isExchanged}; do sleep 0.05; done; kill -9 $!");
         Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
         string rejoin = RejoinLineIn(second.Run("keelson setup"));
@@ -75,7 +76,7 @@ internal sealed class RestorePageTests : PageFixture
     }
 
     /// <param name="moment">A shell condition that holds when the restore is to be killed.</param>
-    [TestCase($"[ -e {Data}/replacing ]")]
+    [TestCase($"[[ $(<{Record}) = *exchange* ]]")]
     [TestCase($"[ -e {Data}/.partial ]")]
     public void Restore_KilledBeforeItHasRestored_LetsTheMastersServeAgain_AndCanBeRepeated(string moment)
     {
@@ -89,7 +90,7 @@ internal sealed class RestorePageTests : PageFixture
         Assert.That(first.Try("keelson status").Output, Does.Contain("it has stopped serving, because m2 restores"));
         second.Run("keelson setup join");
         first.Await("kubectl label --overwrite configmap later after=kill");
-        second.Await($"test ! -e {Data}/stopped-masters");
+        second.Await($"! grep stopped {Record}");
 
         second.Try(killed);
         Assert.That(second.Run(Command), Does.Not.Contain("have not rejoined"));
@@ -108,20 +109,39 @@ internal sealed class RestorePageTests : PageFixture
         Array.ForEach(all[..2], static master => master.Try(Killed));
 
         all[0].Run("systemctl restart keelson --no-block");
-        all[2].Await($"test $(wc -l < {Data}/held) = 1");
+        all[2].Await($"test $(grep -c '#' {Record}) = 1");
         Assert.That(all[2].Try("keelson status").Output, Does.Contain("it has stopped serving"));
         all[1].Run("systemctl restart keelson --no-block");
         all[2].Await("kubectl create configmap later");
     }
 
+    [Test]
+    public void Master_ThatWaitsForAMachineThatIsGone_ServesAgainOnCommand()
+    {
+        (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
+        real.Run("keelson backup cluster.tar");
+        File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
+        other.Try(
+            $"keelson setup --restore cluster.tar --yes & until [ -e {Data}/.partial ] || ! kill -0 $!; do :; done; "
+            + "kill -9 $!");
+
+        Assert.That(real.Try("keelson status").Output, Does.Contain("keelson restore --abandon"));
+        real.Run("keelson restore --abandon");
+        real.Await("kubectl create configmap later");
+    }
+
     [TestCase($"--api-virtual-ip {VirtualIP}")]
     [TestCase("--load-balancer-range 10.0.0.200/29")]
-    public void Copy_ThatWouldTakeTheClustersAddresses_IsRefused_AndAStrangerThereIsReported(string flag)
+    [Follows("docs/operations/backups.md", "Try a backup")]
+    public void Drill_TakesNoneOfTheClustersAddresses_AndAStrangerThereIsReported(string flag)
     {
         (PageMachine real, PageMachine other) = (SetUp(flag)[0], BootForSetup());
         real.Run("keelson backup cluster.tar");
         File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
-        Assert.That(other.Try("keelson setup --restore cluster.tar").Errors, Does.Contain("a copy would take"));
+        Assert.That(real.Try("keelson setup --restore cluster.tar --drill").Errors, Does.Contain("without a cluster"));
+        other.Run(ManualPage.Read("docs/operations/backups.md").Section("Try a backup").Commands);
+        Assert.That(other.Run("systemctl cat keelson"), Does.Not.Contain(flag.Split(' ')[0]));
+        real.Run(IsUntouched, "keelson status");
 
         if (flag.Contains(VirtualIP))
         {
@@ -213,10 +233,11 @@ internal sealed class RestorePageTests : PageFixture
         old.Run("keelson backup cluster.tar");
         File.Copy(old.PathOf("cluster.tar"), restored.PathOf("cluster.tar"));
         const string Command = "keelson setup --restore cluster.tar";
-        Assert.That(restored.Try($"{Command} --backup-dir .").Errors, Does.Contain("give another --backup-dir"));
+        Assert.That(restored.Try(Command).Errors, Does.Contain("Add --yes to stop and replace it, or --drill"));
+        Assert.That(restored.Try($"{Command} --drill --backup-dir .").Errors, Does.Contain("another --backup-dir"));
         for (int drill = 1; drill <= 2; drill++)
         {
-            Assert.That(restored.Run(Command), Does.Contain("m1 goes on with its cluster").And.Contain("--rejoin"));
+            Assert.That(restored.Run($"{Command} --drill"), Does.Contain("no other machine is contacted"));
             old.Run($"kubectl create configmap after-{drill}");
         }
 

@@ -184,7 +184,7 @@ internal sealed partial class TutorialTests : PageFixture
             "systemctl daemon-reload; systemctl enable --now keelson",
             "until kubectl run db --image nginx:1.28; do sleep 0.2; done",
             "kubectl wait pod/db --for condition=Ready --timeout 50s",
-            $"rm '{Earlier}/runtime' '{Earlier}/command'; echo mine >'{Earlier}/notes'");
+            $"rm '{Earlier}/runtime'; echo mine >'{Earlier}/notes'");
         string running = machine.Run(Containers);
 
         machine.Replacements[commands[0]] = isNative ? InstallCommand : "ln -s /opt/keelson/keelson /usr/bin";

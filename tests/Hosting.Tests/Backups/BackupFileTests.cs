@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
 using Keelson.Store;
@@ -66,13 +67,15 @@ internal sealed class BackupFileTests : IDisposable
         var restore = new ClusterRestore(TimeProvider.System)
         {
             Stage = (_, folder) =>
-                HintFile.Restored.Write(fails ? throw new IOException("no space left on device") : folder, []),
+                HintFile.KeptFlags.Write(fails ? throw new IOException("no space left on device") : folder, []),
+            Record = static record => record with { Stage = MachineStage.Restored },
         };
 
         await Assert.ThatAsync(
             () => restore.RunAsync(Backup, Target, default), fails ? Throws.InstanceOf<IOException>() : Throws.Nothing);
 
-        bool[] isThere = [restore.IsDone, HintFile.Restored.IsIn(Target), Path.Exists(Path.Combine(Target, "store"))];
+        bool isRestored = MachineLife.In(Target).Read().Stage == MachineStage.Restored;
+        bool[] isThere = [isRestored, HintFile.KeptFlags.IsIn(Target), Path.Exists(Path.Combine(Target, "store"))];
         Assert.That(isThere, Is.All.EqualTo(!fails));
     }
 
@@ -165,7 +168,8 @@ internal sealed class BackupFileTests : IDisposable
         (_, _, string? replaced) = await Restore.RunAsync(Backup, Target, default);
         Assert.That(kept.Append("store/identity").Select(name => Path.Combine(Target, name)), Has.All.Exist);
         Assert.That(old.Append("store/lock").Select(name => Path.Combine(replaced!, name)), Has.All.Exist);
-        Assert.That(old.Select(name => Path.Combine(Target, name)), Has.None.Exist);
+        Assert.That(old.Except([RecordFile.Name]).Select(name => Path.Combine(Target, name)), Has.None.Exist);
+        Assert.That(MachineLife.In(Target).Read().HasHadStore);
     }
 
     /// <summary>Times, owners and padding of a tar archive mean nothing here, so damage there may pass.</summary>

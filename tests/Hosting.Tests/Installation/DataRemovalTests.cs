@@ -1,3 +1,4 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
@@ -74,7 +75,7 @@ internal sealed class DataRemovalTests : HostFixture
         await UseAsync();
         Array.ForEach(Strangers, name => Write(name));
 
-        MachineDirectory.Forget(Data);
+        MachineLife.In(Data).Clear();
 
         Assert.That(OwnFiles.HasStore(Data), Is.False);
         Assert.That($"{Data}/pki", Does.Not.Exist);

@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 
 namespace Keelson.Hosting.Tests.Machines;
@@ -21,7 +22,7 @@ internal sealed class PodNetworkChoiceTests : HostFixture
     {
         if (earlier is not null)
         {
-            HintFile.Flags.Write(Root, [earlier]);
+            MachineLife.In(Root).Change(record => record with { LastFlags = [earlier] });
         }
 
         Assert.That(FindDefault(given), Is.EqualTo(added));
