@@ -3,6 +3,7 @@ using Keelson.ApiServer;
 using Keelson.Cli.Commands;
 using Keelson.EtcdServer.Logging;
 using Keelson.NodeAgent.Network.Cni;
+using Keelson.Tools.Serving;
 
 namespace Keelson.Cli;
 
@@ -85,6 +86,7 @@ internal static class Program
             HistoryCommand.Create().InGroup(HelpGroup.Cluster),
             KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
             CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
+            ConfigCommand.Create().InGroup(HelpGroup.Cluster),
             UpgradeCommand.Create().InGroup(HelpGroup.Cluster),
             RotateCommand.Create().InGroup(HelpGroup.Cluster),
             BackupCommand.Create().InGroup(HelpGroup.Cluster),
@@ -177,7 +179,9 @@ internal static class Program
 
         try
         {
-            return await RunAsync(new MachineFlags(root).Merge(args[0], FlagSet.Parse(args[1..])));
+            FlagSet typed = FlagSet.Parse(args[1..]);
+            ParseResult flags = new MachineFlags(root).Merge(args[0], typed);
+            return await new SettingsGuard(MachineFlags.FindDirectory(typed)).RunAsync(() => RunAsync(flags));
         }
         catch (Exception exception) when (exception is FormatException or IOException)
         {

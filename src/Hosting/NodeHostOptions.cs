@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 
@@ -15,4 +16,7 @@ internal sealed record NodeHostOptions(MachineNodeOptions Node, ClientOptions Ac
     public AddressTracking? AddressTracking { get; init; }
 
     public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
+
+    /// <summary>Null if the settings that are stored in the cluster do not apply to it.</summary>
+    public RunningSettings? Settings { get; init; }
 }

@@ -71,6 +71,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
         var service = new MachineService(directory, options.Store.Name, MachineRole.Arbiter, options.Upgrades, context)
         {
             HasMember = true,
+            Settings = options.Settings,
         };
 
         // The masters keep the quota. With a smaller one, this member would compact the history that they still want.

@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.StoreServer.Options;
 
@@ -15,4 +16,7 @@ internal sealed record ArbiterOptions(
     public AddressTracking? AddressTracking { get; init; }
 
     public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
+
+    /// <summary>Null if the settings that are stored in the cluster do not apply to it.</summary>
+    public RunningSettings? Settings { get; init; }
 }

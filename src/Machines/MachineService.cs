@@ -6,8 +6,11 @@ using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Keelson.Hosting;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Membership;
+using Keelson.Machines.Plans;
+using Keelson.Machines.Settings;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
@@ -40,8 +43,9 @@ internal sealed class MachineService : INodeAdministration
     private readonly SharedWork<MachineReport> _report;
     private readonly SharedWork<byte[]> _status;
     private readonly UpgradeFollower _upgrades;
+    private readonly SettingsFollower? _settings;
     private volatile StoreNode? _store;
-    private volatile UpgradeStore? _plans;
+    private volatile IKeyValueStore? _values;
 
     /// <summary>A timestamp; 0 unless a restore has paused the writes.</summary>
     private long _pausedAt;
@@ -59,6 +63,15 @@ internal sealed class MachineService : INodeAdministration
 
     /// <summary>Whether this master's settings ask for encrypted Secrets, if only by default.</summary>
     public bool WantsEncryption { get; init; }
+
+    /// <summary>Null if the settings that are stored in the cluster do not apply to this machine.</summary>
+    public RunningSettings? Settings
+    {
+        init => _settings = value is null ? null : new(value, _directory, _name, _role, _context);
+    }
+
+    /// <summary>On a master: tells the settings of nodes from the others.</summary>
+    public SharedFlags SharedFlags { get; init; } = new();
 
     /// <summary>Null until the member has started.</summary>
     public StoreNode? Store
@@ -86,22 +99,27 @@ internal sealed class MachineService : INodeAdministration
         return new NodeHost(options, context, Administer).RunAsync(stop);
 
         MachineService Administer(HostContext own) =>
-            new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, options.Upgrades, own);
+            new(options.Node.DataDirectory, options.Node.Name, MachineRole.Node, options.Upgrades, own)
+            {
+                Settings = options.Settings,
+            };
     }
 
     Task INodeAdministration.RunAsync(CancellationToken stop) => RunAsync(store: null, stop);
 
-    /// <summary>Takes part in upgrades, until it is cancelled.</summary>
+    /// <summary>Takes part in upgrades and changes of settings, until it is cancelled.</summary>
     /// <param name="store">Null on a node.</param>
     public Task RunAsync(IKeyValueStore? store, CancellationToken stop)
     {
-        UpgradeStore? plans = _plans = store is null ? null : new UpgradeStore(store);
+        _values = store;
         var loops = new ServerLoops(_context.Time, _context.LoggerOf("Upgrade"), stop);
+        PlanKind[] driven = _role == MachineRole.Master ? [PlanKind.Upgrade, PlanKind.Settings] : [];
         return Task.WhenAll(
-            loops.RunAsync(end => _upgrades.RunAsync(plans, end)),
-            _role == MachineRole.Master
-                ? loops.RunAsync(new UpgradeDriver(plans!, _directory, _context).RunAsync)
-                : Task.CompletedTask);
+        [
+            loops.RunAsync(end => _upgrades.RunAsync(PlansOf(PlanKind.Upgrade), end)),
+            loops.RunAsync(end => _settings?.RunAsync(PlansOf(PlanKind.Settings), end) ?? Task.CompletedTask),
+            .. driven.Select(kind => loops.RunAsync(new RolloutDriver(PlansOf(kind)!, _directory, _context).RunAsync)),
+        ]);
     }
 
     /// <summary>For masters and arbiters, at the peer port.</summary>
@@ -148,7 +166,8 @@ internal sealed class MachineService : INodeAdministration
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
-        [UpgradePaths.Root, .. var rest] => await RespondOnUpgradeAsync(rest, cancellation),
+        [var root, .. var rest] when root == PlanKind.Upgrade.Path => await RespondOnUpgradeAsync(rest, cancellation),
+        [var root, .. var rest] when root == PlanKind.Settings.Path => await RespondOnSettingsAsync(rest, cancellation),
         _ => null,
     };
 
@@ -156,20 +175,37 @@ internal sealed class MachineService : INodeAdministration
     {
         switch (path)
         {
-            case [UpgradePaths.Notice, var version]:
-                _upgrades.Notify(version);
+            case [RolloutPaths.Notice, var version]:
+                _upgrades.Loop.Notify(version);
                 return (await _report.GetAsync(cancellation)).ToPage();
-            case [UpgradePaths.Order, var name] when _plans is { } plans:
+            case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Upgrade) is { } plans:
                 return (await plans.ReadAsync(cancellation)).Plan?.OrderFor(name) is { } order
-                    ? JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.UpgradeOrder)
+                    ? JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.RolloutOrder)
                     : [];
-            case [UpgradePaths.File, var hash, var text]
+            case [RolloutPaths.File, var hash, var text]
                 when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset):
                 return _upgrades.ReadPiece(hash, offset);
             default:
                 return null;
         }
     }
+
+    private async Task<byte[]?> RespondOnSettingsAsync(string[] path, CancellationToken cancellation)
+    {
+        switch (path)
+        {
+            case [RolloutPaths.Notice, var version]:
+                _settings?.Loop.Notify(version);
+                return (await _report.GetAsync(cancellation)).ToPage();
+            case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Settings) is { } plans:
+                SettingsOrder order = SettingsOrder.Of(await plans.ReadAsync(cancellation), name).ForNodes(SharedFlags);
+                return JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.SettingsOrder);
+            default:
+                return null;
+        }
+    }
+
+    private RolloutStore? PlansOf(PlanKind kind) => _values is { } store ? new(store, kind) : null;
 
     private async Task<byte[]?> DescribeNameAsync(string name)
     {
@@ -233,6 +269,8 @@ internal sealed class MachineService : INodeAdministration
             AwaitsEncryption = WantsEncryption && !SecretsKeyFile.Encrypts(_directory),
             UpgradeExclusion = _upgrades.Exclusion,
             Upgrade = _upgrades.Progress,
+            TakesSettings = _settings is not null,
+            Settings = _settings?.Progress,
         };
     }
 

@@ -6,6 +6,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Keys;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Server;
@@ -23,6 +24,8 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
         : new(options.DataDirectory, options.Name, MachineRole.Master, options.Upgrades, context)
         {
             HasMember = options.ExternalStore is null,
+            Settings = options.Settings,
+            SharedFlags = options.SharedFlags,
             WantsEncryption = options.EncryptsSecrets || options.EncryptsSecretsByDefault,
         };
 
@@ -77,7 +80,7 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
     }
 
     public Task WaitUntilSettledAsync(IKeyValueStore store, CancellationToken stop) =>
-        new UpgradeStore(store).WaitUntilSettledAsync(context.Time, stop);
+        new RolloutStore(store, PlanKind.Upgrade).WaitUntilSettledAsync(context.Time, stop);
 
     public async Task StartAsync(ControlPlaneHost master, DisposalStack services)
     {

@@ -7,6 +7,7 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Membership;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
@@ -145,7 +146,7 @@ internal sealed class MasterKeys(ControlPlaneOptions options, IKeyValueStore sto
     /// <inheritdoc cref="TryEncryptAsync" path="/exception"/>
     private async Task<string?> FindPassingObstacleAsync(ApiClient admin, RotationWait wait)
     {
-        if ((await new UpgradeStore(store).ReadAsync(wait.Stop)).Plan is { MayGoBack: true })
+        if ((await new RolloutStore(store, PlanKind.Upgrade).ReadAsync(wait.Stop)).Plan is { MayGoBack: true })
         {
             return "an upgrade is under way";
         }

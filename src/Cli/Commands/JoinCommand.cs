@@ -48,15 +48,16 @@ internal static class JoinCommand
             return await UpCommand.RunAsync(flags, settings);
         }
 
+        var stored = new SettingsFlags(flags, settings.DataDirectory, settings.Role);
         if (settings.IsArbiter)
         {
-            ArbiterOptions arbiter = ArbiterFlags.Read(flags, settings);
+            ArbiterOptions arbiter = ArbiterFlags.Read(stored.Effective, settings) with { Settings = stored.Describe() };
             return await HeldMachine.TryRunAsync(arbiter.DataDirectory, arbiter.Listen)
                 ?? await ArbiterRunner.RunAsync(arbiter);
         }
 
         // A node does not lock its directory itself.
         await using FileStream? held = MachineDirectory.TryHold(settings.DataDirectory);
-        return await NodeCommand.RunAsync(flags, settings.JoinedTracking);
+        return await NodeCommand.RunAsync(stored.Effective, settings.JoinedTracking, stored.Describe());
     }
 }

@@ -33,12 +33,12 @@ internal static class NodeCommand
         Pods.AddTo(command);
         Network.AddTo(command);
         Connection.AddTo(command);
-        command.SetAction((flags, _) => RunAsync(flags, joined: null));
+        command.SetAction((flags, _) => RunAsync(flags, joined: null, settings: null));
         return command;
     }
 
     /// <param name="joined">See <see cref="MachineSettings.JoinedTracking"/>.</param>
-    public static Task<int> RunAsync(ParseResult flags, AddressTracking? joined) =>
+    public static Task<int> RunAsync(ParseResult flags, AddressTracking? joined, RunningSettings? settings) =>
         ClusterRunner.RunHostAsync("Node", Connection, flags, (client, context) =>
         {
             string? ip = flags.GetValue(Address) is { } text ? IPText.Expand(text) : null;
@@ -55,6 +55,7 @@ internal static class NodeCommand
             var host = new NodeHostOptions(node, client)
             {
                 Upgrades = UpgradeFlag.Read(flags, node.DataDirectory, node.EndsPods),
+                Settings = settings,
                 AddressTracking = joined ?? AddressTracking.Of(node.DataDirectory, hasDefaultAddress: ip is null),
             };
             host = Access.Read(flags, host);

@@ -40,8 +40,13 @@ internal static class UpCommand
                 flags = UpFlags.WithOwnDefaults(flags);
             }
 
-            ControlPlaneOptions options = UpFlags.Read(flags, joined ?? ReadSettings(flags));
-            if (UpFlags.Validate(flags, options) is { } error)
+            MachineSettings settings = joined ?? ReadSettings(flags);
+            var stored = new SettingsFlags(flags, settings.DataDirectory, MachineRole.Master);
+            ControlPlaneOptions options = UpFlags.Read(stored.Effective, settings) with
+            {
+                Settings = stored.Describe(other => UpFlags.Validate(other, UpFlags.Read(other, settings))),
+            };
+            if (UpFlags.Validate(stored.Effective, options) is { } error)
             {
                 await Console.Error.WriteLineAsync(error);
                 return ExitCode.Usage;

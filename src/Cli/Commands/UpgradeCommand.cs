@@ -1,8 +1,10 @@
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.StoreServer.Membership;
+using Keelson.Tools.Rollouts;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;
 using Keelson.Tools.Upgrades;
@@ -19,8 +21,7 @@ internal static class UpgradeCommand
             Description = "The new .deb or .tar.gz, one for each architecture. Without any, show the latest upgrade.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Option<string> timeout = Define.Text("--timeout", "5m", "How long a machine may take to be healthy again.")
-            .AcceptingDuration(static time => time is { TotalSeconds: >= 10, TotalDays: <= 1 }, "from 10s to 24h");
+        Option<string> timeout = Timeout();
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
         var checks = new Option<bool>(UpgradePreparation.CheckFlag) { Hidden = true };
         var guards = new Option<bool>(GuardUnit.Flag) { Hidden = true };
@@ -40,15 +41,21 @@ internal static class UpgradeCommand
                 return new UpgradeGuard(ProcessHost.Console).RunAsync();
             }
 
+            string directory = FindDirectory();
+            Systemd.RequireControl();
             var confirmation = new Confirmation(flags.GetValue(agrees));
-            return new ClusterUpgrade(FindDirectory(), flags.ReadDuration(timeout), confirmation)
-                .RunAsync(flags.GetValue(files) ?? []);
+            return new ClusterRollout(PlanKind.Upgrade, directory, flags.ReadDuration(timeout), confirmation).RunAsync(
+                async () => flags.GetValue(files) is [_, ..] paths ? await GivenRelease.ReadAsync(paths) : null);
         }));
         return command.WithExamples("""
             # Upgrade the cluster while its pods keep running
             keelson upgrade keelson_*_amd64.deb keelson_*_arm64.deb
             """);
     }
+
+    public static Option<string> Timeout() =>
+        Define.Text("--timeout", "5m", "How long a machine may take to be healthy again.")
+            .AcceptingDuration(static time => time is { TotalSeconds: >= 10, TotalDays: <= 1 }, "from 10s to 24h");
 
     private static string FindDirectory() => DataDirectories.FindInstalled() ?? throw new IOException(
         "this machine has no keelson.service: run this on an installed master, or upgrade by hand as the manual says");

@@ -80,11 +80,10 @@ internal static class JoinFlags
     public static bool ReadOnlyPrepares(ParseResult flags) => flags.GetValue(OnlyPrepares);
 
     /// <summary>The role decides which keys the file may have, so it is needed before anything is parsed.</summary>
-    public static MachineRole FindRole(FlagSet typed)
-    {
-        string directory = ConfigFile.Find(typed, DataDirectory.Name, PathKind.Folder) ?? Define.DefaultDataDirectory;
-        return ChooseRole(typed.Any(static flag => AsMaster.IsNamed(flag.Name)), typed.Has(AsArbiter.Name), directory);
-    }
+    public static MachineRole FindRole(FlagSet typed) => ChooseRole(
+        typed.Any(static flag => AsMaster.IsNamed(flag.Name)),
+        typed.Has(AsArbiter.Name),
+        MachineFlags.FindDirectory(typed));
 
     private static MachineRole ChooseRole(bool asMaster, bool asArbiter, string directory)
     {

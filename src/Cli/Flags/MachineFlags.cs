@@ -75,6 +75,9 @@ internal sealed class MachineFlags(Command root)
     public static bool ReadsFile(string[] arguments) =>
         arguments is ["up" or "join", ..] && !arguments.Any(static word => word is "--help" or "-h" or "-?");
 
+    public static string FindDirectory(FlagSet typed) =>
+        ConfigFile.Find(typed, FlagNames.DataDirectory, PathKind.Folder) ?? Define.DefaultDataDirectory;
+
     public static string CommandOf(MachineRole role) => role == MachineRole.Node ? "node" : "up";
 
     private static bool IsForFile(Option option) => !option.IsFirstStartOnly() && option.Name != ConfigFile.Flag;

@@ -47,6 +47,15 @@ internal sealed class HelpPage : SynchronousCommandLineAction
     public static string Fit(string page) => string.Join(
         '\n', page.Split('\n').Select(static line => Wrap("", line, indent: 4)));
 
+    /// <summary>Null if it is off or empty.</summary>
+    public static string? DefaultOf(Option flag) => (flag.HasDefaultValue ? flag.GetDefaultValue() : null) switch
+    {
+        null or false or "" => null,
+        true => "true",
+        string[] values => string.Join(',', values),
+        var value => Convert.ToString(value, CultureInfo.InvariantCulture),
+    };
+
     public override int Invoke(ParseResult parseResult)
     {
         parseResult.InvocationConfiguration.Output.Write(Of(parseResult.CommandResult.Command));
@@ -92,13 +101,7 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         string[] choices = symbol is Option<string> or Argument<string>
             ? [.. symbol.GetCompletions(CompletionContext.Empty).Select(static choice => choice.Label)]
             : [];
-        string? initial = (symbol is Option { HasDefaultValue: true } flag ? flag.GetDefaultValue() : null) switch
-        {
-            null or false or "" => null,
-            true => "true",
-            string[] values => string.Join(',', values),
-            var value => Convert.ToString(value, CultureInfo.InvariantCulture),
-        };
+        string? initial = symbol is Option flag ? DefaultOf(flag) : null;
         return symbol.Description
             + (choices is [] ? "" : $" One of: {string.Join(", ", choices)}.")
             + (initial is null ? "" : $" (default:{NoBreak}{initial})");

@@ -72,6 +72,9 @@ internal sealed record ControlPlaneOptions
 
     public UpgradeTarget Upgrades { get; init; } = UpgradeTarget.NotInstalled;
 
+    /// <summary>Null if the settings that are stored in the cluster do not apply to it.</summary>
+    public RunningSettings? Settings { get; init; }
+
     public AutoscalerOptions Autoscalers { get; init; } = new();
 
     public EvictionLimits Evictions { get; init; } = new();

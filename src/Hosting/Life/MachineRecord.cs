@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 
 namespace Keelson.Hosting.Life;
@@ -39,6 +40,20 @@ internal sealed record MachineRecord
     /// <summary>The cluster-wide flags of its last start, as NAME=VALUE.</summary>
     public IReadOnlyList<string>? LastFlags { get; init; }
 
+    /// <summary>All flags of its last start, for <c>keelson config</c>.</summary>
+    public IReadOnlyList<SettingValue>? LastValues { get; init; }
+
+    /// <summary>The <see cref="StoredSettings"/> that it keeps, whatever becomes of <see cref="Trial"/>.</summary>
+    public IReadOnlyList<string>? Settings { get; init; }
+
+    /// <summary>Its part in the latest change of those.</summary>
+    public SettingsTrial? Trial { get; init; }
+
+    /// <summary>The stored settings with which it starts.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> SettingsInForce =>
+        Trial is { Phase: RolloutPhase.Trying or RolloutPhase.Upgraded } trial ? trial.Settings : Settings ?? [];
+
     /// <summary>The restores for which it has stopped serving. See <see cref="RestoreHold"/>.</summary>
     public IReadOnlyList<string>? Holds { get; init; }
 
@@ -73,6 +88,28 @@ internal sealed record MachineRecord
         const int TokensMax = 100;
         return this with { UsedTokens = [.. (UsedTokens ?? []).Append(id).TakeLast(TokensMax)] };
     }
+}
+
+/// <param name="Id">That of the plan.</param>
+/// <param name="Timeout">How long the machine may take to be healthy with these settings.</param>
+internal sealed record SettingsTrial(string Id, IReadOnlyList<string> Settings, TimeSpan Timeout)
+{
+    public RolloutPhase Phase { get; init; }
+
+    /// <inheritdoc cref="RolloutProgress.Reason"/>
+    public string? Reason { get; init; }
+
+    /// <summary>The node that was ready before, and has to be again; null for none.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>How often it has begun to start with them.</summary>
+    public int Starts { get; init; }
+
+    /// <summary>Its <see cref="MachineRecord.LastFlags"/> before, since a master remembers the new ones.</summary>
+    public IReadOnlyList<string>? FormerFlags { get; init; }
+
+    [JsonIgnore]
+    public RolloutProgress Progress => new(Id, Phase, Reason ?? "");
 }
 
 /// <param name="Urls">Their peer URLs.</param>

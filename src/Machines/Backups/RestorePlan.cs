@@ -4,6 +4,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Keys;
+using Keelson.Machines.Plans;
 using Keelson.Store;
 
 namespace Keelson.Machines.Backups;
@@ -16,13 +17,14 @@ internal static class RestorePlan
 
     private static readonly DateTimeOffset RevisionEpoch = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Keys that refer to the old masters: API servers (ours and Kubernetes'), and elected leaders.</summary>
+    /// <summary>Keys that refer to the old masters: API servers, plans, and elected leaders.</summary>
     public static IReadOnlyList<KeyRange> OfOldMasters { get; } =
     [
         KeyRange.Prefix(StoreConnection.ServersPrefix),
         KeyRange.Prefix(RuleComparison.Prefix),
-        KeyRange.Prefix(RotationStore.Prefix),
-        KeyRange.Single(UpgradePaths.StoreKey),
+        KeyRange.Prefix(PlanKind.Rotation.Prefix),
+        KeyRange.Single(PlanKind.Upgrade.Key),
+        KeyRange.Single(PlanKind.Settings.Key),
         KeyRange.Prefix("/registry/masterleases/"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.ControllersLease}"),
         KeyRange.Single($"/registry/leases/kube-system/{Elections.SchedulerLease}"),

@@ -16,6 +16,8 @@ internal sealed class Preflight(TimeProvider time)
 
     public static bool HasUnifiedCgroups => File.Exists($"{Cgroups}/cgroup.controllers");
 
+    private static string Kernel => File.ReadAllText("/proc/sys/kernel/osrelease").Trim();
+
     public async Task<IReadOnlyList<Finding>> RunAsync(MachineNeeds needs)
     {
         if (!needs.RunsPods)
@@ -31,16 +33,12 @@ internal sealed class Preflight(TimeProvider time)
         }
 
         string[] programs = needs.RunsContainerd ? ["containerd", "ctr", "runc", "nft"] : ["nft"];
-        string kernel = (await File.ReadAllTextAsync("/proc/sys/kernel/osrelease")).Trim();
-        bool hasModule = Directory.Exists("/sys/module/wireguard")
-            || Directory.Exists($"/lib/modules/{kernel}/kernel/drivers/net/wireguard");
-        bool IsInstalled(string name) => new Tool(name, time).Find() is not null;
         return
         [
-            PreflightRules.OfKernel(kernel),
+            PreflightRules.OfKernel(Kernel),
             PreflightRules.OfCgroups(HasUnifiedCgroups, ReadControllers()),
             PreflightRules.OfPrograms(programs, IsInstalled),
-            .. needs.HasWireGuard ? [PreflightRules.OfWireGuard(hasModule, IsInstalled)] : (Finding[])[],
+            .. needs.HasWireGuard ? [CheckWireGuard()] : (Finding[])[],
             .. PreflightRules.OfHostsFile(File.Exists("/etc/hosts")),
             .. PreflightRules.OfClock(time.GetUtcNow()),
             PreflightRules.OfPorts(needs.Ports, needs.IsRunning ? [] : ReadPorts()),
@@ -48,6 +46,13 @@ internal sealed class Preflight(TimeProvider time)
             await CheckFirewallAsync(needs),
         ];
     }
+
+    public Finding CheckWireGuard() => PreflightRules.OfWireGuard(
+        Directory.Exists("/sys/module/wireguard")
+            || Directory.Exists($"/lib/modules/{Kernel}/kernel/drivers/net/wireguard"),
+        IsInstalled);
+
+    private bool IsInstalled(string name) => new Tool(name, time).Find() is not null;
 
     private static string[] ReadControllers() => HasUnifiedCgroups
         ? File.ReadAllText($"{Cgroups}/cgroup.controllers").Trim().Split(' ')

@@ -5,6 +5,7 @@ using Keelson.Hosting;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
+using Keelson.Machines.Status;
 using Keelson.NodeAgent.Cri;
 using Keelson.Objects.CoreV1;
 
@@ -16,7 +17,6 @@ internal sealed class ServiceStart(string directory, HostContext context)
     public const string Unit = "keelson.service";
 
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Systemctl _systemd = new(context.Time);
     private DateTimeOffset _stoppedAt;
@@ -28,10 +28,8 @@ internal sealed class ServiceStart(string directory, HostContext context)
     /// <summary>What happens to a service that is late.</summary>
     public string AfterTimeout { get; init; } = "; the service goes on trying";
 
-    /// <summary>False if another plugin is to connect the pods, which can only be installed afterwards.</summary>
+    /// <inheritdoc cref="MachineHealth.AwaitsPodNetwork"/>
     public bool AwaitsPodNetwork { get; init; } = true;
-
-    public async Task<bool> IsNodeReadyAsync(string name) => await FindNodeErrorAsync(name) is null;
 
     /// <exception cref="IOException">The service fails, or the node is not ready in time.</exception>
     public async Task RunAsync(string nodeName, TimeSpan timeout)
@@ -95,7 +93,9 @@ internal sealed class ServiceStart(string directory, HostContext context)
         string? awaited = "the service to start";
         if (service.IsActive)
         {
-            string? error = nodeName is null ? null : await FindNodeErrorAsync(nodeName);
+            var health =
+                new MachineHealth(directory, context.Time) { Since = _stoppedAt, AwaitsPodNetwork = AwaitsPodNetwork };
+            string? error = nodeName is null ? null : await health.FindNodeErrorAsync(nodeName);
             awaited = error is null ? null : $"the node {nodeName}: {error}";
         }
 
@@ -114,54 +114,6 @@ internal sealed class ServiceStart(string directory, HostContext context)
         catch (IOException)
         {
             return "the arbiter's store";
-        }
-    }
-
-    private ApiClient Connect(MachineFile? machine, string kubeconfig)
-    {
-        if (machine is not { IsMaster: false })
-        {
-            return ApiClient.FromKubeconfig(kubeconfig);
-        }
-
-        var servers = new ApiServers(KnownMasters.ReadNamed(directory, machine))
-        {
-            EarliestGeneration = FollowedGeneration.Read(directory),
-        };
-        servers.Learn(KnownMasters.ReadLearned(directory));
-        return ApiClient.Connect(new ClientOptions { Kubeconfig = kubeconfig, Servers = servers });
-    }
-
-    private async Task<string?> FindNodeErrorAsync(string name)
-    {
-        MachineFile? machine = MachineFile.Find(directory);
-        string kubeconfig =
-            Path.Combine(directory, machine is { IsMaster: false } ? "node.kubeconfig" : "admin.kubeconfig");
-        try
-        {
-            using var timeout = new CancellationTokenSource(RequestTimeout, context.Time);
-            Node? node = File.Exists(kubeconfig)
-                ? await Connect(machine, kubeconfig).FindAsync<Node>("", name, timeout.Token)
-                : null;
-            NodeCondition? ready = node?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
-            // The former process' report says nothing about this one. The API's times are whole seconds.
-            if (ready?.LastHeartbeatTime?.AddSeconds(1) <= _stoppedAt)
-            {
-                return "it has not reported since its start";
-            }
-
-            bool lacksOnlyNetwork = ready is { Status: "False" } && CriResponses.IsOnlyNetworkError(ready.Message);
-            return ready is { Status: "True" } || (lacksOnlyNetwork && !AwaitsPodNetwork)
-                ? null
-                : ready?.Message ?? "it is not registered yet";
-        }
-        catch (OperationCanceledException)
-        {
-            return "the API server does not respond yet";
-        }
-        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
-        {
-            return exception.Message;
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Hosting.Stores;
+using Keelson.Machines.Plans;
 
 namespace Keelson.Machines.Keys;
 
@@ -12,17 +13,13 @@ namespace Keelson.Machines.Keys;
 /// <remarks>Every call throws <see cref="IOException"/> if the store fails.</remarks>
 internal sealed class RotationStore(IKeyValueStore store)
 {
-    public const string Prefix = "/registry/masterkeys/";
+    private static readonly string ReportPrefix = $"{PlanKind.Rotation.Prefix}reports/";
 
-    private const string ReportPrefix = $"{Prefix}reports/";
-
-    private static readonly KeyBounds All = KeyBounds.Prefix(Encoding.UTF8.GetBytes(Prefix));
-
-    private readonly PlanKey _key = new(store, $"{Prefix}plan");
+    private readonly PlanKey _key = new(store, PlanKind.Rotation);
 
     public async Task<RotationState> ReadAsync(CancellationToken stop)
     {
-        using RangeReply all = await _key.ReadAsync(All, stop);
+        using RangeReply all = await _key.ReadAsync(stop);
         var state = new RotationState(null, default, [], all.Header.Revision);
         foreach (StoredValue each in all.Values)
         {
@@ -43,20 +40,23 @@ internal sealed class RotationStore(IKeyValueStore store)
 
     /// <summary>Does nothing if somebody else has changed the plan meanwhile.</summary>
     /// <param name="next">Null ends the rotation.</param>
-    public Task ReplaceAsync(RotationState read, RotationPlan? next, CancellationToken stop) => _key.WriteAsync(
-        read.Version,
-        next is null ? new TxnOperation.DeleteRange(new DeleteRangeCommand(All)) : new TxnOperation.Put(
-            new PutCommand(_key.Bytes, JsonSerializer.SerializeToUtf8Bytes(next, RotationJson.Default.RotationPlan))),
-        stop);
+    public Task ReplaceAsync(RotationState read, RotationPlan? next, CancellationToken stop)
+    {
+        TxnOperation write = next is null
+            ? new TxnOperation.DeleteRange(new DeleteRangeCommand(_key.All))
+            : new TxnOperation.Put(new PutCommand(
+                _key.Bytes, JsonSerializer.SerializeToUtf8Bytes(next, RotationJson.Default.RotationPlan)));
+        return _key.WriteAsync(read.Version, [write], begins: read.Plan is null, stop);
+    }
 
     /// <inheritdoc cref="ReplaceAsync"/>
-    public Task ReportAsync(RotationState read, string master, RotationReport report, CancellationToken stop) =>
-        _key.WriteAsync(
-            read.Version,
-            new TxnOperation.Put(new PutCommand(
-                Encoding.UTF8.GetBytes(ReportPrefix + master),
-                JsonSerializer.SerializeToUtf8Bytes(report, RotationJson.Default.RotationReport))),
-            stop);
+    public Task ReportAsync(RotationState read, string master, RotationReport report, CancellationToken stop)
+    {
+        var put = new PutCommand(
+            Encoding.UTF8.GetBytes(ReportPrefix + master),
+            JsonSerializer.SerializeToUtf8Bytes(report, RotationJson.Default.RotationReport));
+        return _key.WriteAsync(read.Version, [new TxnOperation.Put(put)], begins: false, stop);
+    }
 
     /// <inheritdoc cref="PlanKey.WaitForChangeAsync"/>
     public Task WaitForChangeAsync(RotationState read, CancellationToken stop) =>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
@@ -56,7 +57,13 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     public string? UpgradeExclusion { get; init; }
 
     /// <summary>Null if it has taken part in none.</summary>
-    public UpgradeProgress? Upgrade { get; init; }
+    public RolloutProgress? Upgrade { get; init; }
+
+    /// <summary>Whether it follows the settings that are stored in its cluster.</summary>
+    public bool TakesSettings { get; init; }
+
+    /// <summary>How far it is with a change of those; null if it has seen none.</summary>
+    public RolloutProgress? Settings { get; init; }
 
     /// <summary>Whether its container runtime was too slow to respond, which load alone can explain.</summary>
     public bool HasRuntimeTimedOut { get; init; }

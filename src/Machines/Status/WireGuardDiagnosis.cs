@@ -8,6 +8,9 @@ internal static class WireGuardDiagnosis
 {
     private const string Topic = "wireguard";
 
+    private static readonly string Advice = $"open or forward UDP {PeerReport.Port} to one of the two, or to any node "
+        + "that both can reach. If that node is behind NAT, give it --public-address";
+
     /// <summary>A master judges all nodes. A node knows only its own pairs, and not which peers are down.</summary>
     public static IEnumerable<Finding> Of(MachineFacts facts)
     {
@@ -24,7 +27,7 @@ internal static class WireGuardDiagnosis
                 Topic,
                 $"it is not used by {NamesOf(plain)}, whose pods cannot talk to those of "
                     + NamesOf(facts.Nodes.Where(static node => node.HasWireGuard)),
-                "give all machines the same --pod-network, as \"Changing over\" in the manual says");
+                "give all machines the same --pod-network, as with `keelson config set pod-network=wireguard`");
         }
 
         (string Name, PeerReport Peers)[] reports = [.. ReportsOf(facts)];
@@ -44,8 +47,7 @@ internal static class WireGuardDiagnosis
                 facts.IsNode ? FindingSeverity.Warning : FindingSeverity.Fault,
                 Topic,
                 $"these nodes cannot talk: {Finding.List(silent)}",
-                $"{(facts.IsNode ? "if both run: " : "")}open or forward UDP {PeerReport.Port} to one of the two, or "
-                    + "to any node that both can reach. If that node is behind NAT, give it --public-address");
+                $"{(facts.IsNode ? "if both run: " : "")}{Advice}");
         }
 
         string[] relayed =
@@ -63,6 +65,21 @@ internal static class WireGuardDiagnosis
         {
             yield return Finding.Ok(Topic, "no pair of nodes needs a relay");
         }
+    }
+
+    /// <summary>Null once each node that reports on WireGuard has heard as many peers as there are such nodes.</summary>
+    public static Finding? FindUnheard(MachineFacts facts)
+    {
+        (string Name, PeerReport Peers)[] reports = [.. ReportsOf(facts)];
+        string[] names =
+        [
+            .. from report in reports
+               where report.Peers.DirectCount + report.Peers.RelayedCount < reports.Length - 1
+               select report.Name,
+        ];
+        return names is []
+            ? null
+            : Finding.Error(Topic, $"WireGuard does not connect {Finding.List(names)} with all other nodes", Advice);
     }
 
     /// <summary>Null for a machine without WireGuard.</summary>

@@ -5,38 +5,33 @@ using Keelson.Hosting;
 using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;
 
 /// <summary>
-/// A running machine's part in an upgrade. A master's notice only wakes it: what it does is in the order that it reads
-/// itself. It leaves every change of the program to the <see cref="UpgradeGuard"/>, which outlives it.
+/// A running machine's part in an upgrade. It leaves every change of the program to the <see cref="UpgradeGuard"/>,
+/// which outlives it.
 /// </summary>
 internal sealed class UpgradeFollower(
     UpgradeTarget target, string directory, string name, MachineRole role, HostContext context)
 {
     private const string Topic = "new program";
 
-    private static readonly ExponentialBackoff Retries =
-        new(RetryDelays.UntilOthersAct, RetryDelays.AfterLastingFailure);
-
-    /// <summary>If the new program breaks its tunnels, a hidden node gets no notice that it should go back.</summary>
-    private static readonly TimeSpan ReminderDelay = TimeSpan.FromMinutes(1);
-
     private readonly Troubles _troubles = new(directory, context.Warnings.WriteLine);
-    private readonly UpgradeSource _source = new(directory, role, context.Time);
-    private readonly Channel<bool> _wake =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
-    private string? _noticed;
+    private readonly RolloutSource _source = new(directory, role, context.Time);
+    private RolloutStore? _plans;
 
     /// <summary>Null unless a check is under way, which a restart begins again.</summary>
-    private volatile UpgradeProgress? _checking;
+    private volatile RolloutProgress? _checking;
+
+    public OrderLoop Loop => LazyInitializer.EnsureInitialized(
+        ref field, () => new OrderLoop(Time) { Follow = FollowAsync, Rest = Rest, Failed = Report });
 
     public string? Exclusion => target.Exclusion;
 
-    public UpgradeProgress? Progress => Exclusion is null ? _checking ?? UpgradeFolder.ReadState()?.Progress : null;
+    public RolloutProgress? Progress => Exclusion is null ? _checking ?? UpgradeFolder.ReadState()?.Progress : null;
 
     private TimeProvider Time => context.Time;
 
@@ -44,110 +39,87 @@ internal sealed class UpgradeFollower(
 
     private GuardUnit Guard => new(Time);
 
-    /// <param name="version">That of the plan.</param>
-    public void Notify(string version)
-    {
-        if (Interlocked.Exchange(ref _noticed, version) != version)
-        {
-            _wake.Writer.TryWrite(true);
-        }
-    }
-
     /// <summary>Null if this machine does not have the file.</summary>
     public byte[]? ReadPiece(string hash, long offset) =>
         Exclusion is null ? UpgradeFolder.ReadPiece(hash, offset) : null;
 
     /// <param name="plans">Null on a node, which asks the masters.</param>
-    public async Task RunAsync(UpgradeStore? plans, CancellationToken stop)
+    public async Task RunAsync(RolloutStore? plans, CancellationToken stop)
     {
         // The machine's start does not wait for this.
         await Task.Yield();
-        ConvertRecord();
-        if (IsUpgrading)
+        _plans = plans;
+        if (Rest())
         {
-            _wake.Writer.TryWrite(true);
+            Loop.Wake();
         }
 
-        TimeSpan never = Timeout.InfiniteTimeSpan;
-        await using ITimer reminder = Time.CreateTimer(_ => _wake.Writer.TryWrite(true), null, never, never);
-        while (await _wake.Reader.ReadAsync(stop))
-        {
-            for (TimeSpan delay = default; Exclusion is null && !await TryFollowAsync(plans, delay, stop);)
-            {
-                delay = Retries.After(delay);
-                await Task.Delay(delay, Time, stop);
-            }
-
-            _troubles.Clear(Topic);
-            ConvertRecord();
-            if (IsUpgrading)
-            {
-                reminder.Change(ReminderDelay, never);
-            }
-        }
+        await Loop.RunAsync(stop);
     }
 
-    /// <summary>The release from before an upgrade needs its own files until the upgrade has ended.</summary>
-    private void ConvertRecord()
+    private bool Rest()
     {
+        _troubles.Clear(Topic);
         if (!IsUpgrading)
         {
+            // The release from before an upgrade needs its own files until the upgrade has ended.
             MachineLife.In(directory).Convert(context.Warnings.WriteLine);
         }
+
+        return IsUpgrading;
     }
 
-    /// <param name="waited">The pause since the last try.</param>
-    /// <returns>False if it has to be tried again.</returns>
-    private async Task<bool> TryFollowAsync(UpgradeStore? plans, TimeSpan waited, CancellationToken stop)
+    /// <summary>The command shows the reason during a check, and the status once it lasts.</summary>
+    private void Report(string error, bool lasts)
     {
-        try
+        _checking = _checking is { } progress ? progress with { Reason = error } : null;
+        if (lasts)
         {
-            if (UpgradeFolder.ReadState() is { IsChanging: true })
-            {
-                await Guard.StartAsync();
-                return false;
-            }
-
-            UpgradeOrder? order = plans is null
-                ? await _source.ReadOrderAsync(name, stop)
-                : (await plans.ReadAsync(stop)).Plan?.OrderFor(name);
-            return await FollowAsync(order, stop);
+            _troubles.Report(Topic, new Trouble(
+                Topic,
+                $"its part of the upgrade fails again and again: {error}",
+                "it goes on trying, and needs a master for that. If the masters' file is damaged, repeat "
+                    + "`keelson upgrade` with the files"));
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or JsonException)
-        {
-            // The command shows the reason during a check, and the status once it lasts.
-            _checking = _checking is { } progress ? progress with { Reason = exception.Message } : null;
-            if (waited == Retries.Longest)
-            {
-                _troubles.Report(Topic, new Trouble(
-                    Topic,
-                    $"its part of the upgrade fails again and again: {exception.Message}",
-                    "it goes on trying, and needs a master for that. If the masters' file is damaged, repeat "
-                        + "`keelson upgrade` with the files"));
-            }
+    }
 
+    private async Task<bool> FollowAsync(CancellationToken stop)
+    {
+        if (Exclusion is not null)
+        {
+            return true;
+        }
+
+        if (UpgradeFolder.ReadState() is { IsChanging: true })
+        {
+            await Guard.StartAsync();
             return false;
         }
+
+        RolloutOrder? order = _plans is null
+            ? await _source.ReadOrderAsync(name, stop)
+            : (await _plans.ReadAsync(stop)).Plan?.OrderFor(name);
+        return await FollowAsync(order, stop);
     }
 
-    private async Task<bool> FollowAsync(UpgradeOrder? order, CancellationToken stop)
+    private async Task<bool> FollowAsync(RolloutOrder? order, CancellationToken stop)
     {
         UpgradeState? state =
             UpgradeFolder.ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
         switch (order, state)
         {
-            case ({ Stage: UpgradeStage.Checking or UpgradeStage.Upgrading }, null):
+            case ({ Stage: RolloutStage.Checking or RolloutStage.Upgrading }, null):
                 await PrepareAsync(order.Release, stop);
                 return !order.HasTurn;
-            case ({ Stage: UpgradeStage.Upgrading, HasTurn: true }, { Phase: UpgradePhase.Checked }):
+            case ({ Stage: RolloutStage.Upgrading, HasTurn: true }, { Phase: RolloutPhase.Checked }):
                 await BeginAsync(state);
                 return false;
-            case ({ Stage: UpgradeStage.Returning, HasTurn: true } or { Stage: UpgradeStage.Undone },
-                { Phase: UpgradePhase.Upgraded, IsOver: false }):
+            case ({ Stage: RolloutStage.Returning, HasTurn: true } or { Stage: RolloutStage.Undone },
+                { Phase: RolloutPhase.Upgraded, IsOver: false }):
                 await UpgradeFolder.ChangeAsync(static now => now?.TurnBack(reason: null), Time);
                 await Guard.StartAsync();
                 return false;
-            case (null or { Stage: UpgradeStage.Done or UpgradeStage.Undone }, _):
+            case (null or { Stage: RolloutStage.Done or RolloutStage.Undone }, _):
                 return await FinishAsync();
             default:
                 return true;
@@ -158,7 +130,7 @@ internal sealed class UpgradeFollower(
     {
         if (_checking?.Id != release.Id)
         {
-            _checking = new UpgradeProgress(release.Id, UpgradePhase.Checking, "");
+            _checking = new RolloutProgress(release.Id, RolloutPhase.Checking, "");
         }
 
         if (!await EndGuardAsync())
@@ -168,7 +140,7 @@ internal sealed class UpgradeFollower(
 
         var preparation = new UpgradePreparation(_source, Time) { FetchesAll = role == MachineRole.Master };
         UpgradeState result =
-            await preparation.RunAsync(new(release, UpgradePhase.Checking, target.Program, directory), stop);
+            await preparation.RunAsync(new(release, RolloutPhase.Checking, target.Program, directory), stop);
         await UpgradeFolder.ChangeAsync(_ => result, Time);
         _checking = null;
     }
@@ -185,12 +157,12 @@ internal sealed class UpgradeFollower(
             }
 
             await Guard.InstallAsync();
-            bool hasNode = await new ServiceStart(directory, new HostContext(Time)).IsNodeReadyAsync(name);
-            state = state with { Phase = UpgradePhase.Trying, Node = hasNode ? name : null };
+            bool hasNode = await new MachineHealth(directory, Time).FindNodeErrorAsync(name) is null;
+            state = state with { Phase = RolloutPhase.Trying, Node = hasNode ? name : null };
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            state = state with { Phase = UpgradePhase.Refused, Reason = exception.Message };
+            state = state with { Phase = RolloutPhase.Refused, Reason = exception.Message };
         }
 
         await UpgradeFolder.ChangeAsync(_ => state, Time);

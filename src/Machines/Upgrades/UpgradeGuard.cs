@@ -1,7 +1,9 @@
 using Keelson.Base;
 using Keelson.Hosting;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;
@@ -16,11 +18,6 @@ internal sealed class UpgradeGuard(HostContext context)
     /// <summary>A program that takes its machine down would otherwise be tried at every boot.</summary>
     private const int TriesMax = 3;
 
-    /// <summary>How long one process has to be healthy.</summary>
-    private static readonly TimeSpan Steadiness = TimeSpan.FromSeconds(5);
-
-    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
-
     private readonly Systemctl _systemd = new(context.Time);
     private readonly DebianPackage _package = new(context.Time);
 
@@ -30,13 +27,13 @@ internal sealed class UpgradeGuard(HostContext context)
     {
         // Early in a boot systemd may not respond yet. The guard then fails and starts again, and blames no program.
         _ = await _systemd.IsInstalledAsync(ServiceStart.Unit);
-        if (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Trying })
+        if (UpgradeFolder.ReadState() is { Phase: RolloutPhase.Trying })
         {
             await TryAsync((await UpgradeFolder.ChangeAsync(static now => now! with { Tries = now.Tries + 1 }, Time))!);
         }
 
         await WatchAsync();
-        if (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Returning } state)
+        if (UpgradeFolder.ReadState() is { Phase: RolloutPhase.Returning } state)
         {
             await ReturnAsync(state);
         }
@@ -64,7 +61,7 @@ internal sealed class UpgradeGuard(HostContext context)
             return;
         }
 
-        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Upgraded }, Time);
+        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = RolloutPhase.Upgraded }, Time);
         await context.Output.WriteLineAsync($"{state.Release.Version} is healthy");
     }
 
@@ -118,7 +115,7 @@ internal sealed class UpgradeGuard(HostContext context)
                     throw new IOException(obstacle ?? "the service starts again and again");
                 }
             }
-            else if (Time.GetElapsedTime(healthy.Since) >= Steadiness)
+            else if (Time.GetElapsedTime(healthy.Since) >= MachineHealth.Steadiness)
             {
                 return;
             }
@@ -127,31 +124,16 @@ internal sealed class UpgradeGuard(HostContext context)
         }
     }
 
-    private async Task<string?> FindObstacleAsync(string directory)
-    {
-        if (await _systemd.ShowAsync(ServiceStart.Unit, "ActiveState") != "active")
-        {
-            return "the service does not keep running";
-        }
-
-        MachineFile? machine = MachineFile.Find(directory);
-        if (machine?.Role == MachineRole.Node)
-        {
-            return null;
-        }
-
-        var survey = new StoreSurvey(directory, machine, MachineDirectory.ReadSettings(directory), SurveyTimeout, Time);
-        StoreFacts store = await survey.RunAsync();
-        StoreMemberFacts? own = store.Members.FirstOrDefault(member => machine is null || member.Name == machine.Name);
-        string? doubt = own is null ? "it does not respond" : own.Error?.Text ?? own.Doubt;
-        return store.IsExternal || doubt is null ? null : $"the vote of its store member does not count: {doubt}";
-    }
+    private async Task<string?> FindObstacleAsync(string directory) =>
+        await _systemd.ShowAsync(ServiceStart.Unit, "ActiveState") == "active"
+            ? await new MachineHealth(directory, Time).FindVoteErrorAsync()
+            : "the service does not keep running";
 
     /// <summary>A program may fail only later, as when it gets to lead.</summary>
     private async Task WatchAsync()
     {
         long started = Time.GetTimestamp();
-        while (UpgradeFolder.ReadState() is { Phase: UpgradePhase.Upgraded, IsOver: false } state
+        while (UpgradeFolder.ReadState() is { Phase: RolloutPhase.Upgraded, IsOver: false } state
             && Time.GetElapsedTime(started) < state.Release.Timeout)
         {
             if ((await _systemd.ReadActivityAsync(ServiceStart.Unit)).KeepsFailing)
@@ -189,6 +171,6 @@ internal sealed class UpgradeGuard(HostContext context)
 
         await _systemd.RunAsync("stop", ServiceStart.Unit);
         await _systemd.RunAsync("start", "--no-block", ServiceStart.Unit);
-        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = UpgradePhase.Returned }, Time);
+        await UpgradeFolder.ChangeAsync(static now => now! with { Phase = RolloutPhase.Returned }, Time);
     }
 }

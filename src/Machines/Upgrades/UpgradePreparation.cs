@@ -1,5 +1,7 @@
 using Keelson.Base.Tasks;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
@@ -7,7 +9,7 @@ using Keelson.Rpc.Certificates;
 namespace Keelson.Machines.Upgrades;
 
 /// <summary>Fetches the new program, and lets it check this machine. The service stays as it is.</summary>
-internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time)
+internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time)
 {
     /// <summary>The flag by which every later program checks a machine, and prints its version.</summary>
     public const string CheckFlag = "--check";
@@ -60,7 +62,7 @@ internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time
     }
 
     private static UpgradeState Refuse(UpgradeState state, string reason) =>
-        state with { Phase = UpgradePhase.Refused, Reason = reason };
+        state with { Phase = RolloutPhase.Refused, Reason = reason };
 
     private async Task<UpgradeState> CheckAsync(UpgradeState state, CancellationToken stop)
     {
@@ -71,7 +73,7 @@ internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time
 
         if (ReleaseFile.HashOf(state.Program) == ReleaseFile.HashOf(UpgradeFolder.Next))
         {
-            return state with { Phase = UpgradePhase.Current };
+            return state with { Phase = RolloutPhase.Current };
         }
 
         long size = new FileInfo(UpgradeFolder.Next).Length;
@@ -90,7 +92,7 @@ internal sealed class UpgradePreparation(UpgradeSource source, TimeProvider time
         var next = new Tool(UpgradeFolder.Next, time) { Timeout = CheckTimeout, Input = "" };
         string version = ProgramVersion.Shorten(await next.RunAsync(["upgrade", CheckFlag], stop));
         return version == state.Release.Version
-            ? state with { Phase = UpgradePhase.Checked }
+            ? state with { Phase = RolloutPhase.Checked }
             : Refuse(state, $"its file has the version {version}, and the master's has {state.Release.Version}");
     }
 }

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Keelson.Hosting.Life;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;
@@ -6,9 +8,9 @@ namespace Keelson.Machines.Upgrades;
 /// <summary>A machine's record of its latest upgrade. It has all that the guard needs, which asks no cluster.</summary>
 /// <param name="Program">The file that the service runs.</param>
 /// <param name="Directory">The service's data directory.</param>
-internal sealed record UpgradeState(Release Release, UpgradePhase Phase, string Program, string Directory)
+internal sealed record UpgradeState(Release Release, RolloutPhase Phase, string Program, string Directory)
 {
-    /// <inheritdoc cref="UpgradeProgress.Reason"/>
+    /// <inheritdoc cref="RolloutProgress.Reason"/>
     public string? Reason { get; init; }
 
     /// <summary>The hash of the package to install; null unless the program is a package's.</summary>
@@ -24,15 +26,15 @@ internal sealed record UpgradeState(Release Release, UpgradePhase Phase, string 
     public bool IsOver { get; init; }
 
     [JsonIgnore]
-    public bool IsChanging => Phase is UpgradePhase.Trying or UpgradePhase.Returning;
+    public bool IsChanging => Phase is RolloutPhase.Trying or RolloutPhase.Returning;
 
     [JsonIgnore]
-    public UpgradeProgress Progress => new(Release.Id, Phase, Reason ?? "");
+    public RolloutProgress Progress => new(Release.Id, Phase, Reason ?? "");
 
     /// <summary>The same unless the machine has the new program, and may still go back.</summary>
     /// <param name="reason">Null if another machine has failed.</param>
-    public UpgradeState TurnBack(string? reason) => Phase is UpgradePhase.Trying or UpgradePhase.Upgraded && !IsOver
-        ? this with { Phase = UpgradePhase.Returning, Reason = reason }
+    public UpgradeState TurnBack(string? reason) => Phase is RolloutPhase.Trying or RolloutPhase.Upgraded && !IsOver
+        ? this with { Phase = RolloutPhase.Returning, Reason = reason }
         : this;
 
     /// <summary>The same while the guard changes the program.</summary>

@@ -4,6 +4,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Keys;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Upgrades;
 
 namespace Keelson.Tools.Machines;
@@ -36,11 +37,7 @@ internal static class LocalRotation
             StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
                 ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
             EtcdClient store = contact.CreateClient();
-            if ((await new UpgradeStore(store).ReadAsync(wait.Stop)).Plan is { IsBusy: true })
-            {
-                throw new IOException("an upgrade is under way: `keelson upgrade` waits for its end");
-            }
-
+            await new PlanKey(store, PlanKind.Rotation).RequireOthersIdleAsync(wait.Stop);
             await new KeyRotation(new RotationStore(store), wait, directory)
             {
                 Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),

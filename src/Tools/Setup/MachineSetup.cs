@@ -276,8 +276,8 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     private async Task DescribeAsync()
     {
         MachineFile? machine = MachineFile.Find(_directory);
-        bool isReady =
-            HasPodNetwork() || await new ServiceStart(_directory, ProcessHost.Console).IsNodeReadyAsync(NodeName);
+        bool isReady = HasPodNetwork()
+            || await new MachineHealth(_directory, TimeProvider.System).FindNodeErrorAsync(NodeName) is null;
         await Console.Out.WriteLineAsync(
             $"\nThe {_settings.Role.Noun()} {NodeName} {(isReady ? "is ready" : "runs")}, and starts at every boot. "
             + (isReady ? "" : "Its node becomes ready when your pod network's plugin is installed on it. ")

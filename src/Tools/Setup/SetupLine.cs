@@ -1,4 +1,5 @@
 using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Text;
@@ -20,7 +21,15 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
     {
         // The file's keys are checked against the role of the machine in the directory, so the directory comes first.
         (FormerMachine former, typed) = FindMachine(typed);
-        FlagSet earlier = former.FindKeptFlags().Without(typed);
+        IReadOnlyList<string> stored = MachineLife.In(former.Directory).Read().SettingsInForce;
+        if (StoredSettings.FindConflicts(typed, stored).FirstOrDefault() is { Name: var name })
+        {
+            throw new FormatException(
+                $"{name} would have no effect, because the cluster has stored another value: change that with "
+                + $"`keelson config set {name[2..]}=VALUE` on a master");
+        }
+
+        FlagSet earlier = former.FindKeptFlags().Without(typed).Without(FlagSet.Parse(stored));
         // A kept --config names the file whose keys replace the other kept flags.
         FlagSet config = earlier.Named(ConfigFile.Flag);
         FlagSet ofFile = readFile(role, [.. typed, .. config]);

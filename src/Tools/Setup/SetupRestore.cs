@@ -4,6 +4,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Store.Host.Backups;
@@ -75,7 +76,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             Grows = grows,
             IsDrill = IsDrill,
             FlagChanges = present is null ? null : FindFlagChanges(flags),
-            EndsUpgrade = Array.Exists(Troubles.ReadAll(_directory), static each => each.Topic == UpgradeDriver.Topic),
+            EndsUpgrade = Troubles.Find(_directory, PlanKind.Upgrade.Path) is not null,
         };
         await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
 

@@ -1,14 +1,16 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
+using Keelson.Tools.Rollouts;
 
 namespace Keelson.Tools.Upgrades;
 
 /// <summary>The files that <c>keelson upgrade</c> was given.</summary>
 /// <param name="Files">By their paths.</param>
-internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, ReleaseFile> Files)
+internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, ReleaseFile> Files) : IGivenRelease
 {
     private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(30);
 
@@ -41,10 +43,11 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
         }
     }
 
+    public Release Complete(Release empty, StoredPlan last) =>
+        empty with { Version = Version, Files = [.. Files.Values] };
+
     public bool IsSameAs(Release release) => Files.Values.ToHashSet().SetEquals(release.Files);
 
-    /// <summary>Puts the files where the machines fetch them.</summary>
-    /// <exception cref="IOException">One has changed since it was read.</exception>
     public void Publish()
     {
         UpgradeFolder.Create();

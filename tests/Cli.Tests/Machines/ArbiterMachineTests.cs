@@ -26,13 +26,13 @@ internal sealed class ArbiterMachineTests
         string before = ReadOnlyKey(machines);
         await ExpectOnlyReadsAsync(machines);
 
-        await ExpectAsync(machines, 1, ["rotate", "cas"], 0, "new CAs");
+        await machines.ExpectAsync(1, ["rotate", "cas"], 0, "new CAs");
         await machines.ExpectStatusAsync(Arbiter, 0, "the arbiter m3", Votes);
         Assert.That(ReadOnlyKey(machines), Is.Not.EqualTo(before));
 
         await machines[Arbiter].KillAsync();
-        await ExpectAsync(machines, 1, ["rotate", "secrets-key"], 0, "encrypted with the new key");
-        await ExpectAsync(machines, 1, ["rotate", "cas", "--timeout=3s"], 1, "the arbiter m3");
+        await machines.ExpectAsync(1, ["rotate", "secrets-key"], 0, "encrypted with the new key");
+        await machines.ExpectAsync(1, ["rotate", "cas", "--timeout=3s"], 1, "the arbiter m3");
         machines.Moved[Arbiter] = 13;
         await StartAsync(machines, "join");
         await machines.ExpectStatusAsync(1, 0, Votes);
@@ -46,17 +46,17 @@ internal sealed class ArbiterMachineTests
         var map = new ConfigMap { Metadata = { Namespace = "default", GenerateName = "alone-" } };
         await machines.UntilAsync("a write", async () => await machines.ClientOf(2).CreateAsync(map) is not null);
         await machines.ExpectStatusAsync(Arbiter, 1, "m2 leads", "`keelson leave m1` on a master");
-        await ExpectAsync(machines, 2, ["token", "create", "--arbiter"], 1, "let it leave, before an arbiter joins");
+        await machines.ExpectAsync(2, ["token", "create", "--arbiter"], 1, "let it leave, before an arbiter joins");
 
         await machines.UpAsync(1, "--simulated-nodes=0");
         await machines[Arbiter].KillAsync();
         var node = new Node { Metadata = { Name = "m1" } };
         await machines.UntilAsync("a node", async () => await machines.ClientOf(2).CreateAsync(node) is not null);
-        await ExpectAsync(machines, 2, ["leave", "m1"], 1, "would lack a majority: start m3");
+        await machines.ExpectAsync(2, ["leave", "m1"], 1, "would lack a majority: start m3");
         await machines.ClientOf(2).DeleteAsync(await machines.ClientOf(2).GetAsync<Node>("", "m1"));
         await machines.ClientOf(2).CreateAsync(new Node { Metadata = { Name = "m3" } });
-        await ExpectAsync(machines, 2, ["leave", "m3"], 0, "an arbiter is named m3 too");
-        await ExpectAsync(machines, 2, ["leave", "m3"], 0, "m3 has left");
+        await machines.ExpectAsync(2, ["leave", "m3"], 0, "an arbiter is named m3 too");
+        await machines.ExpectAsync(2, ["leave", "m3"], 0, "m3 has left");
         await machines.ExpectStatusAsync(2, 1, "two masters are worse than one");
     }
 
@@ -68,39 +68,32 @@ internal sealed class ArbiterMachineTests
         string[] line = await machines.CreateLineAsync(1, "--arbiter");
         string[] ofMaster = await machines.CreateLineAsync(1, "--master");
         string[] asMaster = [.. line.Except(["--arbiter"]), "--master"];
-        await ExpectAsync(machines, Arbiter, asMaster, 1, "token create --master");
-        await ExpectAsync(machines, Arbiter, [.. ofMaster.Except(["--master"]), "--arbiter"], 1, "create --arbiter");
-        await ExpectAsync(machines, Arbiter, [.. line, "--master"], 2, "not with both");
-        await ExpectAsync(machines, Arbiter, [.. line, "--api-port=1"], 2, "--api-port is not for an arbiter");
+        await machines.ExpectAsync(Arbiter, asMaster, 1, "token create --master");
+        await machines.ExpectAsync(Arbiter, [.. ofMaster.Except(["--master"]), "--arbiter"], 1, "create --arbiter");
+        await machines.ExpectAsync(Arbiter, [.. line, "--master"], 2, "not with both");
+        await machines.ExpectAsync(Arbiter, [.. line, "--api-port=1"], 2, "--api-port is not for an arbiter");
 
         // A join that is interrupted has written everything but this file.
-        await ExpectAsync(machines, 4, [.. ofMaster, "--prepare-only"], 0, "joining as the master");
+        await machines.ExpectAsync(4, [.. ofMaster, "--prepare-only"], 0, "joining as the master");
         File.Delete($"{machines.DirectoryOf(4)}/machine.json");
-        await ExpectAsync(machines, 4, line, 1, "is a master's key");
-        await ExpectAsync(machines, Arbiter, [.. line, "--prepare-only"], 0, "joining as the arbiter");
-        await ExpectAsync(machines, Arbiter, ofMaster, 1, "belongs to an arbiter");
+        await machines.ExpectAsync(4, line, 1, "is a master's key");
+        await machines.ExpectAsync(Arbiter, [.. line, "--prepare-only"], 0, "joining as the arbiter");
+        await machines.ExpectAsync(Arbiter, ofMaster, 1, "belongs to an arbiter");
         File.Delete($"{machines.DirectoryOf(Arbiter)}/machine.json");
 
         await StartAsync(machines, line);
         await machines.ExpectStatusAsync(1, 1, "beside a single master");
-        await ExpectAsync(machines, Arbiter, ["token", "create"], 1, "belongs to the arbiter m3");
-        await ExpectAsync(machines, 1, ["leave"], 1, "m1 is the only master");
-        await ExpectAsync(machines, 1, ["leave", "m3"], 0, "still has the cluster's data");
+        await machines.ExpectAsync(Arbiter, ["token", "create"], 1, "belongs to the arbiter m3");
+        await machines.ExpectAsync(1, ["leave"], 1, "m1 is the only master");
+        await machines.ExpectAsync(1, ["leave", "m3"], 0, "still has the cluster's data");
         Assert.That(await machines[Arbiter].WaitForExitAsync(), Is.Zero, machines[Arbiter].Text);
-        await ExpectAsync(machines, Arbiter, ["leave", "--force"], 0, "is cleared");
+        await machines.ExpectAsync(Arbiter, ["leave", "--force"], 0, "is cleared");
         Assert.That(Directory.GetDirectories(machines.DirectoryOf(Arbiter)), Is.Empty);
     }
 
     private static Task<string> StartAsync(LoopbackMachines machines, params string[] line) => machines
         .Start(Arbiter, [.. line, "--hostname-override=m3", $"--advertise-address={machines.AddressOf(Arbiter)}"])
         .WaitForLineAsync("Ctrl+C");
-
-    private static async Task ExpectAsync(LoopbackMachines machines, int machine, string[] words, int code, string part)
-    {
-        (int found, string text) = await machines.RunAsync(machine, words);
-        Assert.That(text, Does.Contain(part));
-        Assert.That(found, Is.EqualTo(code), text);
-    }
 
     private static string ReadOnlyKey(LoopbackMachines machines)
     {

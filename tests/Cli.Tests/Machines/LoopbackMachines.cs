@@ -72,6 +72,14 @@ internal sealed class LoopbackMachines : IDisposable
         return (await process.WaitForExitAsync(), process.Text);
     }
 
+    /// <summary>Types a command, which must end with that code and print those parts.</summary>
+    public async Task ExpectAsync(int machine, string[] words, int code, params string[] parts)
+    {
+        (int found, string text) = await RunAsync(machine, words);
+        Array.ForEach(parts, part => Assert.That(text, Does.Contain(part)));
+        Assert.That(found, Is.EqualTo(code), text);
+    }
+
     /// <summary>Asks until the condition holds; servers may fail meanwhile.</summary>
     public async Task UntilAsync(string what, Func<Task<bool>> ask)
     {

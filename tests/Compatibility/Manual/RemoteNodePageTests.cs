@@ -7,6 +7,8 @@ internal sealed partial class RemoteNodePageTests : PageFixture
 {
     private const string Page = "docs/operations/machines.md";
     private const string Heading = "Nodes in other networks";
+    private const string Networking = "docs/operations/networking.md";
+    private const string Configuration = "docs/operations/configuration.md";
     private const string Security = "docs/operations/security.md";
     private const string PodNetwork = "The pod network";
 
@@ -57,6 +59,42 @@ internal sealed partial class RemoteNodePageTests : PageFixture
         // The node starts again with what it has learnt, and without its join line.
         node.Run("systemctl restart keelson");
         master.Await($"kubectl exec far -- sh -c '{CallApi}'");
+    }
+
+    [Test]
+    [Follows(Networking, "Changing over")]
+    [Follows(Configuration, "Settings of the cluster")]
+    public void Cluster_ChangesOverToWireGuard_UnlessItsPortIsClosed()
+    {
+        (PageMachine master, PageMachine node) = (BootWithTunnels(), BootWithTunnels());
+        node.Run(JoinLine().Match(master.Run("keelson setup")).Value);
+        master.Run(
+            """kubectl run far --image localhost/shell:1 --overrides '{"spec": {"nodeName": "m2"}}'""",
+            """kubectl run near --image localhost/shell:1 --overrides '{"spec": {"nodeName": "m1"}}'""",
+            "kubectl wait pod far near --for condition=Ready --timeout 100s");
+        const string Ping =
+            "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})";
+        string[] change = [.. ManualPage.Read(Networking).Section("Changing over").Commands];
+
+        node.Run("nft 'add table ip closed; add chain ip closed in { type filter hook input priority 0; }'");
+        node.Run("nft add rule ip closed in udp dport 8473 drop");
+        master.Run($"systemd-run --unit change {change[0]}");
+        for (int wait = 0; wait < 3; wait++)
+        {
+            // The change takes longer to fail than one command may take here.
+            master.Try("while systemctl is-active --quiet change; do sleep 1; done");
+        }
+
+        Assert.That(master.Try("keelson config set").Errors, Does.Contain("WireGuard does not connect"));
+        master.Await(Ping);
+        node.Run("test -z \"$(wg show interfaces)\"", "nft delete table ip closed");
+
+        master.Run(change);
+        master.Await(Ping);
+        Assert.That(node.Run("keelson config"), Does.Match("pod-network +wireguard +the cluster"));
+        Assert.That(master.Run("keelson status"), Does.Contain("no pair of nodes needs a relay"));
+        Assert.That(master.Run("kubectl get pods -o jsonpath={..restartCount}"), Is.EqualTo("0 0"));
+        master.Run(ManualPage.Read(Configuration).Section("Settings of the cluster").Commands);
     }
 
     [GeneratedRegex("keelson setup join .*")]

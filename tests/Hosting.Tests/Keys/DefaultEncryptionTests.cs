@@ -2,12 +2,14 @@ using System.Text;
 using Keelson.ApiServer.Encryption;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Hosting.Tests.Upgrades;
 using Keelson.Machines;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Membership;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
@@ -64,13 +66,13 @@ internal sealed class DefaultEncryptionTests : HostFixture
         {
             await CreateAsync(former, "old");
             Assert.That(await ReadStoredAsync(former, "old"), Does.Contain(PlainText));
-            await UpgradeSample.SetStageAsync(former, UpgradeStage.Upgrading);
+            await UpgradeSample.SetStageAsync(former, RolloutStage.Upgrading);
             token = await new JoinTokens(former.Admin).CreateAsync(MachineRole.Master, end: null, encrypted: null);
         }
 
         await using ControlPlaneHost plane = await StartAsync(Default);
         Assert.That(SecretsKeyFile.PathIn(Root), Does.Not.Exist);
-        await UpgradeSample.SetStageAsync(plane, UpgradeStage.Done);
+        await UpgradeSample.SetStageAsync(plane, RolloutStage.Done);
         await UntilTroubleAsync($"keelson token delete {token[..6]}");
         Assert.That(SecretsKeyFile.PathIn(Root), Does.Not.Exist);
 

@@ -1,6 +1,8 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Tests.Upgrades;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Objects.AppsV1;
@@ -46,7 +48,7 @@ internal sealed class IngressPlacementTests : HostFixture
     {
         await using (ControlPlaneHost former = await StartAsync(Options))
         {
-            await UpgradeSample.SetStageAsync(former, UpgradeStage.Upgrading);
+            await UpgradeSample.SetStageAsync(former, RolloutStage.Upgrading);
         }
 
         string folder = Directory.CreateDirectory(Path.Combine(Root, "manifests")).FullName;
@@ -56,7 +58,7 @@ internal sealed class IngressPlacementTests : HostFixture
         await AdvanceUntilAsync(Step, () => ManifestResult.ReadAll(Root).Length > 0);
         Assert.That(await plane.Admin.FindAsync<Namespace>("", "ingress"), Is.Null);
 
-        await UpgradeSample.SetStageAsync(plane, UpgradeStage.Done);
+        await UpgradeSample.SetStageAsync(plane, RolloutStage.Done);
         await AdvanceUntilAsync(
             Step, async () => await plane.Admin.FindAsync<DaemonSet>("ingress", "traefik-forwarder") is not null);
     }

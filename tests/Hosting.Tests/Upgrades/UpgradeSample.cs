@@ -1,3 +1,5 @@
+using Keelson.Hosting.Life;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Upgrades;
 
 namespace Keelson.Hosting.Tests.Upgrades;
@@ -5,10 +7,10 @@ namespace Keelson.Hosting.Tests.Upgrades;
 internal static class UpgradeSample
 {
     /// <summary>Stores a plan whose only machine has its turn for as long as a test takes.</summary>
-    public static async Task SetStageAsync(ControlPlaneHost plane, UpgradeStage stage)
+    public static async Task SetStageAsync(ControlPlaneHost plane, RolloutStage stage)
     {
-        var store = new UpgradeStore(plane.KeyValues);
-        UpgradePlan plan = UpgradePlan.Begin(new Release("id", "1.0.0", [], [], TimeSpan.FromDays(1))) with
+        var store = new RolloutStore(plane.KeyValues, PlanKind.Upgrade);
+        RolloutPlan plan = RolloutPlan.Begin(new Release("id", "1.0.0", [], [], TimeSpan.FromDays(1))) with
         {
             Stage = stage,
             Pending = ["master"],

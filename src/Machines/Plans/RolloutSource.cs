@@ -1,12 +1,15 @@
+using System.Net;
 using System.Text.Json;
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
+using Keelson.Machines.Settings;
+using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Certificates;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
 /// <summary>Gets a machine's order and its files from the masters, whose certificates it checks.</summary>
-internal sealed class UpgradeSource(string directory, MachineRole role, TimeProvider time)
+internal sealed class RolloutSource(string directory, MachineRole role, TimeProvider time)
 {
     private static readonly TimeSpan OrderTimeout = TimeSpan.FromSeconds(5);
 
@@ -15,12 +18,23 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
 
     /// <summary>For a node. Null if the cluster has no plan.</summary>
     /// <exception cref="IOException">No master responds.</exception>
-    public async Task<UpgradeOrder?> ReadOrderAsync(string name, CancellationToken stop)
+    public async Task<RolloutOrder?> ReadOrderAsync(string name, CancellationToken stop)
     {
         using var links = new MachineLinks(directory, role);
-        string path = $"{UpgradePaths.Root}/{UpgradePaths.Order}/{name}";
+        string path = $"{PlanKind.Upgrade.Path}/{RolloutPaths.Order}/{name}";
         byte[] page = await AskAnyAsync(ListMasters(links, []), path, OrderTimeout, stop);
-        return page.Length == 0 ? null : JsonSerializer.Deserialize(page, UpgradeJson.Default.UpgradeOrder);
+        return page.Length == 0 ? null : JsonSerializer.Deserialize(page, UpgradeJson.Default.RolloutOrder);
+    }
+
+    /// <inheritdoc cref="ReadOrderAsync" path="/exception"/>
+    public async Task<SettingsOrder> ReadSettingsAsync(string name, CancellationToken stop)
+    {
+        using var links = new MachineLinks(directory, role);
+        string path = $"{PlanKind.Settings.Path}/{RolloutPaths.Order}/{name}";
+        byte[] page = await AskAnyAsync(ListMasters(links, []).ConvertAll(OrNothing), path, OrderTimeout, stop);
+        return page.Length == 0
+            ? SettingsOrder.None
+            : JsonSerializer.Deserialize(page, UpgradeJson.Default.SettingsOrder)!;
     }
 
     /// <exception cref="IOException">No master has the file, or what arrived has another hash.</exception>
@@ -33,7 +47,7 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
         {
             while (copy.Length < file.Bytes)
             {
-                string path = $"{UpgradePaths.Root}/{UpgradePaths.File}/{file.Hash}/{copy.Length}";
+                string path = $"{PlanKind.Upgrade.Path}/{RolloutPaths.File}/{file.Hash}/{copy.Length}";
                 byte[] piece = await AskAnyAsync(masters, path, PieceTimeout, stop);
                 if (piece.Length == 0)
                 {
@@ -52,6 +66,19 @@ internal sealed class UpgradeSource(string directory, MachineRole role, TimeProv
 
         DurableFiles.Publish(unfinished, target);
     }
+
+    /// <summary>The first change of settings allows nodes to ask for them.</summary>
+    private static MasterQuery OrNothing(MasterQuery master) => async (path, end) =>
+    {
+        try
+        {
+            return await master(path, end);
+        }
+        catch (HttpRequestException refusal) when (refusal.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return [];
+        }
+    };
 
     private List<MasterQuery> ListMasters(MachineLinks links, IEnumerable<string> known) => role == MachineRole.Arbiter
         ? [.. MasterQueries.OfMembers(directory, links)]

@@ -1,14 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using Keelson.Hosting.Local;
-using Keelson.Machines.Installation;
+using Keelson.Machines.Status;
 using Keelson.Objects.CoreV1;
 
-namespace Keelson.Hosting.Tests.Installation;
+namespace Keelson.Hosting.Tests.Status;
 
 /// <summary>Goal: a setup and an upgrade see that a node is ready wherever that node itself finds a master.</summary>
 [Category("Long")]
-internal sealed class ServiceStartTests : HostFixture
+internal sealed class MachineHealthTests : HostFixture
 {
     [TestCase("container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady", true)]
     [TestCase("container runtime not ready: RuntimeReady=false, container runtime network: NetworkReady=false", false)]
@@ -21,8 +21,8 @@ internal sealed class ServiceStartTests : HostFixture
             Metadata = { Name = "n1" },
             Status = { Conditions = [new() { Type = "Ready", Status = "False", Message = message }] },
         });
-        Task<bool> IsReadyAsync(bool awaits) =>
-            new ServiceStart(Root, new HostContext(Clock)) { AwaitsPodNetwork = awaits }.IsNodeReadyAsync("n1");
+        async Task<bool> IsReadyAsync(bool awaits) =>
+            await new MachineHealth(Root, Clock) { AwaitsPodNetwork = awaits }.FindNodeErrorAsync("n1") is null;
 
         Assert.That((await IsReadyAsync(true), await IsReadyAsync(false)), Is.EqualTo((false, isEnough)));
     }
@@ -56,11 +56,11 @@ internal sealed class ServiceStartTests : HostFixture
             Introducers = [],
             Flags = [],
         }.Write(directory);
-        var start = new ServiceStart(directory, new HostContext(Clock));
-        Assert.That(await start.IsNodeReadyAsync("n1"), Is.False);
+        var health = new MachineHealth(directory, Clock);
+        Assert.That(await health.FindNodeErrorAsync("n1"), Is.Not.Null);
 
         HintFile.Masters.Write(directory, [running]);
 
-        Assert.That(await start.IsNodeReadyAsync("n1"), Is.True);
+        Assert.That(await health.FindNodeErrorAsync("n1"), Is.Null);
     }
 }

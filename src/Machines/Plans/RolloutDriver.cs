@@ -4,16 +4,14 @@ using Keelson.Hosting;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
 /// <summary>
-/// Takes an upgrade from step to step by <see cref="UpgradeRules"/>. Every master does, and the store lets one write
-/// each step, so an upgrade depends neither on its command nor on a single master.
+/// Takes a rollout from step to step by <see cref="RolloutRules"/>. Every master does, and the store lets one write
+/// each step, so a rollout depends neither on its command nor on a single master.
 /// </summary>
-internal sealed class UpgradeDriver(UpgradeStore store, string directory, HostContext context)
+internal sealed class RolloutDriver(RolloutStore store, string directory, HostContext context)
 {
-    public const string Topic = "upgrade";
-
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Absent machines may stay away for weeks.</summary>
@@ -23,17 +21,20 @@ internal sealed class UpgradeDriver(UpgradeStore store, string directory, HostCo
     private (Revision Version, long Since) _seen;
     private bool _wasActive;
 
-    public static string Describe(UpgradePlan plan)
+    private string Topic => store.Kind.Path;
+
+    public static string Describe(RolloutPlan plan)
     {
         if (plan is { Turn.Count: 0, Awaited.Count: 0, Pending.Count: 0 })
         {
             return "no machine is left";
         }
 
-        bool isUpgrading = plan.Stage == UpgradeStage.Upgrading;
+        string forward = plan.Release.IsProgram ? "upgrading" : "restarting";
+        string verb = plan.Stage == RolloutStage.Upgrading ? forward : "taking back";
         string step = plan switch
         {
-            { Turn.Count: > 0 } => $"{(isUpgrading ? "upgrading" : "taking back")} {Finding.List(plan.Turn)}",
+            { Turn.Count: > 0 } => $"{verb} {Finding.List(plan.Turn)}",
             { Awaited.Count: > 0 } => $"waiting for {Finding.List(plan.Awaited)}",
             { IsLate: true } => $"waiting for the return of {Finding.List(plan.Pending)}",
             _ => "choosing the next machine",
@@ -76,7 +77,7 @@ internal sealed class UpgradeDriver(UpgradeStore store, string directory, HostCo
         }
 
         MachineFacts facts = await SurveyAsync(read, name => !plan.IsLate || plan.Pending.Contains(name), stop);
-        UpgradePlan next = new UpgradeRules(plan, facts, context.Time.GetElapsedTime(_seen.Since, started)).Next();
+        RolloutPlan next = new RolloutRules(plan, facts, context.Time.GetElapsedTime(_seen.Since, started)).Next();
         if (!ReferenceEquals(next, plan))
         {
             await store.ReplaceAsync(read, next, stop);
@@ -113,12 +114,12 @@ internal sealed class UpgradeDriver(UpgradeStore store, string directory, HostCo
         return survey.RunAsync().WaitAsync(stop);
     }
 
-    private void Report(UpgradePlan plan)
+    private void Report(RolloutPlan plan)
     {
-        string state = plan.Stage == UpgradeStage.Upgrading ? "is under way" : $"is being undone ({plan.Failure})";
+        string state = plan.Stage == RolloutStage.Upgrading ? "is under way" : $"is being undone ({plan.Failure})";
         _troubles.Report(Topic, new Trouble(
             Topic,
-            $"the upgrade to {plan.Release.Version} {state}: {Describe(plan)}",
+            $"the {plan.Release.Title} {state}: {Describe(plan)}",
             "it goes on by itself; start a machine that it waits for, or let that leave"));
     }
 }

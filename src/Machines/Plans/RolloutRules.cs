@@ -1,12 +1,14 @@
+using Keelson.Hosting.Flags;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
-/// <summary>Decides the next step of an active upgrade from what the machines report.</summary>
+/// <summary>Decides the next step of an active rollout from what the machines report.</summary>
 /// <param name="facts">Gathered after the plan was read.</param>
 /// <param name="age">How long the plan has been unchanged.</param>
-internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpan age)
+internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpan age)
 {
     /// <summary>At most this share of the nodes restarts at once.</summary>
     private const int NodesPerTurnDivisor = 10;
@@ -22,7 +24,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
 
     private readonly ILookup<string, ClusterMachine> _machines = facts.Machines.ToLookup(static each => each.Name);
 
-    private bool IsUpgrading => plan.Stage == UpgradeStage.Upgrading;
+    private bool IsUpgrading => plan.Stage == RolloutStage.Upgrading;
 
     /// <summary>Otherwise a machine that is missing from the facts need not have left the cluster.</summary>
     private bool AreAllListed => facts is { Unknown: null, Store.NamesAllMasters: true };
@@ -32,7 +34,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
     /// <summary>The time that a guard may take to try the new program, and to go back.</summary>
     public static TimeSpan LongestTurn(TimeSpan timeout) => (timeout * 2) + StopsMax;
 
-    /// <summary>The order of an upgrade: no node is newer than a master, and the leader changes only once.</summary>
+    /// <summary>The order of a rollout: no node is newer than a master, and the leader changes only once.</summary>
     public static int RankOf(ClusterMachine machine, MachineFacts facts) => machine.Role switch
     {
         MachineRole.Master => machine.Name == facts.Store?.Leader ? 1 : 0,
@@ -40,12 +42,15 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         _ => 3,
     };
 
-    /// <summary>Null unless the machine reports on this very upgrade.</summary>
-    public static UpgradeProgress? ProgressOf(ClusterMachine? machine, Release release) =>
-        machine?.Report?.Upgrade is { } progress && progress.Id == release.Id ? progress : null;
+    /// <summary>Null unless the machine reports on this very rollout.</summary>
+    public static RolloutProgress? ProgressOf(ClusterMachine? machine, Release release) =>
+        (release.IsProgram ? machine?.Report?.Upgrade : machine?.Report?.Settings) is { } progress
+        && progress.Id == release.Id
+            ? progress
+            : null;
 
     /// <summary>The same instance if there is nothing to do.</summary>
-    public UpgradePlan Next()
+    public RolloutPlan Next()
     {
         if (plan.Turn.Count > 0)
         {
@@ -64,7 +69,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         }
 
         ClusterMachine[] pending = [.. plan.Pending.SelectMany(name => _machines[name].Take(1)).Where(NeedsTurn)];
-        UpgradePlan next =
+        RolloutPlan next =
             pending.Length < plan.Pending.Count || pending.Length == 0 ? KeepOnly(pending) : BeginTurn(pending);
         return IsUpgrading && plan is { MayGoBack: true, Begun.Count: > 0 } && !next.MayGoBack
             ? CheckPaths(next)
@@ -73,28 +78,35 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
 
     private static bool IsKnown(string? failure) => failure is not null;
 
-    private static UpgradePlan Fail(UpgradePlan plan, string failure)
+    private static RolloutPlan Fail(RolloutPlan plan, string failure)
     {
         plan = plan with { Failure = failure, Awaited = [] };
-        return plan.IsLate ? plan : plan with { Stage = UpgradeStage.Returning, Pending = plan.Begun, Absent = [] };
+        return plan.IsLate ? plan : plan with { Stage = RolloutStage.Returning, Pending = plan.Begun, Absent = [] };
     }
 
     /// <summary>Machines can each be healthy while their pods are cut off from each other.</summary>
     /// <param name="final">The step after which the machines could no longer go back.</param>
-    private UpgradePlan CheckPaths(UpgradePlan final) =>
-        VxlanDiagnosis.FindFault(facts) is { } fault ? Fail(plan, $"{fault.Text}\n{fault.Advice}")
-        : VxlanDiagnosis.MayFindFault(facts) && age < PathChecksMax ? plan
-        : final;
+    private RolloutPlan CheckPaths(RolloutPlan final)
+    {
+        // A node that WireGuard did not reach before must not keep its cluster from every other change.
+        Finding? unheard = plan.Release.ChangesNetwork ? WireGuardDiagnosis.FindUnheard(facts) : null;
+        if ((VxlanDiagnosis.FindFault(facts) ?? (age < PathChecksMax ? null : unheard)) is { } fault)
+        {
+            return Fail(plan, $"{fault.Text}\n{fault.Advice}");
+        }
 
-    private UpgradeProgress? ProgressOf(string name) => ProgressOf(_machines[name].FirstOrDefault(), plan.Release);
+        return (unheard is not null || VxlanDiagnosis.MayFindFault(facts)) && age < PathChecksMax ? plan : final;
+    }
+
+    private RolloutProgress? ProgressOf(string name) => ProgressOf(_machines[name].FirstOrDefault(), plan.Release);
 
     private string? FindFailure(string name) =>
-        ProgressOf(name) is { Phase: UpgradePhase.Refused or UpgradePhase.Returning or UpgradePhase.Returned } failed
+        ProgressOf(name) is { Phase: RolloutPhase.Refused or RolloutPhase.Returning or RolloutPhase.Returned } failed
             ? $"{name}: {failed.Reason}"
             : null;
 
     /// <summary>A turn ends only as a whole: a machine that is about to begin must not pass for untouched.</summary>
-    private UpgradePlan EndTurn()
+    private RolloutPlan EndTurn()
     {
         string[] unfinished = [.. plan.Turn.Where(name => !HasFinished(name) && !HasLeft(name))];
         if (unfinished.Length > 0 && !IsOverdue)
@@ -102,7 +114,7 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
             return plan;
         }
 
-        UpgradePlan next = plan with
+        RolloutPlan next = plan with
         {
             Turn = [],
             Pending = [.. plan.Pending.Except(plan.Turn.Except(unfinished))],
@@ -118,8 +130,8 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
 
     private bool HasFinished(string name) => ProgressOf(name)?.Phase switch
     {
-        UpgradePhase.Returned or UpgradePhase.Refused or UpgradePhase.Current => true,
-        UpgradePhase.Upgraded => IsUpgrading,
+        RolloutPhase.Returned or RolloutPhase.Refused or RolloutPhase.Current => true,
+        RolloutPhase.Upgraded => IsUpgrading,
         _ => false,
     };
 
@@ -131,21 +143,21 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
             return !machine.Response.IsUnsupported;
         }
 
-        if (report.UpgradeExclusion is not null)
+        if (plan.Release.FindExclusion(report) is not null)
         {
             return false;
         }
 
-        UpgradePhase? phase = ProgressOf(machine.Name)?.Phase;
+        RolloutPhase? phase = ProgressOf(machine.Name)?.Phase;
         return IsUpgrading
-            ? phase is null or UpgradePhase.Checking or UpgradePhase.Checked or UpgradePhase.Trying
-            : phase is UpgradePhase.Trying or UpgradePhase.Upgraded or UpgradePhase.Returning;
+            ? phase is null or RolloutPhase.Checking or RolloutPhase.Checked or RolloutPhase.Trying
+            : phase is RolloutPhase.Trying or RolloutPhase.Upgraded or RolloutPhase.Returning;
     }
 
-    private UpgradePlan KeepOnly(ClusterMachine[] pending)
+    private RolloutPlan KeepOnly(ClusterMachine[] pending)
     {
         string[] names = [.. pending.Select(static machine => machine.Name)];
-        UpgradeStage end = IsUpgrading ? UpgradeStage.Done : UpgradeStage.Undone;
+        RolloutStage end = IsUpgrading ? RolloutStage.Done : RolloutStage.Undone;
         string? refusal = IsUpgrading ? plan.Pending.Except(names).Select(FindFailure).FirstOrDefault(IsKnown) : null;
         return plan with
         {
@@ -158,9 +170,9 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
     }
 
     private bool IsReady(ClusterMachine machine) =>
-        ProgressOf(machine.Name)?.Phase == (IsUpgrading ? UpgradePhase.Checked : UpgradePhase.Upgraded);
+        ProgressOf(machine.Name)?.Phase == (IsUpgrading ? RolloutPhase.Checked : RolloutPhase.Upgraded);
 
-    private UpgradePlan BeginTurn(ClusterMachine[] pending)
+    private RolloutPlan BeginTurn(ClusterMachine[] pending)
     {
         IGrouping<int, ClusterMachine>? next = pending
             .Where(machine => !plan.Absent.Contains(machine.Name) || IsReady(machine))
@@ -197,10 +209,10 @@ internal sealed class UpgradeRules(UpgradePlan plan, MachineFacts facts, TimeSpa
         return Math.Clamp(done, 1, Math.Max(1, facts.Nodes.Count / NodesPerTurnDivisor));
     }
 
-    private UpgradePlan Await(string[] names) =>
+    private RolloutPlan Await(string[] names) =>
         plan.Awaited.SequenceEqual(names) ? plan : plan with { Awaited = names };
 
-    private UpgradePlan Give(IEnumerable<ClusterMachine> machines)
+    private RolloutPlan Give(IEnumerable<ClusterMachine> machines)
     {
         string[] turn = [.. machines.Select(static machine => machine.Name)];
         return plan with { Turn = turn, Begun = [.. plan.Begun.Union(turn)], Awaited = [] };

@@ -2,45 +2,43 @@ using Keelson.Base;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Installation;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Setup;
+using Keelson.Tools.Upgrades;
 
-namespace Keelson.Tools.Upgrades;
+namespace Keelson.Tools.Rollouts;
 
-/// <summary><c>keelson upgrade</c>: begins an upgrade, or finds it under way, and shows its progress.</summary>
-internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirmation confirmation)
+/// <summary>Begins an upgrade or a change of settings, or finds it under way, and shows its progress.</summary>
+internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan timeout, Confirmation confirmation)
 {
-    private const string GoesOn = "The masters go on by themselves. `keelson upgrade` shows how far they are.";
-
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(30);
 
     private static TimeProvider Time => TimeProvider.System;
 
-    /// <param name="paths">None to show the latest upgrade.</param>
-    public async Task RunAsync(string[] paths)
+    /// <param name="read">Returns null to show the latest rollout.</param>
+    public async Task RunAsync(Func<Task<IGivenRelease?>> read)
     {
-        Systemd.RequireControl();
         MachineDirectory.RequireMaster(directory);
         using var interruption = new Interruption { State = "No machine was changed. Repeat this command to begin." };
-        GivenRelease? given = paths.Length == 0 ? null : await GivenRelease.ReadAsync(paths);
+        IGivenRelease? given = await read();
         StoreConnection[] contacts =
             StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
         try
         {
-            UpgradeStore[] stores = Array.ConvertAll(contacts, static each => new UpgradeStore(each.CreateClient()));
-            (UpgradeStore store, StoredPlan last) = await ReadAsync(stores);
+            RolloutStore[] stores = Array.ConvertAll(contacts, each => new RolloutStore(each.CreateClient(), kind));
+            (RolloutStore store, StoredPlan last) = await ReadAsync(stores);
             if (given is null || await BeginAsync(given, store, last))
             {
-                interruption.State = GoesOn;
-                (UpgradePlan? plan, bool wasBusy) = await FollowAsync(stores);
+                interruption.State = $"The masters go on by themselves. `{kind.Command}` shows how far they are.";
+                (RolloutPlan? plan, bool wasBusy) = await FollowAsync(stores);
                 if (plan is null && (wasBusy || given is not null))
                 {
-                    throw new IOException(
-                        "a restore has ended the upgrade, so the machines may run different programs: repeat it");
+                    throw new IOException($"a restore has ended {kind.Noun}, so the machines may differ: repeat it");
                 }
 
                 await ConcludeAsync(plan);
@@ -52,10 +50,10 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         }
     }
 
-    private static async Task<(UpgradeStore Store, StoredPlan Read)> ReadAsync(UpgradeStore[] stores)
+    private static async Task<(RolloutStore Store, StoredPlan Read)> ReadAsync(RolloutStore[] stores)
     {
         string reason = "";
-        foreach (UpgradeStore store in stores)
+        foreach (RolloutStore store in stores)
         {
             try
             {
@@ -70,27 +68,31 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         throw new IOException($"{reason}. `keelson status` shows what to do");
     }
 
-    /// <exception cref="IOException">Not every machine that could be reached runs the new program.</exception>
-    private async Task ConcludeAsync(UpgradePlan? plan)
+    /// <exception cref="IOException">Not every machine that could be reached has the release.</exception>
+    private async Task ConcludeAsync(RolloutPlan? plan)
     {
-        if (plan is not { Stage: not UpgradeStage.Checking })
+        if (plan is not { Stage: not RolloutStage.Checking })
         {
-            await Console.Out.WriteLineAsync("No upgrade is under way. To begin one, name its .deb or .tar.gz.");
+            await Console.Out.WriteLineAsync(kind == PlanKind.Upgrade
+                ? "No upgrade is under way. To begin one, name its .deb or .tar.gz."
+                : "No change is under way. To begin one, give NAME=VALUE.");
             return;
         }
 
+        string previous = plan.Release.IsProgram ? "previous program" : "previous settings";
         string late = plan.Pending.Count == 0 ? "" : $" {Finding.List(plan.Pending)} will follow after coming back.";
-        if (plan.Stage is UpgradeStage.Returning or UpgradeStage.Undone)
+        if (plan.Stage is RolloutStage.Returning or RolloutStage.Undone)
         {
             string failure = string.Join('\n', plan.Failure.Split('\n').Select(Finding.Printable));
             throw new IOException(
-                $"the upgrade to {plan.Release.Version} has failed: {failure}\n"
-                + $"The machines run their previous program.{late}");
+                $"the {plan.Release.Title} has failed: {failure}\nThe machines run their {previous}.{late}");
         }
 
         MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync();
-        var outcome = new UpgradeOutcome(plan, facts);
-        await Console.Out.WriteLineAsync($"The cluster runs {plan.Release.Version}.{late}");
+        var outcome = new RolloutOutcome(plan, facts);
+        await Console.Out.WriteLineAsync(plan.Release.IsProgram
+            ? $"The cluster runs {plan.Release.Version}.{late}"
+            : $"The {plan.Release.Title} is done.{late}");
         foreach (string omission in outcome.Omissions)
         {
             await Console.Out.WriteLineAsync($"  {Finding.Printable(omission)}");
@@ -108,27 +110,28 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
         ];
         if (failures.Length > 0)
         {
-            throw new IOException($"a machine keeps its previous program: {string.Join('\n', failures)}");
+            throw new IOException($"a machine keeps its {previous}: {string.Join('\n', failures)}");
         }
     }
 
-    /// <returns>Whether there is an upgrade to follow.</returns>
-    private async Task<bool> BeginAsync(GivenRelease given, UpgradeStore store, StoredPlan last)
+    /// <returns>Whether there is a rollout to follow.</returns>
+    private async Task<bool> BeginAsync(IGivenRelease given, RolloutStore store, StoredPlan last)
     {
         if (last.Plan is { IsBusy: true } busy)
         {
             if (!given.IsSameAs(busy.Release))
             {
-                throw new IOException(
-                    $"an upgrade to {busy.Release.Version} is under way, with other files: `keelson upgrade` shows it");
+                throw new IOException($"another {busy.Release.Title} is under way: `{kind.Command}` shows it");
             }
 
             return true;
         }
 
-        if (!await new UpgradeStart(store, directory, timeout).RunAsync(given, last, confirmation))
+        if (!await new RolloutStart(store, directory, timeout).RunAsync(given, last, confirmation))
         {
-            await Console.Out.WriteLineAsync($"All machines that take part run {given.Version} already.");
+            await Console.Out.WriteLineAsync(given is GivenRelease program
+                ? $"All machines that take part run {program.Version} already."
+                : "The cluster has stored it. No machine needs a restart for that.");
             return false;
         }
 
@@ -136,7 +139,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
     }
 
     /// <summary>This master's store is away during its own turn.</summary>
-    private async Task<(UpgradePlan? Plan, bool WasBusy)> FollowAsync(UpgradeStore[] stores)
+    private async Task<(RolloutPlan? Plan, bool WasBusy)> FollowAsync(RolloutStore[] stores)
     {
         long started = Time.GetTimestamp();
         (string Text, long At) shown = ("", started);
@@ -146,7 +149,7 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
             string text = shown.Text;
             try
             {
-                UpgradePlan? plan = (await ReadAsync(stores)).Read.Plan;
+                RolloutPlan? plan = (await ReadAsync(stores)).Read.Plan;
                 if (plan is not { IsBusy: true })
                 {
                     return (plan, wasBusy);
@@ -156,10 +159,10 @@ internal sealed class ClusterUpgrade(string directory, TimeSpan timeout, Confirm
                 seen = Time.GetTimestamp();
                 if (plan.Turn.Count > 0 || plan.Awaited.Count > 0)
                 {
-                    text = UpgradeDriver.Describe(plan);
+                    text = RolloutDriver.Describe(plan);
                 }
             }
-            catch (IOException exception) when (Time.GetElapsedTime(seen) > UpgradeRules.LongestTurn(timeout))
+            catch (IOException exception) when (Time.GetElapsedTime(seen) > RolloutRules.LongestTurn(timeout))
             {
                 throw new IOException($"{ServiceStart.Unit} has not come back: {exception.Message}", exception);
             }

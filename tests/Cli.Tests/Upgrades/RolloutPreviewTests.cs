@@ -1,9 +1,12 @@
+using Keelson.Hosting.Life;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
+using Keelson.Tools.Rollouts;
 using Keelson.Tools.Upgrades;
 
 namespace Keelson.Cli.Tests.Upgrades;
 
-internal sealed class UpgradePreviewTests
+internal sealed class RolloutPreviewTests
 {
     private const string Retired = "v1.36.0+keelson.0.5.0";
     private const string Supported = "v1.36.0+keelson.0.6.0";
@@ -22,7 +25,7 @@ internal sealed class UpgradePreviewTests
         };
 
         Assert.That(
-            new UpgradePreview(facts, "0.7.0").FindObstacle(),
+            new RolloutPreview(facts, new Release("id", "0.7.0", [], [], default)).FindObstacle(),
             Does.StartWith($"{named}: runs a release older than 0.6.0").And.Contain("or stop all machines"));
     }
 }

@@ -1,21 +1,25 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Tests.Status;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Network.Routes;
+using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 
 /// <summary>Goal: machines get their turns in order, never at the majority's cost, and end in one version.</summary>
-internal sealed class UpgradeRulesTests
+internal sealed class RolloutRulesTests
 {
     private static readonly Release Release = new("id", "2.0.0", [], [], TimeSpan.FromMinutes(5));
 
-    private readonly Dictionary<string, UpgradePhase> _phases = [];
+    private readonly Dictionary<string, RolloutPhase> _phases = [];
     private readonly HashSet<string> _silent = [];
     private readonly HashSet<string> _failing = [];
     private readonly List<string> _turns = [];
     private readonly Dictionary<string, VxlanReport> _paths = [];
-    private UpgradePlan _plan = null!;
+    private RolloutPlan _plan = null!;
+    private PeerReport? _peers;
 
     [SetUp]
     public void Reset()
@@ -33,7 +37,7 @@ internal sealed class UpgradeRulesTests
     public void Turns_GoToFollowers_TheLeader_TheArbiter_AndNodes(string machines, string turns)
     {
         Begin(machines);
-        Assert.That((Run(), _plan.Stage), Is.EqualTo((turns, UpgradeStage.Done)));
+        Assert.That((Run(), _plan.Stage), Is.EqualTo((turns, RolloutStage.Done)));
     }
 
     [Test]
@@ -50,7 +54,7 @@ internal sealed class UpgradeRulesTests
         Begin("m1 m2 a1 n1 n2 n3");
         _failing.Add("n2");
         Assert.That(Run(), Is.EqualTo("m2 m1 a1 n1 n2 n1 a1 m1 m2"));
-        Assert.That((_plan.Stage, _plan.Failure), Is.EqualTo((UpgradeStage.Undone, "n2: it fails")));
+        Assert.That((_plan.Stage, _plan.Failure), Is.EqualTo((RolloutStage.Undone, "n2: it fails")));
     }
 
     [Test]
@@ -58,8 +62,8 @@ internal sealed class UpgradeRulesTests
     {
         Begin("m1 m2 m3");
         Run(steps: 4);
-        _phases["m2"] = UpgradePhase.Returned;
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m3", UpgradeStage.Undone)));
+        _phases["m2"] = RolloutPhase.Returned;
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m3", RolloutStage.Undone)));
     }
 
     [Test]
@@ -80,11 +84,11 @@ internal sealed class UpgradeRulesTests
         _silent.Add("n1");
         Assert.That((Run(), _plan.IsBusy), Is.EqualTo(("m1 n2", true)));
         Run(TimeSpan.FromMinutes(1));
-        Assert.That((_plan.Stage, _plan.IsBusy), Is.EqualTo((UpgradeStage.Upgrading, false)));
+        Assert.That((_plan.Stage, _plan.IsBusy), Is.EqualTo((RolloutStage.Upgrading, false)));
 
         _silent.Clear();
         _failing.UnionWith(fails ? ["n1"] : []);
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n2 n1", UpgradeStage.Done)));
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n2 n1", RolloutStage.Done)));
         Assert.That(_plan.Failure, Is.EqualTo(fails ? "n1: it fails" : ""));
     }
 
@@ -97,7 +101,7 @@ internal sealed class UpgradeRulesTests
         Assert.That(Run(TimeSpan.FromMinutes(11)), Is.EqualTo("m1 n1"));
         Assert.That(Run(TimeSpan.FromMinutes(13)), Is.EqualTo("m1 n1 m1"));
         _silent.Clear();
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 m1 n1", UpgradeStage.Undone)));
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 m1 n1", RolloutStage.Undone)));
     }
 
     [Test]
@@ -106,7 +110,7 @@ internal sealed class UpgradeRulesTests
         Begin("m1 m2 m3 n1");
         Run(steps: 1);
         _phases.Remove("m2");
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m1 n1", UpgradeStage.Done)));
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m2 m3 m1 n1", RolloutStage.Done)));
     }
 
     [Test]
@@ -114,7 +118,7 @@ internal sealed class UpgradeRulesTests
     {
         Begin("m1 n1");
         MachineFacts facts = ClusterSample.Of("m1") with { Unknown = unknown is null ? null : new(unknown) };
-        UpgradePlan next = new UpgradeRules(_plan, facts, default).Next();
+        RolloutPlan next = new RolloutRules(_plan, facts, default).Next();
         Assert.That(next.Pending, Has.Count.EqualTo(unknown is null ? 1 : 2));
     }
 
@@ -124,7 +128,7 @@ internal sealed class UpgradeRulesTests
         Begin("m1 m2");
         MachineFacts facts = ClusterSample.Of("m1");
         facts = facts with { Store = facts.Store! with { IsExternal = true, Masters = null } };
-        Assert.That(new UpgradeRules(_plan, facts, default).Next(), Is.SameAs(_plan));
+        Assert.That(new RolloutRules(_plan, facts, default).Next(), Is.SameAs(_plan));
     }
 
     [Test]
@@ -140,7 +144,7 @@ internal sealed class UpgradeRulesTests
         Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
 
         _paths["m1"] = new(false, ["n1"], ["n1"]);
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 n1 m1", UpgradeStage.Undone)));
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 n1 m1", RolloutStage.Undone)));
         Assert.That(_plan.Failure, Does.Contain("m1 and n1").And.Contain("--public-address"));
     }
 
@@ -149,14 +153,29 @@ internal sealed class UpgradeRulesTests
     {
         Begin("m1 n1");
         (_paths["m1"], _paths["n1"]) = (new(false, [], []), new(IsChecking: true, ["m1"], ["m1"]));
-        Assert.That((Run(TimeSpan.FromMinutes(3)), _plan.Stage), Is.EqualTo(("m1 n1", UpgradeStage.Done)));
+        Assert.That((Run(TimeSpan.FromMinutes(3)), _plan.Stage), Is.EqualTo(("m1 n1", RolloutStage.Done)));
+    }
+
+    [Test]
+    public void ChangeToWireGuard_Ends_OnlyOnceAllNodesHaveHeardEachOther([Values] bool isBlocked)
+    {
+        Begin("m1 n1");
+        _plan = _plan with { Release = Release with { Version = "pod-network", Settings = [] } };
+        _peers = new PeerReport(0, 0, 0, new Dictionary<string, string>(), []);
+        Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
+
+        _peers = _peers with { DirectCount = isBlocked ? 0 : 1 };
+        Run(TimeSpan.FromMinutes(3));
+
+        Assert.That(_plan.Stage, Is.EqualTo(isBlocked ? RolloutStage.Undone : RolloutStage.Done));
+        Assert.That(_plan.Failure, isBlocked ? Does.Contain("open or forward UDP") : Is.Empty);
     }
 
     private void Begin(string machines)
     {
         string[] names = machines.Split(' ');
-        Array.ForEach(names, name => _phases[name] = UpgradePhase.Checked);
-        _plan = UpgradePlan.Begin(Release) with { Stage = UpgradeStage.Upgrading, Pending = names };
+        Array.ForEach(names, name => _phases[name] = RolloutPhase.Checked);
+        _plan = RolloutPlan.Begin(Release) with { Stage = RolloutStage.Upgrading, Pending = names };
     }
 
     /// <summary>Takes steps until the rules wait. A machine finishes its turn at once.</summary>
@@ -166,7 +185,7 @@ internal sealed class UpgradeRulesTests
         for (; _plan.IsActive && steps > 0; steps--)
         {
             MachineFacts facts = ClusterSample.Of(string.Join(' ', _phases.Keys), Ask);
-            UpgradePlan next = new UpgradeRules(_plan, facts, age).Next();
+            RolloutPlan next = new RolloutRules(_plan, facts, age).Next();
             if (ReferenceEquals(next, _plan))
             {
                 break;
@@ -176,8 +195,8 @@ internal sealed class UpgradeRulesTests
             _turns.AddRange(next.Turn.Count > 0 ? [string.Join('+', next.Turn)] : []);
             foreach (string name in next.Turn)
             {
-                bool upgrades = next.Stage == UpgradeStage.Upgrading && !_failing.Contains(name);
-                _phases[name] = upgrades ? UpgradePhase.Upgraded : UpgradePhase.Returned;
+                bool upgrades = next.Stage == RolloutStage.Upgrading && !_failing.Contains(name);
+                _phases[name] = upgrades ? RolloutPhase.Upgraded : RolloutPhase.Returned;
             }
         }
 
@@ -190,6 +209,9 @@ internal sealed class UpgradeRulesTests
             report with
             {
                 Upgrade = new(Release.Id, _phases[report.Name], "it fails"),
+                Settings = new(Release.Id, _phases[report.Name], "it fails"),
+                TakesSettings = true,
+                WireGuard = _peers,
                 Vxlan = _paths.GetValueOrDefault(report.Name),
             },
             null);

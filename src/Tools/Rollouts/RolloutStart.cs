@@ -1,8 +1,10 @@
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Membership;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Certificates;
@@ -10,14 +12,14 @@ using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Setup;
 
-namespace Keelson.Tools.Upgrades;
+namespace Keelson.Tools.Rollouts;
 
 /// <summary>
-/// What <c>keelson upgrade</c> does before any machine restarts: the plan, the checks and the backup. The masters do
-/// the rest.
+/// What a command does before any machine restarts: the plan, the checks and, for an upgrade, the backup. The masters
+/// do the rest.
 /// </summary>
 /// <param name="timeout">How long a machine may take for its check, and to be healthy.</param>
-internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpan timeout)
+internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpan timeout)
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
@@ -28,24 +30,23 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
     private static TimeProvider Time => TimeProvider.System;
 
     /// <param name="last">The plan that is replaced.</param>
-    /// <returns>False if no machine needs the upgrade.</returns>
-    /// <exception cref="IOException">The upgrade has not begun.</exception>
-    public async Task<bool> RunAsync(GivenRelease given, StoredPlan last, Confirmation confirmation)
+    /// <returns>False if no machine needs the release.</returns>
+    /// <exception cref="IOException">The rollout has not begun.</exception>
+    public async Task<bool> RunAsync(IGivenRelease given, StoredPlan last, Confirmation confirmation)
     {
-        MachineFacts facts = await FindHealthAsync(given.Version);
-        await Console.Out.WriteLineAsync(new UpgradePreview(facts, given.Version).Describe());
-        await confirmation.AskAsync("Upgrade?", CancellationToken.None);
-        var release = new Release(
-            $"{Guid.NewGuid()}",
-            given.Version,
-            [.. given.Files.Values],
-            [.. facts.Servers.Select(static server => server.Address)],
-            timeout);
+        await store.Key.RequireOthersIdleAsync(CancellationToken.None);
+        Release release = given.Complete(new Release($"{Guid.NewGuid()}", "", [], [], timeout), last);
+        MachineFacts facts = await FindHealthAsync(release);
+        await Console.Out.WriteLineAsync(new RolloutPreview(facts, release).Describe());
+        await confirmation.AskAsync(release.IsProgram ? "Upgrade?" : "Change it?", CancellationToken.None);
+
+        release = release with { Servers = [.. facts.Servers.Select(static server => server.Address)] };
+        string root = store.Kind.Path;
         await new JoinTokens(ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig"))).AllowPathsAsync(
-            "keelson:upgrades",
-            [$"{UpgradePaths.Root}/{UpgradePaths.Order}/*", $"{UpgradePaths.Root}/{UpgradePaths.File}/*"],
+            release.IsProgram ? "keelson:upgrades" : "keelson:settings",
+            [$"{root}/{RolloutPaths.Order}/*", $"{root}/{RolloutPaths.File}/*"],
             "system:nodes");
-        StoredPlan checking = await ReplaceAsync(last, UpgradePlan.Begin(release));
+        StoredPlan checking = await ReplaceAsync(last, RolloutPlan.Begin(release));
         try
         {
             given.Publish();
@@ -53,41 +54,45 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
         }
         catch (IOException exception)
         {
-            await EndAsync(checking, UpgradeStage.Undone, exception.Message);
+            await EndAsync(checking, RolloutStage.Undone, exception.Message);
             throw new IOException($"{exception.Message}\nNo machine was changed.", exception);
         }
     }
 
     private async Task<bool> CheckAndBeginAsync(StoredPlan checking)
     {
-        UpgradePlan plan = checking.Plan!;
-        var machines = new UpgradePreview(await AwaitChecksAsync(checking), plan.Release.Version);
+        RolloutPlan plan = checking.Plan!;
+        var machines = new RolloutPreview(await AwaitChecksAsync(checking), plan.Release);
         string[] absent = [.. machines.Absent.Select(static machine => machine.Name)];
         string[] pending =
         [
             .. from machine in machines.Present
-               where UpgradeRules.ProgressOf(machine, plan.Release)?.Phase != UpgradePhase.Current
+               where RolloutRules.ProgressOf(machine, plan.Release)?.Phase != RolloutPhase.Current
                select machine.Name,
             .. absent,
         ];
         if (pending.Length == 0)
         {
-            await EndAsync(checking, UpgradeStage.Done, "");
+            await EndAsync(checking, RolloutStage.Done, "");
             return false;
         }
 
-        await BackUpAsync();
-        await ReplaceAsync(checking, plan with { Stage = UpgradeStage.Upgrading, Pending = pending, Absent = absent });
+        if (plan.Release.IsProgram)
+        {
+            await BackUpAsync();
+        }
+
+        await ReplaceAsync(checking, plan with { Stage = RolloutStage.Upgrading, Pending = pending, Absent = absent });
         return true;
     }
 
-    private async Task<MachineFacts> FindHealthAsync(string version)
+    private async Task<MachineFacts> FindHealthAsync(Release release)
     {
         long started = Time.GetTimestamp();
         while (true)
         {
             MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync();
-            if (new UpgradePreview(facts, version).FindObstacle() is not { } obstacle)
+            if (new RolloutPreview(facts, release).FindObstacle() is not { } obstacle)
             {
                 return facts;
             }
@@ -104,21 +109,23 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
     private async Task<MachineFacts> AwaitChecksAsync(StoredPlan checking)
     {
         Release release = checking.Plan!.Release;
-        await Console.Out.WriteLineAsync("the machines fetch the new program, which checks them");
+        await Console.Out.WriteLineAsync(
+            release.IsProgram ? "the machines fetch the new program, which checks them" : "the machines check it");
         long started = Time.GetTimestamp();
         for (TimeSpan next = ProgressPeriod; ; await Task.Delay(RetryDelays.AfterFailure))
         {
             MachineFacts facts = await NotifyAsync(checking);
-            ILookup<UpgradePhase, string> all = new UpgradePreview(facts, release.Version).Present
-                .Select(machine => (machine.Name, Progress: UpgradeRules.ProgressOf(machine, release)))
+            ILookup<RolloutPhase, string> all = new RolloutPreview(facts, release).Present
+                .Select(machine => (machine.Name, Progress: RolloutRules.ProgressOf(machine, release)))
                 .ToLookup(
-                    static each => each.Progress?.Phase ?? UpgradePhase.Checking,
+                    static each => each.Progress?.Phase ?? RolloutPhase.Checking,
                     static each => Finding.Printable(
                         each.Progress is { Reason: [_, ..] reason } ? $"{each.Name} ({reason})" : each.Name));
-            string awaited = facts.Unknown?.Text ?? Finding.List(all[UpgradePhase.Checking]);
-            if (all.Contains(UpgradePhase.Refused))
+            string awaited = facts.Unknown?.Text ?? Finding.List(all[RolloutPhase.Checking]);
+            if (all.Contains(RolloutPhase.Refused))
             {
-                throw new IOException($"{release.Version} cannot run on {Finding.List(all[UpgradePhase.Refused])}");
+                string what = release.IsProgram ? $"{release.Version} cannot run" : "the change does not work";
+                throw new IOException($"{what} on {Finding.List(all[RolloutPhase.Refused])}");
             }
 
             if (awaited.Length == 0)
@@ -155,19 +162,19 @@ internal sealed class UpgradeStart(UpgradeStore store, string directory, TimeSpa
     private Task<MachineFacts> NotifyAsync(StoredPlan plan) =>
         new MachineSurvey(directory, SurveyTimeout, Time) { ReportPath = plan.NoticePath }.RunAsync();
 
-    /// <summary>The machines then delete their files. It does nothing once the upgrade has begun.</summary>
-    private async Task EndAsync(StoredPlan checking, UpgradeStage end, string failure)
+    /// <summary>The machines then delete their files. It does nothing once the rollout has begun.</summary>
+    private async Task EndAsync(StoredPlan checking, RolloutStage end, string failure)
     {
-        await store.ReplaceAsync(checking, checking.Plan! with { Stage = end, Failure = failure }, default);
-        await NotifyAsync(await store.ReadAsync(CancellationToken.None));
+        await NotifyAsync(await ReplaceAsync(checking, checking.Plan! with { Stage = end, Failure = failure }));
     }
 
-    private async Task<StoredPlan> ReplaceAsync(StoredPlan read, UpgradePlan next)
+    private async Task<StoredPlan> ReplaceAsync(StoredPlan read, RolloutPlan next)
     {
         await store.ReplaceAsync(read, next, CancellationToken.None);
         StoredPlan now = await store.ReadAsync(CancellationToken.None);
         return now.Plan?.Release.Id == next.Release.Id
             ? now
-            : throw new IOException("another `keelson upgrade` has changed the plan meanwhile: repeat this command");
+            : throw new IOException(
+                $"another `{store.Kind.Command}` has changed the plan meanwhile: repeat this command");
     }
 }

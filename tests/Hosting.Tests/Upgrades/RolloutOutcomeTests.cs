@@ -1,11 +1,13 @@
+using Keelson.Hosting.Life;
 using Keelson.Hosting.Tests.Status;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 
 /// <summary>Goal: the end of an upgrade names each machine that does not run its version, and no other.</summary>
-internal sealed class UpgradeOutcomeTests
+internal sealed class RolloutOutcomeTests
 {
     private static readonly Release Release = new("id", "2.0.0", [], [], TimeSpan.FromMinutes(5));
 
@@ -14,15 +16,15 @@ internal sealed class UpgradeOutcomeTests
     {
         MachineFacts facts = ClusterSample.Of("m1 n1 n2 n3 n4 n5", static report => report.Name switch
         {
-            "n1" => new(report with { Upgrade = new(Release.Id, UpgradePhase.Returned, "it fails") }, null),
+            "n1" => new(report with { Upgrade = new(Release.Id, RolloutPhase.Returned, "it fails") }, null),
             "n2" => MachineResponse.WithoutReport,
             "n3" => new(report with { UpgradeExclusion = "it is no service" }, null),
             "n4" => new(report with { UpgradeExclusion = "it is no service", Version = Release.Version }, null),
             "n5" => ClusterSample.Silence,
-            _ => new(report with { Upgrade = new(Release.Id, UpgradePhase.Upgraded, "") }, null),
+            _ => new(report with { Upgrade = new(Release.Id, RolloutPhase.Upgraded, "") }, null),
         });
 
-        var outcome = new UpgradeOutcome(UpgradePlan.Begin(Release) with { Stage = UpgradeStage.Done }, facts);
+        var outcome = new RolloutOutcome(RolloutPlan.Begin(Release) with { Stage = RolloutStage.Done }, facts);
 
         Assert.That(outcome.Failures, Is.EqualTo(["n1: it fails"]));
         Assert.That(
