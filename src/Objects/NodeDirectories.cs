@@ -11,6 +11,9 @@ internal static class NodeDirectories
     /// <summary>The class that is made for the provisioner.</summary>
     public const string ClassName = "standard";
 
+    /// <summary>A provisioned volume is named so, followed by the UID of the claim that it was made for.</summary>
+    public const string VolumePrefix = "pvc-";
+
     /// <summary>Set by a node that keeps such volumes: the directory that they are in.</summary>
     public const string RootAnnotation = "volumes.keelson/root";
 
@@ -50,7 +53,7 @@ internal static class NodeDirectories
 
     /// <summary>
     /// "true" on a claim that may get the released data of the volume that it names. Only users who may create volumes
-    /// can set it.
+    /// can set it, and a claim that they create gets it unless they write "false".
     /// </summary>
     internal const string RecoveryAnnotation = "volumes.keelson/recover";
 

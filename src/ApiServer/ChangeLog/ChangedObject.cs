@@ -7,6 +7,8 @@ internal sealed record ChangedObject(string Resource, string Namespace, string N
 {
     public const string Namespaces = "namespaces";
     public const string Secrets = "secrets";
+    public const string Claims = "persistentvolumeclaims";
+    public const string StatefulSets = "statefulsets.apps";
 
     public string Plural => Resource.Split('.', 2)[0];
 

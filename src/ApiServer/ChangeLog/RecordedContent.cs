@@ -32,9 +32,11 @@ internal static class RecordedContent
         Nesting.Object when kind.Custom is null => name.SequenceEqual("status"u8) || name.SequenceEqual("shape"u8),
         // Without the subresource, a custom object's status is its author's data like any other field.
         Nesting.Object => name.SequenceEqual("status"u8) && kind.Subresources.Contains("status"),
+        // A claim's UID shows which volume was made for it.
+        Nesting.Metadata when name.SequenceEqual("uid"u8) => kind is not { Custom: null, Plural: ChangedObject.Claims },
         Nesting.Metadata => name.SequenceEqual("managedFields"u8) || name.SequenceEqual("generation"u8)
-            || name.SequenceEqual("uid"u8) || name.SequenceEqual("creationTimestamp"u8)
-            || name.SequenceEqual("resourceVersion"u8) || name.SequenceEqual("shape"u8),
+            || name.SequenceEqual("creationTimestamp"u8) || name.SequenceEqual("resourceVersion"u8)
+            || name.SequenceEqual("shape"u8),
         // The first repeats the whole object, and the last is a lease in the manner of old clients.
         _ => name.SequenceEqual("kubectl.kubernetes.io/last-applied-configuration"u8)
             || name.SequenceEqual("deployment.kubernetes.io/revision"u8)

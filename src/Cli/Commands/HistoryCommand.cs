@@ -61,7 +61,7 @@ internal static class HistoryCommand
             # Bring a deleted ConfigMap back
             keelson history configmap/settings --at 14:05 | kubectl apply -f -
 
-            # Bring a deleted namespace back, as it was ten minutes ago
+            # Bring a deleted namespace back as it was ten minutes ago, with the data that nodes still keep
             keelson history -n shop --at 10m | kubectl apply -f -
             """);
     }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Storage;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Directories;
 
@@ -21,7 +22,7 @@ internal static class CreationPlan
             .Where(static key => key.StartsWith(NodeDirectories.CreationPrefix, StringComparison.Ordinal)))
         {
             if (volumeOf(key[NodeDirectories.CreationPrefix.Length..]) is { } volume
-                && RemovalPlan.NodeOf(volume) == node.Metadata.Name
+                && VolumeMatching.NodeOfDirectory(volume) == node.Metadata.Name
                 && volume.Annotation(NodeDirectories.CreatedAnnotation) is null)
             {
                 writes.Add(StorageWrites.Change(
@@ -43,11 +44,12 @@ internal static class CreationPlan
         const string Prefix = NodeDirectories.ReturnPrefix;
         HashSet<string> wanted =
         [
-            .. from released in ReleasedList.Of(node)
-               let volume = volumeOf(released.Volume)
-               where volume is { Metadata.DeletionTimestamp: null } && RemovalPlan.NodeOf(volume) == node.Metadata.Name
+            .. from released in ReleasedVolume.ListedBy(node)
+               let volume = volumeOf(released.Name)
+               where volume is { Metadata.DeletionTimestamp: null }
+                   && VolumeMatching.NodeOfDirectory(volume) == node.Metadata.Name
                    && (volume.Status.Phase != "Released" || volume.Spec.PersistentVolumeReclaimPolicy != "Delete")
-               select Prefix + released.Volume,
+               select Prefix + released.Name,
         ];
         string[] asked =
             [.. (node.Metadata.Annotations ?? []).Keys.Where(key => key.StartsWith(Prefix, StringComparison.Ordinal))];

@@ -23,16 +23,16 @@ internal sealed class ProvisionController : IController
                 ? [ObjectKey.Of(claim)]
                 : []);
         _volumes = watches.Follow<PersistentVolume>(static volume =>
-            RemovalPlan.NodeOf(volume) is not null && volume.Spec.ClaimRef is { } claim
+            VolumeMatching.NodeOfDirectory(volume) is not null && volume.Spec.ClaimRef is { } claim
                 ? [new ObjectKey(claim.Namespace, claim.Name)]
                 : []);
         _classes = watches
             .Follow<StorageClass>(storageClass => !ProvisionPlan.Serves(storageClass.Provisioner) ? [] : _claims
             .List().Where(static claim => claim.Spec.VolumeName.Length == 0).Select(ObjectKey.Of));
         _nodes = watches.Follow<Node>(node =>
-            from released in ReleasedList.Of(node)
-            where _claims.Find(released.Claim.Namespace, released.Claim.Name)?.Spec.VolumeName == released.Volume
-            select released.Claim);
+            from released in ReleasedVolume.ListedBy(node)
+            where _claims.Find(released.Namespace, released.Claim)?.Spec.VolumeName == released.Name
+            select new ObjectKey(released.Namespace, released.Claim));
     }
 
     public string EventSource => NodeDirectories.Provisioner;

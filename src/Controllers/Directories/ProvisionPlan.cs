@@ -20,7 +20,7 @@ internal static class ProvisionPlan
     public static bool AppliesTo(PersistentVolumeClaim claim) => Serves(claim.Annotation(Provisioners.Annotation));
 
     public static string VolumeNameOf(PersistentVolumeClaim claim) =>
-        claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : $"pvc-{claim.Metadata.Uid}";
+        claim.Spec.VolumeName.Length > 0 ? claim.Spec.VolumeName : NodeDirectories.VolumePrefix + claim.Metadata.Uid;
 
     /// <summary>Whether the claim names a volume that it does not have, as one from a backup does.</summary>
     public static bool MissesVolume(PersistentVolumeClaim claim) =>
@@ -38,11 +38,9 @@ internal static class ProvisionPlan
             return Grow(claim, volume);
         }
 
-        if (MissesVolume(claim) && nodes.FirstOrDefault(each => ReleasedList.HasDataOf(each, claim)) is { } keeper)
+        if (MissesVolume(claim))
         {
-            return claim.Annotation(NodeDirectories.RecoveryAnnotation) is null
-                ? AwaitPermission(claim)
-                : Recreate(claim, storageClass, keeper);
+            return Recover(claim, storageClass, nodes);
         }
 
         string? selected = claim.Annotation(VolumeMatching.SelectedNodeAnnotation);
@@ -100,12 +98,29 @@ internal static class ProvisionPlan
     private static Plan Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node) =>
         Create(claim, VolumeOf(claim, storageClass, node), "Successfully provisioned volume");
 
-    /// <summary>The data may be that of the namespace's former tenant.</summary>
-    private static Plan AwaitPermission(PersistentVolumeClaim claim)
+    /// <summary>The claim needs a permission, because the data may be that of the namespace's former tenant.</summary>
+    private static Plan Recover(PersistentVolumeClaim claim, StorageClass? storageClass, IEnumerable<Node> nodes)
     {
-        string why = $"a node still has the data of {claim.Spec.VolumeName}, which only a user who may create "
-            + $"persistentvolumes can give to this claim: kubectl annotate pvc -n {claim.Metadata.Namespace} "
-            + $"{claim.Metadata.Name} {NodeDirectories.RecoveryAnnotation}=true";
+        (string volume, string space, string name) =
+            (claim.Spec.VolumeName, claim.Metadata.Namespace, claim.Metadata.Name);
+        Node? keeper = new ReleasedVolume(volume, space, name).FindKeeper(nodes);
+        if (keeper is not null && claim.Annotation(NodeDirectories.RecoveryAnnotation) == "true")
+        {
+            return Recreate(claim, storageClass, keeper);
+        }
+
+        bool wasOurs = Serves(storageClass?.Provisioner)
+            && volume.StartsWith(NodeDirectories.VolumePrefix, StringComparison.Ordinal);
+        if (keeper is null && !wasOurs)
+        {
+            return Plan.Nothing;
+        }
+
+        string why = keeper is null
+            ? $"no node of the cluster offers the data of {volume}: to start with an empty volume, delete this claim "
+                + "and create it without spec.volumeName"
+            : $"a node still has the data of {volume}, which only a user who may create persistentvolumes can give "
+                + $"to this claim: kubectl annotate pvc -n {space} {name} {NodeDirectories.RecoveryAnnotation}=true";
         return new Plan { Events = [Failure(claim, why)], RequeueAfter = StorageWrites.EventInterval };
     }
 
@@ -178,7 +193,7 @@ internal static class ProvisionPlan
     private static Plan Grow(PersistentVolumeClaim claim, PersistentVolume volume)
     {
         Quantity wanted = VolumeMatching.RequestOf(claim);
-        if (!StorageWrites.NeedsExpansion(claim) || RemovalPlan.NodeOf(volume) is null
+        if (!StorageWrites.NeedsExpansion(claim) || VolumeMatching.NodeOfDirectory(volume) is null
             || !VolumeMatching.IsReservedFor(volume, claim))
         {
             return Plan.Nothing;

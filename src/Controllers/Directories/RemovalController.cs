@@ -2,6 +2,7 @@ using Keelson.Client.Caches;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Directories;
 
@@ -36,6 +37,6 @@ internal sealed class RemovalController : IController
 
     /// <summary>Volumes that go on being used do not concern the plan.</summary>
     private static IEnumerable<string> NodesOf(PersistentVolume volume) =>
-        RemovalPlan.NodeOf(volume) is { } node
+        VolumeMatching.NodeOfDirectory(volume) is { } node
         && (volume.Status.Phase == "Released" || volume.Metadata.DeletionTimestamp is not null) ? [node] : [];
 }

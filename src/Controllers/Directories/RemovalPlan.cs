@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Storage;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.Selection;
 
 namespace Keelson.Controllers.Directories;
 
@@ -17,12 +16,6 @@ internal static class RemovalPlan
 
     /// <summary>Limits pending requests, because every watcher of nodes receives them all.</summary>
     public const int RequestsMax = 64;
-
-    /// <summary>The node that has a volume's directory; null for other volumes.</summary>
-    public static string? NodeOf(PersistentVolume volume) =>
-        volume.Annotation(VolumeMatching.ProvisionedByAnnotation) == NodeDirectories.Provisioner
-            ? volume.Annotation(VolumeMatching.SelectedNodeAnnotation)
-            : null;
 
     /// <summary>Volume names, each with the state of its removal.</summary>
     public static Dictionary<string, string> RequestsOf(Node node) => (node.Metadata.Annotations ?? [])

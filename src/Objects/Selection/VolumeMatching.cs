@@ -59,6 +59,12 @@ internal static class VolumeMatching
             label => node.Metadata.Labels?.GetValueOrDefault(label.Key) is { } value
                 && label.Values?.Contains(value) == true));
 
+    /// <summary>The node that has the directory of a built-in provisioner's volume; null for other volumes.</summary>
+    public static string? NodeOfDirectory(PersistentVolume volume) =>
+        volume.Metadata.Annotations?.GetValueOrDefault(ProvisionedByAnnotation) == NodeDirectories.Provisioner
+            ? volume.Metadata.Annotations.GetValueOrDefault(SelectedNodeAnnotation)
+            : null;
+
     public static Quantity RequestOf(PersistentVolumeClaim claim) =>
         claim.Spec.Resources.Requests?.GetValueOrDefault("storage") ?? default;
 

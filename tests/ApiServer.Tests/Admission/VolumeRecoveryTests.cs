@@ -44,6 +44,15 @@ public sealed class VolumeRecoveryTests
         Assert.That(await CreateAsync(_server.Admin, $"\"name\":\"open\",{Marked}", volume: ""), Is.False);
 
     [Test]
+    public async Task Administrator_MarksNoClaim_ThatDeclines_AlsoWhenItIsAppliedAgain()
+    {
+        const string Declines = $$""" "annotations":{"{{Mark}}":"false"} """;
+
+        Assert.That(await CreateAsync(_server.Admin, $"\"name\":\"doubtful\",{Declines}", "pvc-3"), Is.False);
+        Assert.That(await PatchAsync(_server.Admin, "doubtful", $$"""{"metadata":{ {{Declines}} } }"""), Is.False);
+    }
+
+    [Test]
     public async Task Tenant_WithAllRightsInTheNamespace_CannotMarkAClaim_ButKeepsTheAdministratorsMark()
     {
         const string Patch = $$"""{"metadata":{ {{Marked}} } }""";

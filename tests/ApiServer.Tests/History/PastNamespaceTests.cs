@@ -170,41 +170,6 @@ internal sealed class PastNamespaceTests
             Does.StartWith("services/a is printed without the finalizer a.test/b, clusterIP 10."));
     }
 
-    // Without a recorded binding, the volume is found by the claim that it names.
-    [TestCase("Retain", true, "kubectl patch pv kept-bound ")]
-    [TestCase("Retain", false, "kubectl patch pv kept-bare ")]
-    [TestCase("Delete", true, "without its data")]
-    public async Task Claim_OfAStatefulSet_WaitsForItsRetainedVolume(string policy, bool isRecorded, string warning)
-    {
-        const string Modes = """ "accessModes":["ReadWriteOnce"] """;
-        string name = $"{(policy == "Retain" ? "kept" : "lost")}-{(isRecorded ? "bound" : "bare")}";
-        string claims = $"{Namespaces}/{name}/persistentvolumeclaims";
-        using HttpClient controller = _server.CreateUser("system:kube-controller-manager", "system:masters");
-        await _server.ExpectAsync(201, HttpMethod.Post, Namespaces, $$"""{"metadata":{"name":"{{name}}"} }""");
-        (_, JsonNode claim) = await controller.SendAsync(HttpMethod.Post, claims + Component, $$"""
-            {"metadata":{"name":"db","annotations":{"pv.kubernetes.io/bound-by-controller":"yes"} },
-             "spec":{ {{Modes}},"resources":{"requests":{"storage":"1"} },"volumeName":"{{(isRecorded ? name : "")}}"} }
-            """);
-        await _server.ExpectAsync(201, HttpMethod.Post, "/api/v1/persistentvolumes", $$"""
-            {"metadata":{"name":"{{name}}"},"spec":{ {{Modes}},"capacity":{"storage":"1"},"hostPath":{"path":"/tmp/a"},
-             "persistentVolumeReclaimPolicy":"{{policy}}",
-             "claimRef":{"namespace":"{{name}}","name":"db","uid":"{{claim["metadata"]!["uid"]}}"} } }
-            """);
-        string query = $"at={Now()}&resource=pvc";
-        Assert.That((await ReadAsync(name, query)).Remarks, Is.Empty);
-        await _server.ExpectAsync(200, HttpMethod.Delete, $"{claims}/db");
-
-        (List<string> names, string remarks) = await ReadAsync(name, query);
-        Assert.That(remarks, Does.Contain(warning));
-        Assert.That(names, Has.Count.EqualTo(policy == "Retain" ? 1 : 0));
-        using HttpResponseMessage one =
-            await _server.Admin.GetAsync(new Uri($"{ChangesIn(name)}?{query}&name=db", UriKind.Relative));
-        Assert.That($"{one.Headers.Warning}", Does.Contain(warning));
-        Assert.That(
-            (string?)(await TestApiServer.ReadAsync(one))["spec"]!["volumeName"],
-            Is.EqualTo(policy == "Retain" ? name : null));
-    }
-
     private async Task<(List<string> Names, string Remarks)> ReadAsync(string space, string query, string? token = "")
     {
         (List<string> names, List<string> remarks) = ([], []);

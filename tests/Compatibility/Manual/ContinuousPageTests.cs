@@ -12,11 +12,11 @@ internal sealed class ContinuousPageTests : PageFixture
     private const string Serving = "ready to serve client requests";
 
     [Test]
-    [Follows(Page, "Get a deleted namespace back")]
+    [Follows(Page, "Look into a backup")]
     public void Namespace_ComesBackWithItsSecret_AfterARotationOfItsKey()
     {
         PageMachine master = Boot();
-        string[] commands = [.. ManualPage.Read(Page).Section("Get a deleted namespace back").Commands];
+        string[] commands = [.. ManualPage.Read(Page).Section("Look into a backup").Commands];
         master.Profile = [$"export KUBECONFIG={Data}/admin.kubeconfig"];
         master.Start($"keelson up --data-dir {Data} --secrets-encryption --continuous-backup folder", Ready);
         master.Run(
@@ -73,9 +73,14 @@ internal sealed class ContinuousPageTests : PageFixture
 
         RunningCommand view = master.Start($"keelson restore {Data}/backups --at {moment} --serve", Ready);
         string past = $"--kubeconfig {Regex.Match(view.Output, @"/tmp/keelson-view-\w+").Value}/admin.kubeconfig";
-        master.Run($"kubectl {past} get -n shop -o yaml namespace/shop pvc/db deployment/db | kubectl create -f -");
+        master.Run($"keelson history {past} -n shop --at 0s | kubectl apply -f -");
         master.Interrupt(view);
         const string Read = "kubectl exec -n shop deployment/db -- cat /db/table";
+        Assert.That(master.Run(Started, Read), Does.EndWith("rows\n"));
+
+        // The history needs no backup, and its command may follow the deletion at once.
+        master.Run("kubectl delete namespace shop");
+        master.Run("""eval "$(keelson history -n shop 2>&1 | sed -n 's/^To bring it back: //p')" """);
         Assert.That(master.Run(Started, Read), Does.EndWith("rows\n"));
 
         // The restore brings the first claim back, and knows nothing of the second.

@@ -183,6 +183,15 @@ public sealed class DirectoryPlanTests
         Assert.That(plan.Events.Single().Message, Does.EndWith($"data {NodeDirectories.RecoveryAnnotation}=true"));
     }
 
+    [Test]
+    public void Claim_WhoseDataNoNodeKeeps_IsToldHowToStartEmpty()
+    {
+        var standard = new StorageClass { Provisioner = NodeDirectories.Provisioner };
+        Plan plan = ProvisionPlan.Of(VolumeSamples.Claim("data Lost volume=pvc-1"), null, standard, [Able()]);
+        Assert.That(plan.Writes, Is.Empty);
+        Assert.That(plan.Events.Single().Message, Does.Contain("no node of the cluster offers the data of pvc-1"));
+    }
+
     [TestCase($"a Bound claim=data {Made}", true)]
     [TestCase($"a Released claim=data policy=Retain {Made}", true)]
     [TestCase(Released, false)]

@@ -19,8 +19,16 @@ internal sealed class VolumeRecovery(Authorizer authorizer) : IAdmissionPlugin
             return default;
         }
 
+        // The history prints this for a claim that may have named somebody else's volume.
+        if (claim.Metadata.Annotations?.GetValueOrDefault(Mark) == "false")
+        {
+            claim.Metadata.Annotations.Remove(Mark);
+            return default;
+        }
+
         // The provisioner names its volumes so, and an administrator brings a claim back as the backup has it.
-        bool namesOwnVolume = request.IsCreate && claim.Spec.VolumeName.StartsWith("pvc-", StringComparison.Ordinal);
+        bool namesOwnVolume = request.IsCreate
+            && claim.Spec.VolumeName.StartsWith(NodeDirectories.VolumePrefix, StringComparison.Ordinal);
         return namesOwnVolume || (HasMark(claim) && !HasMark(request.Before)) ? DecideAsync(request) : default;
     }
 

@@ -12,7 +12,7 @@ internal static class ApplyOrder
     private static readonly string[] First =
     [
         ChangedObject.Namespaces, "networkpolicies.networking.k8s.io", "configmaps", ChangedObject.Secrets,
-        "persistentvolumeclaims", "services", "roles.rbac.authorization.k8s.io",
+        ChangedObject.Claims, "services", "roles.rbac.authorization.k8s.io",
         "rolebindings.rbac.authorization.k8s.io", "serviceaccounts", "pods", "limitranges",
     ];
 

@@ -20,7 +20,15 @@ internal sealed class ChangeLogApi(ObjectStorage storage, KindCatalog kinds, Cha
         Message = "this API server keeps no history: start it with --history-retention 24h",
     };
 
+    private static readonly StatusError OnlyObjects = StatusErrors.NoSuchPath with
+    {
+        Message = "this API server shows a backup, and lists no changes: --at 0s prints the objects of the backup",
+    };
+
     private readonly ChangeReader _reader = new(storage);
+
+    /// <inheritdoc cref="PastStates.IsBackup"/>
+    public bool IsBackup { get; init; }
 
     /// <summary>Null if the request is for another resource.</summary>
     public ValueTask<Response?> HandleAsync(ApiCall call) => call.Info switch
@@ -31,7 +39,7 @@ internal sealed class ChangeLogApi(ObjectStorage storage, KindCatalog kinds, Cha
         { Verb: not ("list" or "watch") } => new(StatusErrors.MethodNotAllowed),
         // Otherwise a right to one name, which a field selector satisfies, would open the whole change log.
         { FieldSelector.Length: > 0 } => new(StatusErrors.BadRequest("changes are selected by resource and name")),
-        _ => changeLog is null ? new(TurnedOff) : ReadAsync(call, changeLog),
+        _ => changeLog is null && !IsBackup ? new(TurnedOff) : ReadAsync(call),
     };
 
     private static string? NoteOn(ChangeLogBudget budget)
@@ -48,7 +56,7 @@ internal sealed class ChangeLogApi(ObjectStorage storage, KindCatalog kinds, Cha
             : null;
     }
 
-    private async ValueTask<Response?> ReadAsync(ApiCall call, ChangeLogTrimmer kept)
+    private async ValueTask<Response?> ReadAsync(ApiCall call)
     {
         ServedKinds served = kinds.Current;
         var rights = new ChangeLogRights(storage, call);
@@ -61,25 +69,22 @@ internal sealed class ChangeLogApi(ObjectStorage storage, KindCatalog kinds, Cha
         }
 
         ChangeQuery query = read.Value! with { First = first.Value };
-        if (call.Info.Verb == "watch")
+        if (call.Info.Verb == "watch" || query.At is not { } at)
         {
-            return await WatchAsync(call, query);
+            return IsBackup ? OnlyObjects
+                : call.Info.Verb == "watch" ? await WatchAsync(call, query)
+                : await ListAsync(call, query, rights, changeLog!);
         }
 
-        if (query.At is not { } at)
-        {
-            return await ListAsync(call, query, rights, kept);
-        }
-
-        var states = new PastStates(storage, at, call.Cancellation);
-        if (await states.StartAsync(kept) is { } error)
+        var states = new PastStates(storage, at, call.Cancellation) { IsBackup = IsBackup };
+        if (!IsBackup && await states.StartAsync(changeLog!) is { } error)
         {
             return error;
         }
 
         return query.Object is null
-            ? await new PastNamespace(storage, call, query, rights, served).ReadAsync(states)
-            : await new PastObject(storage, call, query, rights, served).ReadAsync(states);
+            ? await new PastNamespace(storage, call, query, served, states).ReadAsync()
+            : await new PastObject(storage, call, query, served, states).ReadAsync();
     }
 
     private async ValueTask<Response> WatchAsync(ApiCall call, ChangeQuery query)

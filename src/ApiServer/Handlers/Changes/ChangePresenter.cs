@@ -66,7 +66,10 @@ internal sealed class ChangePresenter(ChangeReader reader, ChangeLogRights right
         && owners.EnumerateArray().Any(static owner =>
             owner.TryGetProperty("controller"u8, out JsonElement flag) && flag.ValueKind == JsonValueKind.True);
 
-    /// <summary>A namespace is empty when it is finally deleted, so the moment before the request counts.</summary>
+    /// <summary>
+    /// A namespace is empty when it is finally deleted, and a StatefulSet may have lost its claims. For those, the
+    /// moment before the request counts.
+    /// </summary>
     private async ValueTask<string?> FindRestoreTimeAsync(StoredChange change)
     {
         if (change.Record.Action is not (ChangeAction.Deleting or ChangeAction.Deleted)
@@ -75,7 +78,7 @@ internal sealed class ChangePresenter(ChangeReader reader, ChangeLogRights right
             return null;
         }
 
-        if (change.Object.Resource == ChangedObject.Namespaces)
+        if (change.Object.Resource is ChangedObject.Namespaces or ChangedObject.StatefulSets)
         {
             ApiResult<ChangePage> read = await reader.ReadObjectAsync(
                 change.Object, ChangeKey.StampOf(change.Time - 1), since: 0, DeletionChangesMax, call.Cancellation);

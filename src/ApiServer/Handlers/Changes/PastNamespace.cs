@@ -14,7 +14,7 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// be given is named, with the reason.
 /// </summary>
 internal sealed class PastNamespace(
-    ObjectStorage storage, ApiCall call, ChangeQuery query, ChangeLogRights rights, ServedKinds kinds)
+    ObjectStorage storage, ApiCall call, ChangeQuery query, ServedKinds kinds, PastStates states)
 {
     private const int PageLength = 1 << 20;
 
@@ -27,17 +27,18 @@ internal sealed class PastNamespace(
     /// </summary>
     private const int AnnotationBytesMax = 256 << 10;
 
+    private readonly ChangeLogRights _rights = new(storage, call);
     private readonly List<string> _documents = [];
     private readonly List<string> _omitted = [];
     private readonly HashSet<string> _warnings = [];
-    private readonly PastVolumes _volumes = new(storage, kinds, query, call.Cancellation);
+    private readonly PastVolumes _volumes = new(storage, kinds, states, call.Cancellation);
     private PastPosition? _next;
     private long _length;
     private int _visited;
 
-    public async ValueTask<Response> ReadAsync(PastStates states)
+    public async ValueTask<Response> ReadAsync()
     {
-        if ((states.Expired ?? await FillAsync(states)) is { } error)
+        if ((states.Expired ?? await FillAsync()) is { } error)
         {
             return error;
         }
@@ -53,9 +54,9 @@ internal sealed class PastNamespace(
     private static bool EndsRequest(StatusError error) => error.Code is not (400 or 403 or 404 or 410)
         && error.Reason != "InternalError";
 
-    private async ValueTask<StatusError?> FillAsync(PastStates states)
+    private async ValueTask<StatusError?> FillAsync()
     {
-        ApiResult<PastPosition> from = query.Position.Length == 0 ? await BeginAsync(states) : Resume();
+        ApiResult<PastPosition> from = query.Position.Length == 0 ? await BeginAsync() : Resume();
         if (!from.IsOK)
         {
             return from.Error;
@@ -77,7 +78,7 @@ internal sealed class PastNamespace(
         foreach (string resource in resources.Order(ApplyOrder.Comparer))
         {
             PastPosition after = resource == from.Value.Resource ? from.Value : new(from.Value.Start, resource);
-            StatusError? error = await AddResourceAsync(after, names, states);
+            StatusError? error = await AddResourceAsync(after, names);
             if (error is not null || _next is not null)
             {
                 return error;
@@ -91,12 +92,12 @@ internal sealed class PastNamespace(
         PastPosition.Parse(query.Position) is { } position ? position : StatusErrors.BadRequest(ChangeQuery.NoToken);
 
     /// <summary>Adds the Namespace itself. If that did not exist, nothing in it did.</summary>
-    private async ValueTask<ApiResult<PastPosition>> BeginAsync(PastStates states)
+    private async ValueTask<ApiResult<PastPosition>> BeginAsync()
     {
         ApiResult<CurrentRevision> now = await storage.ReadRevisionAsync(call.Cancellation);
         var changed = new ChangedObject(ChangedObject.Namespaces, "", query.Namespace);
         ServedKind? kind = ResourceNames.Find(kinds, changed.Resource);
-        ApiResult<Revision> first = await rights.FindFirstReadableAsync(changed);
+        ApiResult<Revision> first = await _rights.FindFirstReadableAsync(changed);
         ApiResult<PastState> state =
             first.IsOK ? await states.FindAsync(changed, kind, query.FirstOf(first.Value)) : first.Error;
         StatusError? error = now.Error ?? (state.Error?.Code == 404 ? state.Error : null);
@@ -108,7 +109,7 @@ internal sealed class PastNamespace(
         return error is null ? new PastPosition(now.Value!.Revision, changed.Resource) : error;
     }
 
-    private async ValueTask<StatusError?> AddResourceAsync(PastPosition after, PastNames names, PastStates states)
+    private async ValueTask<StatusError?> AddResourceAsync(PastPosition after, PastNames names)
     {
         var all = new ChangedObject(after.Resource, query.Namespace, "");
         ServedKind? kind = ResourceNames.FindExactly(kinds, after.Resource);
@@ -120,7 +121,7 @@ internal sealed class PastNamespace(
                 return listed.Error;
             }
 
-            ApiResult<Revision> first = await rights.FindFirstReadableAsync(all);
+            ApiResult<Revision> first = await _rights.FindFirstReadableAsync(all);
             if (!first.IsOK)
             {
                 return Omit($"all {all.Resource}", first.Error);
@@ -160,7 +161,7 @@ internal sealed class PastNamespace(
             return state.Error?.Code == 404 ? null : Omit(name, value.Error);
         }
 
-        ApiResult<PastVolumes.ClaimAdvice> volume = await _volumes.BindAsync(changed, value.Value);
+        ApiResult<ClaimAdvice> volume = await _volumes.BindAsync(changed, value.Value, state.Value!);
         if (!volume.IsOK)
         {
             return Omit(name, volume.Error);
@@ -218,7 +219,7 @@ internal sealed class PastNamespace(
                 + $"customresourcedefinition/{changed.Resource}, then repeat this";
         }
 
-        return changed.Resource == ChangedObject.Secrets ? PastManifest.NoSecrets : null;
+        return changed.Resource == ChangedObject.Secrets && !states.IsBackup ? PastManifest.NoSecrets : null;
     }
 
     private async ValueTask<ApiResult<bool>> IsGeneratedAsync(ChangedObject changed, PastState state, JsonObject value)

@@ -13,6 +13,8 @@ namespace Keelson.ApiServer.Handlers.Changes;
 /// </summary>
 internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, CancellationToken cancellation)
 {
+    private const int LaterStatesMax = 100;
+
     private readonly ChangeReader _reader = new(storage);
 
     /// <summary>Changes before this time may be missing.</summary>
@@ -21,12 +23,16 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
     /// <summary>The time of the oldest change that a result so far was taken from.</summary>
     private DateTimeOffset _reliedOn = DateTimeOffset.MaxValue;
 
+    /// <summary>The server shows a backup. Its objects are then the past ones, and their changes are ignored.</summary>
+    public bool IsBackup { get; init; }
+
     /// <summary>Set if the change log does not reach back to the time.</summary>
     public StatusError? Expired { get; private set; }
 
     /// <summary>Null if no change is missing that could alter the results so far.</summary>
-    public string? Warning => at < _horizon || _reliedOn < _horizon
-        ? $"changes before {Format(_horizon)} may be missing from the history"
+    public string? Warning =>
+        IsBackup ? "this server shows a backup, so objects are printed as of that backup, whatever the time of --at"
+        : at < _horizon || _reliedOn < _horizon ? $"changes before {Format(_horizon)} may be missing from the history"
         : null;
 
     /// <summary>Reads how far the change log reaches. Null on success.</summary>
@@ -57,6 +63,11 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
     /// <param name="first">Changes before this revision are not looked at.</param>
     public async ValueTask<ApiResult<PastState>> FindAsync(ChangedObject changed, ServedKind? kind, Revision first)
     {
+        if (IsBackup)
+        {
+            return await ReadPresentAsync(changed, kind);
+        }
+
         ApiResult<ChangePage> earlier = await ReadAsync(changed, ChangeKey.TimeOf(at));
         if (!earlier.IsOK)
         {
@@ -81,11 +92,35 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
 
         if (last is not null && await _reader.ReadStatesAsync(last.Record, cancellation) is { } states)
         {
-            return new PastState(states.After) { Last = last };
+            return new PastState(states.After) { Last = last, First = first };
         }
 
         ApiResult<PastState> found = await FindLaterAsync(changed, kind, first);
-        return found.IsOK ? found.Value with { Last = last } : found;
+        return found.IsOK ? found.Value with { Last = last, First = first } : found;
+    }
+
+    /// <summary>
+    /// The states that follow one that was found. They end where another object was created with its name, unless that
+    /// change was trimmed.
+    /// </summary>
+    public async IAsyncEnumerable<ApiResult<PastState>> ListLaterAsync(
+        ChangedObject changed, ServedKind? kind, PastState from)
+    {
+        long time = ChangeKey.TimeOf(at);
+        for (int count = 0; count < LaterStatesMax && time > 0 && from.Present is null; count++)
+        {
+            ApiResult<long> next = await _reader.FindNextAsync(changed, time, from.First, cancellation);
+            time = next.Value;
+            ApiResult<PastState> state = !next.IsOK ? next.Error
+                : time > 0 ? await ReadBeforeAsync(changed, time)
+                : await ReadPresentAsync(changed, kind);
+            if (state.Error?.Code == 404)
+            {
+                yield break;
+            }
+
+            yield return state;
+        }
     }
 
     private static string Format(DateTimeOffset time) => Rfc3339.InSeconds(time);
@@ -168,7 +203,7 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
             return new StatusError(404, "NotFound", $"the history does not follow {changed.Resource} like this one");
         }
 
-        if (present.Metadata.CreationTimestamp is { } created && created > at)
+        if (!IsBackup && present.Metadata.CreationTimestamp is { } created && created > at)
         {
             return NotFound(changed, $"it was created at {Format(created)}");
         }
@@ -180,8 +215,8 @@ internal sealed class PastStates(ObjectStorage storage, DateTimeOffset at, Cance
     private StatusError NotFound(ChangedObject changed, string why)
     {
         string what = $"{changed.Resource} \"{changed.Name}\"";
-        string message = at < _horizon
-            ? $"the history cannot tell whether {what} existed at {Format(at)}, because changes before "
+        string message = IsBackup ? $"the backup has no {what}: serve another moment"
+            : at < _horizon ? $"the history cannot tell whether {what} existed at {Format(at)}, because changes before "
                 + $"{Format(_horizon)} may be missing: {why}"
             : $"{what} did not exist at {Format(at)}: {why}";
         return new StatusError(404, "NotFound", message);

@@ -10,100 +10,48 @@ using Keelson.Objects.Json;
 
 namespace Keelson.ApiServer.Handlers.Changes;
 
-/// <summary>
-/// Finds out what has become of the volumes of a namespace's past claims. A claim whose volume was retained is made to
-/// name it: the output is usually applied before its warnings are read, and the claim must then wait for its data
-/// instead of getting an empty volume.
-/// </summary>
-internal sealed class PastVolumes(ObjectStorage storage, ServedKinds kinds, ChangeQuery query, CancellationToken stop)
+/// <summary>Reads what has become of the volumes of past claims, and follows the <see cref="ClaimAdvice"/>.</summary>
+internal sealed class PastVolumes(ObjectStorage storage, ServedKinds kinds, PastStates states, CancellationToken stop)
 {
-    private const string Claims = "persistentvolumeclaims";
-    private const string Volumes = "persistentvolumes";
+    /// <summary>
+    /// All objects are read as of one revision. Otherwise data that moves from its volume to its node's list could be
+    /// missed in both.
+    /// </summary>
+    private Revision _revision;
 
-    /// <summary>By the name of a claim, the volume that it had at the time. Null until it is needed.</summary>
-    private Dictionary<string, PersistentVolume>? _byClaim;
+    /// <summary>Only their names and annotations. Null until they are needed.</summary>
+    private List<Node>? _nodes;
 
     /// <summary>Any other object is left alone.</summary>
-    public async ValueTask<ApiResult<ClaimAdvice>> BindAsync(ChangedObject changed, JsonObject value)
+    public async ValueTask<ApiResult<ClaimAdvice>> BindAsync(ChangedObject changed, JsonObject value, PastState state)
     {
         // The claim of an ephemeral volume goes with its pod.
-        if (changed.Resource != Claims || (value["metadata"]?["ownerReferences"] is JsonArray owners
+        if (changed.Resource != ChangedObject.Claims || (value["metadata"]?["ownerReferences"] is JsonArray owners
             && owners.Any(static owner => owner?["kind"]?.ToString() == "Pod")))
         {
             return new ClaimAdvice();
         }
 
-        string name = $"{value["spec"]?["volumeName"]}";
-        if (name.Length == 0)
+        ApiResult<string> name = PastClaim.VolumeOf(value) is { Length: > 0 } recorded
+            ? recorded
+            : await FindLaterVolumeAsync(changed, state, PastClaim.UidOf(value));
+        if (name.Value is not { Length: > 0 })
         {
-            // The binding is a controller's change, which may have been trimmed.
-            if (_byClaim is null && await ScanAsync(changed.Namespace) is { } failure)
-            {
-                return failure;
-            }
-
-            name = _byClaim!.GetValueOrDefault(changed.Name)?.Metadata.Name ?? "";
+            return name.IsOK ? new ClaimAdvice() : name.Error;
         }
 
-        if (name.Length == 0)
+        ApiResult<ClaimAdvice> advice = await AdviseAsync(PastClaim.Of(changed, value, name.Value));
+        if (advice.Value is { NamesVolume: true } && value["spec"] is JsonObject spec)
         {
-            return new ClaimAdvice();
-        }
-
-        (PersistentVolume? volume, PersistentVolumeClaim? live) = (null, null);
-        StatusError? error = await ReadAsync<PersistentVolume>(Volumes, "", name, found => volume = found)
-            ?? await ReadAsync<PersistentVolumeClaim>(Claims, changed.Namespace, changed.Name, found => live = found);
-        if (error is not null)
-        {
-            return error;
-        }
-
-        ClaimAdvice advice = Judge(changed, name, volume, live);
-        if (advice.NamesVolume && value["spec"] is JsonObject spec)
-        {
-            spec["volumeName"] = name;
+            spec["volumeName"] = name.Value;
             (value["metadata"]?["annotations"] as JsonObject)?.Remove(ServerFields.BoundByController);
+        }
+        else if (advice.Value is { DropsVolume: true })
+        {
+            (value["spec"] as JsonObject)?.Remove("volumeName");
         }
 
         return advice;
-    }
-
-    private static ClaimAdvice Judge(
-        ChangedObject changed, string name, PersistentVolume? volume, PersistentVolumeClaim? live)
-    {
-        ObjectReference? holder = volume?.Spec.ClaimRef;
-        if (live is { Metadata.DeletionTimestamp: null } && holder?.Uid == live.Metadata.Uid)
-        {
-            // If the claim was applied with the name, `kubectl apply` without it would try to remove it.
-            return new ClaimAdvice(live.Metadata.Annotations?.ContainsKey(ServerFields.BoundByController) != true);
-        }
-
-        string subject = $"{Claims}/{changed.Name}: its volume {name}";
-        if (holder is not null && (holder.Namespace != changed.Namespace || holder.Name != changed.Name))
-        {
-            return new ClaimAdvice(false, $"{subject} now belongs to another claim, so it comes back without its data");
-        }
-
-        bool isHeld = holder is { Uid.Length: > 0 };
-        if (volume is not { Metadata.DeletionTimestamp: null }
-            || (isHeld && volume.Spec.PersistentVolumeReclaimPolicy != "Retain"))
-        {
-            return new ClaimAdvice(false, $"{subject} is gone or being deleted, so it comes back without its data");
-        }
-
-        bool isInTheWay = live is { Spec.VolumeName: var other } && other != name;
-        string first = isInTheWay ? "First delete the present claim, which does not have that volume. " : "";
-        if (!isHeld)
-        {
-            return new ClaimAdvice(true, isInTheWay ? $"{subject} was retained. {first.TrimEnd()}" : null);
-        }
-
-        // A released volume still has the UID of its claim, and binds to no other until that is removed
-        // (kubernetes, pkg/controller/volume/persistentvolume/pv_controller.go: syncVolume).
-        return new ClaimAdvice(
-            true,
-            $"{subject} was retained, and the claim waits for it. {first}To bind it again: "
-            + $"kubectl patch pv {name} -p 'spec: {{claimRef: {{uid: null}}}}'");
     }
 
     /// <summary>Null if the value cannot be read, which leaves a volume as good as gone.</summary>
@@ -120,6 +68,49 @@ internal sealed class PastVolumes(ObjectStorage storage, ServedKinds kinds, Chan
         }
     }
 
+    /// <summary>
+    /// The binding is a controller's change, which may have been trimmed. A claim never changes its volume, so any
+    /// later state of the same claim names the volume too, such as the state in the record of its deletion.
+    /// </summary>
+    /// <returns>Empty if the claim has never had a volume.</returns>
+    private async ValueTask<ApiResult<string>> FindLaterVolumeAsync(ChangedObject changed, PastState from, string uid)
+    {
+        ServedKind? kind = ResourceNames.FindExactly(kinds, changed.Resource);
+        await foreach (ApiResult<PastState> state in states.ListLaterAsync(changed, kind, from))
+        {
+            ApiResult<JsonObject> value =
+                state.IsOK ? await PastManifest.ReadAsync(state.Value, kind, kinds, stop) : state.Error;
+            if (value.IsOK && PastClaim.VolumeOf(value.Value) is { Length: > 0 } name)
+            {
+                return PastClaim.UidOf(value.Value) == uid ? name : "";
+            }
+
+            if (value.Error is { Code: not 410 } error)
+            {
+                return error;
+            }
+        }
+
+        return "";
+    }
+
+    private async ValueTask<ApiResult<ClaimAdvice>> AdviseAsync(PastClaim claim)
+    {
+        (ChangedObject changed, string name, _) = claim;
+        (PersistentVolume? volume, PersistentVolumeClaim? live) = (null, null);
+        StatusError? error = await ReadAsync<PersistentVolume>("persistentvolumes", "", name, found => volume = found)
+            ?? await ReadAsync<PersistentVolumeClaim>(
+                changed.Resource, changed.Namespace, changed.Name, found => live = found);
+        if (error is null && _nodes is null && ClaimAdvice.NeedsNodes(volume, live))
+        {
+            error = await ReadNodesAsync();
+        }
+
+        return error is not null ? error
+            : states.IsBackup ? ClaimAdvice.InBackup(claim, volume)
+            : ClaimAdvice.Of(claim, volume, live, _nodes ?? []);
+    }
+
     private async ValueTask<StatusError?> ReadAsync<T>(string resource, string space, string name, Action<T?> take)
         where T : KubernetesObject
     {
@@ -128,44 +119,39 @@ internal sealed class PastVolumes(ObjectStorage storage, ServedKinds kinds, Chan
             return null;
         }
 
-        ApiResult<KeyResult> read = await storage.ReadAsync(ObjectKeys.Of(kind.Description, space, name), stop);
-        take(read.Value?.Stored is { } stored ? Decode<T>(kind, stored) : null);
+        var key = KeyBounds.Single(ObjectKeys.Of(kind.Description, space, name));
+        ApiResult<RangeReply> read = await storage.ReadAsync(new RangeCommand(key) { Revision = _revision }, stop);
+        using RangeReply? found = read.Value;
+        if (found is not null && _revision.Value == 0)
+        {
+            _revision = found.Header.Revision;
+        }
+
+        take(found?.Values is [var stored] ? Decode<T>(kind, stored) : null);
         return read.Error;
     }
 
-    /// <summary>
-    /// A volume that was released before the time is of an earlier claim of that name. Of the others, the oldest is
-    /// meant: the later ones were made for claims that came back without it.
-    /// </summary>
-    private async ValueTask<StatusError?> ScanAsync(string space)
+    private async ValueTask<StatusError?> ReadNodesAsync()
     {
-        Dictionary<string, PersistentVolume> found = _byClaim = [];
-        if (ResourceNames.FindExactly(kinds, Volumes) is not { } kind)
+        if (ResourceNames.FindExactly(kinds, "nodes") is not { } kind)
         {
             return null;
         }
 
-        // An object has its times in whole seconds.
-        DateTimeOffset? since = query.At?.AddSeconds(-1);
-        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(kind.Description)) { Cancellation = stop };
-        return await pages.VisitAsync(stored =>
+        List<Node> nodes = [];
+        var pages = new ObjectPages(storage, ObjectKeys.PrefixOf(kind.Description))
         {
-            if (Decode<PersistentVolume>(kind, stored) is not { Spec.ClaimRef: { } claim } volume
-                || claim.Namespace != space
-                || (volume.Status.Phase is "Released" or "Failed" && volume.Status.LastPhaseTransitionTime < since))
+            Cancellation = stop,
+            Revision = _revision,
+        };
+        StatusError? error = await pages.VisitAsync(stored =>
+        {
+            if (Decode<Node>(kind, stored) is { Metadata: var metadata })
             {
-                return;
-            }
-
-            if (!found.TryGetValue(claim.Name, out PersistentVolume? other)
-                || volume.Metadata.CreationTimestamp < other.Metadata.CreationTimestamp)
-            {
-                found[claim.Name] = volume;
+                nodes.Add(new Node { Metadata = { Name = metadata.Name, Annotations = metadata.Annotations } });
             }
         });
+        _nodes = error is null ? nodes : null;
+        return error;
     }
-
-    /// <param name="NamesVolume">The claim has to be applied with the name of its volume.</param>
-    /// <param name="Warning">Null if there is nothing to do or to know.</param>
-    internal sealed record ClaimAdvice(bool NamesVolume = false, string? Warning = null);
 }

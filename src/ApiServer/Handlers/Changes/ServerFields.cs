@@ -15,7 +15,7 @@ internal static class ServerFields
     /// would keep it for ever.
     /// </summary>
     private static readonly string[] OfMetadata =
-        ["deletionTimestamp", "deletionGracePeriodSeconds", "ownerReferences", "finalizers"];
+        ["uid", "deletionTimestamp", "deletionGracePeriodSeconds", "ownerReferences", "finalizers"];
 
     private static readonly string[] JobLabels =
         ["controller-uid", "batch.kubernetes.io/controller-uid", "job-name", "batch.kubernetes.io/job-name"];
@@ -23,7 +23,7 @@ internal static class ServerFields
     private static readonly string[] ClaimAnnotations =
     [
         "pv.kubernetes.io/bind-completed", BoundByController, "volume.kubernetes.io/storage-provisioner",
-        "volume.beta.kubernetes.io/storage-provisioner",
+        "volume.beta.kubernetes.io/storage-provisioner", NodeDirectories.RecoveryAnnotation,
     ];
 
     /// <summary>Returns a warning that names what people may have written of it; null if there is nothing.</summary>
@@ -49,7 +49,6 @@ internal static class ServerFields
             Remove(isWritten == true ? null : parent, names);
         }
 
-        Remove(metadata, OfMetadata);
         switch (changed.Resource)
         {
             case "services" when (spec?["clusterIP"]?.ToString() != "None"):
@@ -66,20 +65,32 @@ internal static class ServerFields
                 Remove(spec?["template"]?["metadata"]?["labels"], JobLabels);
                 Remove(metadata?["labels"], JobLabels);
                 break;
-            case "persistentvolumeclaims":
+            case ChangedObject.Claims:
                 Remove(metadata?["annotations"]?[BoundByController] is null ? null : spec, "volumeName");
                 RemoveAssigned(metadata?["annotations"], AssignedField.SelectedNode);
-                Remove(metadata?["annotations"], ClaimAnnotations);
+                RemoveBinding(value, changed);
                 break;
             case "persistentvolumes":
                 Remove(spec?["claimRef"], "uid", "resourceVersion");
                 break;
         }
 
+        Remove(metadata, OfMetadata);
         // What has a controlling owner was written by that owner's controller.
         return lost.Count == 0 || hasController
             ? null
             : $"{changed.Resource}/{changed.Name} is printed without {string.Join(", ", lost)}";
+    }
+
+    /// <summary>An administrator's claim gets the data that it names, unless it declines.</summary>
+    private static void RemoveBinding(JsonObject claim, ChangedObject changed)
+    {
+        bool isUnproven = PastClaim.Of(changed, claim, PastClaim.VolumeOf(claim)).IsUnproven;
+        Remove(claim["metadata"]?["annotations"], ClaimAnnotations);
+        if (isUnproven && claim["metadata"] is JsonObject metadata)
+        {
+            (metadata["annotations"] ??= new JsonObject())[NodeDirectories.RecoveryAnnotation] = "false";
+        }
     }
 
     /// <summary>The cluster adds these finalizers again where they are needed.</summary>

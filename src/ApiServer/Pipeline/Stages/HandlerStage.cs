@@ -51,7 +51,10 @@ internal sealed class HandlerStage : IAsyncDisposable
             Health = new HealthHandler(storage.Objects, options.GenerationBegan),
             Aggregator = Aggregator,
             Definitions = admission.Definitions.Catalog,
-            ChangeLog = new ChangeLogApi(storage.Objects, storage.Kinds, storage.ChangeLog),
+            ChangeLog = new ChangeLogApi(storage.Objects, storage.Kinds, storage.ChangeLog)
+            {
+                IsBackup = options.IsReadOnly,
+            },
             Debug = new ZPages(options.Flags, time),
             Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),
