@@ -17,9 +17,11 @@ internal static class LeaveCommand
         Option<string> timeout = Define.Duration("--timeout", "5m", "How long to wait for the drain.");
         var force =
             Define.Switch("--force", "Only delete this machine's keys and store data. The machine must be stopped.");
+        var abandons = Define.Switch(
+            StrandedVolumes.Flag, "Leave even if claims have their data on the node. The data stays on its disk.");
         var command = new Command("leave", "Drain a machine and remove it from the cluster (run on a master)")
         {
-            name, directory, timeout, force,
+            name, directory, timeout, abandons, force,
         };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
         {
@@ -28,11 +30,17 @@ internal static class LeaveCommand
             return flags.GetValue(force)
                 ? removal.ClearAsync(own, flags.GetValue(name))
                 : removal.LeaveAsync(
-                    LocalMaster.Open(own, TimeProvider.System), flags.GetValue(name), flags.ReadDuration(timeout));
+                    LocalMaster.Open(own, TimeProvider.System),
+                    flags.GetValue(name),
+                    flags.ReadDuration(timeout),
+                    flags.GetValue(abandons));
         }));
         return command.WithExamples("""
             # Drain and remove the node worker-1
             keelson leave worker-1
+
+            # Remove a lost node, although claims have their data on it
+            keelson leave worker-2 --abandon-volumes
 
             # Reset this stopped machine, so that it can join again
             keelson leave --force

@@ -18,7 +18,7 @@ internal sealed class MachineRemoval(HostContext context)
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(10);
 
-    public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout)
+    public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout, bool abandonsVolumes)
     {
         name ??= master.Machine.Name;
         bool isOwn = name == master.Machine.Name;
@@ -49,6 +49,7 @@ internal sealed class MachineRemoval(HostContext context)
         await RequireOthersAsync(master, name, member);
         if (node is not null)
         {
+            await VolumeCheck.RunAsync(master.Admin, node, abandonsVolumes, context.Output);
             await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
         }
 

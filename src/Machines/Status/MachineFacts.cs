@@ -84,6 +84,9 @@ internal sealed record MachineFacts
     /// <summary>The names of the cluster's PersistentVolumes; null if they were not read.</summary>
     public IReadOnlySet<string>? VolumeNames { get; init; }
 
+    /// <summary>The directory volumes that are bound to claims.</summary>
+    public IReadOnlyList<BoundDirectory> BoundDirectories { get; init; } = [];
+
     /// <summary>Why leases and nodes are not known; null if they are.</summary>
     public QueryFailure? Unknown { get; init; }
 

@@ -132,17 +132,21 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     /// <summary>The volumes are read after the directories, so that a new one does not pass for an orphan.</summary>
     private async Task<MachineFacts> ReadVolumesAsync(MachineFacts facts)
     {
-        if (ReportPath != MachineReport.Path || facts.Servers.FirstOrDefault(MayServe) is not { } server
-            || !facts.Machines.Any(static machine => machine.Report?.Volumes?.Names.Count > 0))
+        if (ReportPath != MachineReport.Path || facts.Servers.FirstOrDefault(MayServe) is not { } server)
         {
             return facts;
         }
 
-        (List<string>? names, _) = await _servers.ReadAsync(
+        (List<(string Name, BoundDirectory? Bound)>? volumes, _) = await _servers.ReadAsync(
             server.Address,
             UserOf(facts),
-            static (client, end) => ListAsync(client, "", static (PersistentVolume each) => each.Metadata.Name, end));
-        return facts with { VolumeNames = names?.ToHashSet() };
+            static (client, end) => ListAsync(
+                client, "", static (PersistentVolume each) => (each.Metadata.Name, BoundDirectory.Of(each)), end));
+        return facts with
+        {
+            VolumeNames = volumes?.Select(static volume => volume.Name).ToHashSet(),
+            BoundDirectories = [.. volumes?.Select(static volume => volume.Bound).OfType<BoundDirectory>() ?? []],
+        };
     }
 
     private async Task<MachineFacts> ReadObjectsAsync(MachineFacts facts, ClusterSettings cluster)

@@ -2,7 +2,10 @@ using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.Machines.Status;
 
-/// <summary>Lists the data that no claim has. That is no fault, but it takes room, and somebody may miss it.</summary>
+/// <summary>
+/// Lists the claims whose node has left, and the data that no claim has. Such data is no fault, but it takes room, and
+/// somebody may miss it.
+/// </summary>
 internal static class VolumeDiagnosis
 {
     private const string Topic = "volumes";
@@ -22,7 +25,26 @@ internal static class VolumeDiagnosis
             from machine in machines
             from path in facts.VolumeNames is { } names ? machine.Folder?.FindOrphans(names) ?? [] : []
             select $"no volume has {path} on {machine.Name}; it stays until you delete it";
-        return [.. Shorten([.. released], "of deleted claims"), .. Shorten([.. orphans], "that no volume has")];
+        return
+        [
+            .. facts.Unknown is null ? OfAbsentNodes(facts) : [],
+            .. Shorten([.. released], "of deleted claims"),
+            .. Shorten([.. orphans], "that no volume has"),
+        ];
+    }
+
+    private static IEnumerable<Finding> OfAbsentNodes(MachineFacts facts)
+    {
+        HashSet<string> nodes = [.. facts.Nodes.Select(static node => node.Name)];
+        return from directory in facts.BoundDirectories
+               where !nodes.Contains(directory.Node)
+               group directory.Claim by directory.Node into claims
+               select Finding.Warn(
+                   Topic,
+                   $"pods that use {Finding.List(claims)} stay Pending: the data is on {claims.Key}, which is no "
+                       + "longer in the cluster",
+                   $"join that machine again as {claims.Key}; or, to start with an empty volume, delete the claim and "
+                       + "its pods, and create them again");
     }
 
     private static string Describe(string machine, ReleasedDirectory directory) => directory.Claim.Length == 0

@@ -219,6 +219,8 @@ internal sealed class DiagnosisTests
             "old lease",
             Well with { Leases = [new("scheduler", "m2", Now.AddSeconds(-11))] },
             "FAULT*11 s ago*clocks*"),
+        Case("left volume", Well with { BoundDirectories = [new("shop/db", "n2"), new("shop/web", "n1")] },
+            "WARN*pods that use shop/db stay Pending: the data is on n2*join that machine again as n2*"),
         Case("no nodes", Well with { Nodes = [] }),
         Case(
             "many nodes",
