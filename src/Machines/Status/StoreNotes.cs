@@ -15,7 +15,7 @@ internal static class StoreNotes
         string store = Path.Combine(directory, "store");
         if (StartVerdict.Find(store) is { } verdict)
         {
-            return (verdict.Reason, new StartDecision(verdict.Case).Step == StartStep.Stop);
+            return (verdict.Reason, new StartDecision(verdict.Case).Step != StartStep.Replace);
         }
 
         bool isMissing = !File.Exists(Path.Combine(store, IdentityFile.FileName))

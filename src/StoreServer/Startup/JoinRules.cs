@@ -12,7 +12,13 @@ internal static class JoinRules
     /// <summary>Null if no cluster has responded.</summary>
     public static StartDecision? Decide(MemberFacts facts, Survey survey)
     {
-        if (FindHome(facts, survey) is not { } home)
+        PeerReply? home = FindHome(facts, survey);
+        if (ContestRules.Recall(facts, survey, home) is { } contest)
+        {
+            return contest;
+        }
+
+        if (home is null)
         {
             return null;
         }
@@ -50,12 +56,13 @@ internal static class JoinRules
             return new StartDecision(StartCase.Listening);
         }
 
-        return new StartDecision(StartCase.Added)
+        var added = new StartDecision(StartCase.Added)
         {
             Witness = home,
             Place = place,
             KeepsWrites = MayHaveLostWrites(facts, cluster),
         };
+        return ContestRules.Decide(facts, survey, home, added) ?? added;
     }
 
     /// <summary>The newest response of the cluster to which this process most likely belongs.</summary>
@@ -109,12 +116,11 @@ internal static class JoinRules
 
     /// <summary>
     /// Whether a cluster that only calls is this process's own. It may mean another machine, which had the address
-    /// before. And if a person has given this machine another cluster's addresses, the caller is the one it has left.
+    /// before. And if it has never seen this machine's present flags, it is a cluster that the machine has left.
     /// </summary>
-    private static bool IsCalledHome(MemberFacts facts, MemberReport caller, Member? place)
+    public static bool IsCalledHome(MemberFacts facts, MemberReport caller, Member? place)
     {
-        string[] contacts = [.. facts.Contacts.Select(static url => $"{url}")];
-        bool hasLeft = contacts.Length > 0 && caller.FindAt(contacts) is null && caller.Foundable.Count > 0
+        bool hasLeft = facts.Contacts.Count > 0 && caller.Cluster != facts.Cluster && caller.Foundable.Count > 0
             && !caller.HasFlagsOf(NodeIdentity.Of(facts.Options).Cluster);
         return !hasLeft && !IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name);
     }

@@ -89,7 +89,7 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
             Survey survey = await surveyor.RunAsync(
                 _facts.Contacts.Union(named), [.. callers, .. unnamed], sofar => IsEnough(sofar, callers), stopping);
             StartDecision decision = StartRules.Decide(_facts, survey);
-            Remember(decision.Postponed ?? decision);
+            Remember(decision);
             if (IsFinal(decision))
             {
                 return decision;
@@ -133,8 +133,9 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
             : decision.Step == StartStep.Join || decision.Case == StartCase.Listening);
     }
 
-    private void Remember(StartDecision decision)
+    private void Remember(StartDecision latest)
     {
+        StartDecision decision = latest.Postponed ?? latest;
         if (decision.Case == StartCase.Forgetful && _diskFault is null)
         {
             _diskFault = decision.Reason;
@@ -143,9 +144,11 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         }
 
         // A loss is found again at the next start, unless somebody has mounted the missing disk by then.
-        if (decision.IsVerdict && _facts is { Verdict: null, Loss: null })
+        bool isNewContest =
+            latest.Case == StartCase.Contested && _facts.Origin is null && _facts.Verdict?.Case != latest.Case;
+        if (isNewContest || (decision.IsVerdict && _facts is { Verdict: null, Loss: null }))
         {
-            _facts = _facts with { Verdict = StartVerdict.Of(decision) };
+            _facts = _facts with { Verdict = StartVerdict.Of(isNewContest ? latest : decision) };
             _facts.Verdict.Write(platform.Notes, _facts.Origin);
         }
     }

@@ -81,10 +81,11 @@ internal static class StartAdvice
 
     public static string Contested(MemberFacts facts, IEnumerable<PeerReply> clusters) =>
         $"more than one cluster has a member at {string.Join(", ", facts.AdvertisedUrls)}, and nothing in {facts.Path} "
-        + "shows to which this machine belongs. Remove the member from the cluster that it has left, and it joins the "
-        + "other by itself. Or stop it, and choose"
+        + "shows to which this machine belongs. Remove the member from its own cluster and add it there again. Or stop "
+        + "it, and choose"
         + string.Concat(clusters.Select(each =>
-            $". To join the cluster {each.Report.Cluster} of {NamesOf(each.Report)}, {Rejoin(facts, each)}"));
+            $". To join the cluster {each.Report.Cluster}{(each.Report.HasLeader ? "" : ", which has no leader,")} of "
+            + $"{NamesOf(each.Report)}, {Rejoin(facts, each)}"));
 
     public static string ListedByAnother(MemberFacts facts, PeerReply other) =>
         $"expected members of the generation {facts.Own.Generation}, found the generation {other.Report.Generation} at "
@@ -222,8 +223,8 @@ internal static class StartAdvice
             : status.Message ?? "";
     }
 
-    private static string NamesOf(MemberReport cluster) =>
-        string.Join(", ", cluster.Members.Select(static member => member.Name).Where(static name => name.Length > 0));
+    private static string NamesOf(MemberReport cluster) => string.Join(
+        ", ", cluster.Members.Select(static member => member.Name).Except([""]).Order(StringComparer.Ordinal));
 
     private static string TokenCommand(MemberFacts facts) =>
         $"`keelson token create {(facts.Options.IsArbiter ? "--arbiter" : "--master")}`";

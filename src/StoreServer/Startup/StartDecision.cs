@@ -23,7 +23,7 @@ internal sealed record StartDecision(StartCase Case, string Reason = "")
     public Succession? Succession { get; init; }
 
     /// <summary>
-    /// The replacement that waits until no other cluster lists this process. Its verdict holds at once, so that the
+    /// The decision that waits, because another cluster may list this process. Its verdict holds at once, so that the
     /// process founds no cluster if the witness falls silent.
     /// </summary>
     public StartDecision? Postponed { get; init; }

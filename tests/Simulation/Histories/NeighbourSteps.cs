@@ -152,7 +152,7 @@ internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster
 
     /// <summary>
     /// A machine that both clusters list runs with the given flags, and then loses its disk or its log. Without a disk,
-    /// it waits until it is told its cluster, or until the other one removes it.
+    /// it waits until it is told its cluster.
     /// </summary>
     private void LoseDiskBetween(HistoryMachine machine, OperatedCluster own, StoreServerOptions flags)
     {
@@ -176,11 +176,8 @@ internal sealed class NeighbourSteps(HistoryStage stage, OperatedCluster cluster
         stage.Await(() => own.OffersRejoin(machine) ? null : $"{machine} does not ask to which cluster it belongs");
         stage.Wait(stage.Random.Below(5 * Second));
         stage.Require(machine.Serving is null, $"{machine} serves, although two clusters list it");
-        if (stage.OneIn(2))
-        {
-            own.Rejoin(machine);
-            own.Settle();
-        }
+        own.Rejoin(machine);
+        own.Settle();
     }
 
     /// <summary>

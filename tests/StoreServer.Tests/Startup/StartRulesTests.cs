@@ -281,6 +281,20 @@ internal sealed class StartRulesTests
         PeerReply removing = new(Url(8), other with { Members = [Started(8), Started(9)], Seen = new LogIndex(20) });
         yield return Case(
             "twice, then removed", StartCase.Forgetful, Empty, silent with { Replies = [.. silent.Replies, removing] });
+        MemberFacts noted = Empty with { Verdict = new(StartCase.Contested, "", Url(2)) };
+        yield return Case("noted, then by one", StartCase.Contested, noted, Hears(Leader));
+        yield return Case("noted, then by none", StartCase.Contested, noted, Hears());
+        yield return Case("noted, then added", StartCase.Added, noted, Hears(Expecting));
+        MemberFacts chosen = noted with { WantsRejoin = true, RejoinsAt = Url(9) };
+        yield return Case("noted, then named", StartCase.Applicant, chosen, Called(other));
+        MemberReport left = other with { Members = [Started(1), Started(2), Started(9)], Foundable = [new(5)] };
+        yield return Case("and by a leftover", StartCase.Forgetful, Empty, Called(left with { HasLeader = false }));
+        Survey founding = Hears() with { Replies = [new PeerReply(Url(9), left, IsNamed: false)] };
+        yield return Case("only by one that two have left", StartCase.Founder, Empty, founding);
+        var unused = new Member { ID = Started(1).ID, Name = "m1", PeerURLs = { Started(1).PeerURLs } };
+        PeerReply expecting = new(Url(2), Leader with { Members = [unused, Started(2), Started(3)] });
+        Survey restored = Hears() with { Replies = [expecting, new PeerReply(Url(9), other, IsNamed: false)] };
+        yield return Case("twice, unused in a restore", StartCase.Contested, Empty, restored);
         MemberReport successor = Leader with { Generation = Restore, Lineage = [First.Id], IsSuccessor = true };
         yield return Case("by a successor too", StartCase.Forgetful, Empty, Hears(successor, Of(3)));
         yield return Case("lost log, only by another", StartCase.NoMajority, WithoutLog, Hears(other));
