@@ -8,7 +8,6 @@ using Keelson.Machines.Backups;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;

@@ -9,7 +9,6 @@ using Keelson.Machines.Keys;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;

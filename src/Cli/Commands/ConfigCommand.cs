@@ -98,8 +98,8 @@ internal static class ConfigCommand
         if (name is null)
         {
             string? hint = KeyHints.Find(key, [.. UpFlags.Shared.All.Select(static flag => flag.Name[2..])]);
-            throw new FormatException(
-                $"unknown setting {key}; {(hint is null ? "`keelson config --all` lists them" : $"the nearest is {hint}")}");
+            string advice = hint is null ? "`keelson config --all` lists them" : $"the nearest is {hint}";
+            throw new FormatException($"unknown setting {key}; {advice}");
         }
 
         if (UpFlags.Shared.Find(name) is null)
@@ -117,14 +117,17 @@ internal static class ConfigCommand
     {
         MachineRole role = MachineDirectory.Read(directory)?.Role ?? MachineRole.Master;
         IReadOnlyList<SettingValue> given = MachineLife.In(directory).Read().LastValues
-            ?? throw new IOException($"{directory} has no settings yet: they are recorded when the machine has started");
+            ?? throw new IOException($"{directory} has no settings yet: start the machine first");
         IEnumerable<SettingValue> defaults =
             from option in machine.OptionsOf(MachineFlags.CommandOf(role))
             where showsDefaults && !option.Hidden && given.All(value => value.Name != option.Name[2..])
             where role != MachineRole.Arbiter || ArbiterFlags.Names.Contains(option.Name)
             select new SettingValue(option.Name[2..], HelpPage.DefaultOf(option) ?? "", "default");
         SettingValue[] rows =
-            [new("NAME", "VALUE", "SOURCE"), .. given.Concat(defaults).OrderBy(static row => row.Name, StringComparer.Ordinal)];
+        [
+            new("NAME", "VALUE", "SOURCE"),
+            .. given.Concat(defaults).OrderBy(static row => row.Name, StringComparer.Ordinal),
+        ];
         (int names, int values) = (rows.Max(static row => row.Name.Length), rows.Max(static row => row.Value.Length));
         return string.Join('\n', rows.Select(row => $"{row.Name.PadRight(names)}  {row.Value.PadRight(values)}  "
             + row.Source + (row.Replaces is null ? "" : $", in place of {row.Replaces}")));

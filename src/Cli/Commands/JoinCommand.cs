@@ -51,7 +51,8 @@ internal static class JoinCommand
         var stored = new SettingsFlags(flags, settings.DataDirectory, settings.Role);
         if (settings.IsArbiter)
         {
-            ArbiterOptions arbiter = ArbiterFlags.Read(stored.Effective, settings) with { Settings = stored.Describe() };
+            ArbiterOptions arbiter =
+                ArbiterFlags.Read(stored.Effective, settings) with { Settings = stored.Describe() };
             return await HeldMachine.TryRunAsync(arbiter.DataDirectory, arbiter.Listen)
                 ?? await ArbiterRunner.RunAsync(arbiter);
         }

@@ -13,9 +13,9 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
     private readonly FlagSet _own = own.ReadGiven();
 
     /// <summary>The flags with which the machine runs.</summary>
-    public ParseResult Effective => field ??= Stored.Count == 0 ? own : Apply(Stored);
+    public ParseResult Effective => field ??= Stored is [] ? own : Apply(Stored);
 
-    private IReadOnlyList<string> Stored => Select(_record.SettingsInForce);
+    private string[] Stored => Select(_record.SettingsInForce);
 
     private Command Command => own.CommandResult.Command;
 
@@ -36,7 +36,8 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
     [
         .. from word in settings
            let name = GivenFlag.NameOf(word)
-           where role == MachineRole.Arbiter ? ArbiterFlags.Names.Contains(name) : Command.Options.FindNamed(name) != null
+           where Command.Options.FindNamed(name) is not null
+           where role != MachineRole.Arbiter || ArbiterFlags.Names.Contains(name)
            select word,
     ];
 

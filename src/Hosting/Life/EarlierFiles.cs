@@ -29,7 +29,7 @@ internal static class EarlierFiles
     {
         Dictionary<string, string[]?> lines = All.ToDictionary(
             static file => file.Name,
-            file => files.Read(file.Name)?.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries));
+            file => files.Read(file.Name) is { } text ? LinesOf(text) : null);
         return new MachineRecord
         {
             IsInEarlierFiles = lines.Values.Any(static each => each is not null),
@@ -69,6 +69,10 @@ internal static class EarlierFiles
     }
 
     public static void Delete(IMachineFiles files) => Array.ForEach(All, file => files.Delete(file.Name));
+
+    /// <summary>An empty line is an argument too.</summary>
+    private static string[] LinesOf(string text) =>
+        text.ReplaceLineEndings("\n").Split('\n') is var lines && lines is [.. var ended, ""] ? ended : lines;
 
     private static string[] NoteOf(MachineRecord restored) => restored.IsDrill ? [Copy] : [];
 }

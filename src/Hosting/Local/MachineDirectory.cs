@@ -1,6 +1,5 @@
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Life;
-using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;
 

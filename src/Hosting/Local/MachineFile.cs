@@ -1,9 +1,7 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Life;
-using Keelson.Rpc.Certificates;
 
 namespace Keelson.Hosting.Local;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Keelson.Base.Tasks;
 using Keelson.Hosting.Life;
 
 namespace Keelson.Hosting.Local;

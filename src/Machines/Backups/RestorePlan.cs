@@ -3,7 +3,6 @@ using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
-using Keelson.Machines.Keys;
 using Keelson.Machines.Plans;
 using Keelson.Store;
 

@@ -1,13 +1,9 @@
 using Keelson.Base;
-using Keelson.Client;
-using Keelson.Client.Failover;
 using Keelson.Hosting;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Status;
-using Keelson.NodeAgent.Cri;
-using Keelson.Objects.CoreV1;
 
 namespace Keelson.Machines.Installation;
 

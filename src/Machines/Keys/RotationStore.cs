@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Hosting.Stores;
 using Keelson.Machines.Plans;
 
 namespace Keelson.Machines.Keys;

@@ -1,4 +1,3 @@
-using Keelson.Hosting.Flags;
 using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;

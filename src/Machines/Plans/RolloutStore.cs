@@ -3,8 +3,6 @@ using System.Text.Json;
 using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Hosting.Local;
-using Keelson.Hosting.Stores;
 
 namespace Keelson.Machines.Plans;
 

@@ -67,7 +67,7 @@ internal static class WireGuardDiagnosis
         }
     }
 
-    /// <summary>Null once each node that reports on WireGuard has heard as many peers as there are such nodes.</summary>
+    /// <summary>Null once each node that reports on WireGuard has heard as many peers as report on it.</summary>
     public static Finding? FindUnheard(MachineFacts facts)
     {
         (string Name, PeerReport Peers)[] reports = [.. ReportsOf(facts)];

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Keelson.Base;
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Plans;
 using Keelson.NodeAgent.Files;

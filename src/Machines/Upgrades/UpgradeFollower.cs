@@ -1,10 +1,6 @@
-using System.Text.Json;
-using System.Threading.Channels;
-using Keelson.Base;
 using Keelson.Hosting;
 using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
-using Keelson.Machines.Installation;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 

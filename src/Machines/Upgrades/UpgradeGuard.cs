@@ -1,9 +1,7 @@
 using Keelson.Base;
 using Keelson.Hosting;
 using Keelson.Hosting.Life;
-using Keelson.Hosting.Local;
 using Keelson.Machines.Installation;
-using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Life;
 using Keelson.Machines.Plans;
-using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;
 

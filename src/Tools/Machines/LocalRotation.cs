@@ -5,7 +5,6 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Plans;
-using Keelson.Machines.Upgrades;
 
 namespace Keelson.Tools.Machines;
 

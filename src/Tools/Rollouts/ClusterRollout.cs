@@ -4,7 +4,6 @@ using Keelson.Hosting.Stores;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Upgrades;

@@ -1,7 +1,6 @@
 using Keelson.Hosting.Local;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 
 namespace Keelson.Tools.Rollouts;
 

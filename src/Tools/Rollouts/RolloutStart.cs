@@ -6,7 +6,6 @@ using Keelson.Machines.Backups;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Certificates;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;

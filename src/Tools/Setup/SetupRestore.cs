@@ -6,7 +6,6 @@ using Keelson.Hosting.Local;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Store.Host.Backups;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Startup;

@@ -93,7 +93,7 @@ internal sealed partial class RemoteNodePageTests : PageFixture
         master.Await(Ping);
         Assert.That(node.Run("keelson config"), Does.Match("pod-network +wireguard +the cluster"));
         Assert.That(master.Run("keelson status"), Does.Contain("no pair of nodes needs a relay"));
-        Assert.That(master.Run("kubectl get pods -o jsonpath={..restartCount}"), Is.EqualTo("0 0"));
+        Assert.That(master.Run("kubectl get pods -o jsonpath={..restartCount}"), Is.EqualTo("0 0\n"));
         master.Run(ManualPage.Read(Configuration).Section("Settings of the cluster").Commands);
     }
 
