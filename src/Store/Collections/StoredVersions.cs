@@ -24,6 +24,9 @@ internal sealed class StoredVersions(IKeelsonStore store, Bytes prefix)
     /// </summary>
     public bool IsHidden { get; private set; }
 
+    /// <summary>Whether the store has refused to record a version, so that reads need not try again.</summary>
+    public bool IsWriteRefused { get; set; }
+
     public bool HasWritten(Type type) => _written.Contains(type);
 
     public void NoteWrite(Type type)
@@ -48,7 +51,7 @@ internal sealed class StoredVersions(IKeelsonStore store, Bytes prefix)
     }
 
     /// <summary>Does nothing if the stored record has changed since it was read.</summary>
-    public async ValueTask ReplaceAsync(VersionRecord changed, CancellationToken cancellation)
+    public async ValueTask ReplaceAsync(VersionRecord changed, StoreCaller caller)
     {
         var write = new Transaction
         {
@@ -57,7 +60,7 @@ internal sealed class StoredVersions(IKeelsonStore store, Bytes prefix)
         };
         try
         {
-            await store.TransactAsync(write, cancellation);
+            _ = caller.Waits ? store.Transact(write) : await store.TransactAsync(write, caller.Cancellation);
             IsHidden = false;
         }
         catch (StoreException denial) when (denial.Error == StoreError.PermissionDenied)

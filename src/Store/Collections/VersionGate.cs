@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Store.Collections.Versions;
 using Keelson.Store.Host.Proposals;
@@ -14,52 +13,46 @@ namespace Keelson.Store.Collections;
 /// </summary>
 internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, JsonTypeInfo contract)
 {
-    private static readonly ConditionalWeakTable<JsonTypeInfo, ImmutableSortedSet<string>> MemberNames = [];
-
     private PrefixDeclarations? _declared;
+
+    /// <summary>The version that this collection has last recorded, or was not allowed to.</summary>
+    private int _announced = 1;
 
     public StoredVersions Stored => field ??= declarations.VersionsOf(prefix);
 
     /// <summary>What this program declares for the collection's type.</summary>
     public ItemVersions Versions => Declared?.VersionsOf(contract.Type) ?? ItemVersions.First;
 
-    /// <summary>The names of all members of the type, also of its nested objects and subclasses.</summary>
-    public ImmutableSortedSet<string> Members =>
-        MemberNames.GetValue(contract, static type => VersionRecord.SetOf(ListMembers(type, visited: [])));
+    public ImmutableSortedSet<string> Members => MemberNames.Of(contract);
 
     private PrefixDeclarations? Declared => _declared ??= declarations.Find(prefix);
 
     /// <inheritdoc cref="RequireAsync(CancellationToken)"/>
     public void Require()
     {
-        if (NeedsReading())
+        ValueTask required = RequireAsync(isUnsure: false, StoreCaller.Waiting);
+        if (!required.IsCompletedSuccessfully)
         {
-            CallerThread.Wait(Stored.ReadAsync(StoreCaller.Waiting));
+            CallerThread.Wait(required);
         }
-
-        RequireKnown();
     }
 
-    /// <summary>Reads the record the first time, and before each refusal: a restore may have taken it back.</summary>
+    /// <summary>
+    /// Reads the record the first time, and before each refusal: a restore may have taken it back. The first use of a
+    /// later version records that version, if the store allows it.
+    /// </summary>
     /// <exception cref="ItemVersionException">The collection must declare later versions.</exception>
     public ValueTask RequireAsync(CancellationToken cancellation) => RequireAsync(isUnsure: false, cancellation);
 
     /// <inheritdoc cref="RequireAsync(CancellationToken)"/>
     /// <param name="isUnsure">Whether a write may have failed because the record has changed.</param>
-    public async ValueTask RequireAsync(bool isUnsure, CancellationToken cancellation)
-    {
-        if (isUnsure || NeedsReading())
-        {
-            await Stored.ReadAsync(new StoreCaller(cancellation));
-        }
+    public ValueTask RequireAsync(bool isUnsure, CancellationToken cancellation) =>
+        RequireAsync(isUnsure, new StoreCaller(cancellation));
 
-        RequireKnown();
-    }
-
-    /// <summary>Records the version before its first write, and makes a write depend on the record.</summary>
+    /// <summary>Makes a write depend on a record that has its version.</summary>
     public async ValueTask GuardAsync(GuardedWrite write, CancellationToken cancellation)
     {
-        VersionRecord record = await RecordAsync(earliest: 1, cancellation);
+        VersionRecord record = await RecordAsync(earliest: 1, new StoreCaller(cancellation));
         if (!Stored.IsHidden)
         {
             write.RequireUnchanged(Stored.Key, record.Modified);
@@ -70,33 +63,41 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
     public async ValueTask ShutEarlierOutAsync(CancellationToken cancellation)
     {
         await RequireAsync(isUnsure: true, cancellation);
-        await RecordAsync(Versions.Latest, cancellation);
+        await RecordAsync(Versions.Latest, new StoreCaller(cancellation));
     }
 
-    private static List<string> ListMembers(JsonTypeInfo contract, HashSet<Type> visited)
+    private async ValueTask RequireAsync(bool isUnsure, StoreCaller caller)
     {
-        IEnumerable<Type?> parts =
-        [
-            contract.ElementType,
-            .. contract.Properties.Select(static member => member.PropertyType),
-            .. contract.PolymorphismOptions?.DerivedTypes.Select(static each => each.DerivedType) ?? [],
-        ];
-        List<string> names = [.. contract.Properties.Select(static member => member.Name)];
-        foreach (Type part in parts.OfType<Type>().Where(visited.Add))
+        if (isUnsure || Stored.Known is not { } known || Refuses(known))
         {
-            if (contract.Options.TryGetTypeInfo(part, out JsonTypeInfo? nested))
-            {
-                names.AddRange(ListMembers(nested, visited));
-            }
+            await Stored.ReadAsync(caller);
         }
 
-        return names;
-    }
-
-    private void RequireKnown()
-    {
         Require(Declared?.Newest);
         Require(Stored.Known);
+        if (_declared?.Newest.Latest > _announced && Versions.Latest > _announced)
+        {
+            await AnnounceAsync(caller);
+        }
+    }
+
+    private async ValueTask AnnounceAsync(StoreCaller caller)
+    {
+        int version = Versions.Latest;
+        try
+        {
+            if (!Stored.IsWriteRefused)
+            {
+                await RecordAsync(earliest: 1, caller);
+            }
+        }
+        catch (StoreException refusal) when (refusal.IsWriteRefused)
+        {
+            // Reading needs no record, and each write tries again.
+            Stored.IsWriteRefused = true;
+        }
+
+        _announced = version;
     }
 
     private void Require(VersionRecord? record)
@@ -107,14 +108,12 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
         }
     }
 
-    private bool NeedsReading() => Stored.Known is not { } known || Refuses(known);
-
     private bool Refuses([NotNullWhen(true)] VersionRecord? record) =>
         record is { Latest: > 1 } && !record.Admits(Versions.Latest, Members);
 
-    private async ValueTask<VersionRecord> RecordAsync(int earliest, CancellationToken cancellation)
+    private async ValueTask<VersionRecord> RecordAsync(int earliest, StoreCaller caller)
     {
-        for (VersionRecord record = Stored.Known!; ; record = await Stored.ReadAsync(new StoreCaller(cancellation)))
+        for (VersionRecord record = Stored.Known!; ; record = await Stored.ReadAsync(caller))
         {
             Require(record);
             int version = Versions.Latest;
@@ -124,7 +123,7 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
                 return record;
             }
 
-            await Stored.ReplaceAsync(wanted, cancellation);
+            await Stored.ReplaceAsync(wanted, caller);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Keelson.Base.Identity;
+using Keelson.Store.Collections;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
@@ -67,8 +68,12 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
         _differing = name.Span.ToArray();
         Interlocked.CompareExchange(ref _bound, new BoundIndex(default, IsOwn: false), bound);
+        index.Feed.Interrupt(Outdated());
         return true;
     }
+
+    public StaleReadException Outdated() =>
+        new($"{index} was built anew while it was read: begin again at the first page");
 
     public InvalidOperationException Mismatch(Bytes name) => new(
         $"{index} has other keys for \"{name}\" than its selector returns. A selector must depend on the value alone, "
@@ -96,7 +101,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
                 (Bytes? found, QueryRange? rest) = await index.Comparison.BeginAsync(id, known, revision, cancellation);
                 if (found is not { } differing)
                 {
-                    _bound = new BoundIndex(id, IsOwn: _differing is not null);
+                    Bind(id);
                     index.Comparison.FinishLater(id, rest);
                     return null;
                 }
@@ -132,10 +137,19 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
         var id = new IndexId(catalog.Seal, catalog.Next);
         IndexCatalog added = kept.With(index.Definition, sample);
-        if (await index.Set.ReplaceAsync(catalog, added, index.Comparison.Record(id, others: []), cancellation))
+        if (await index.Set.ReplaceAsync(catalog, added, index.Comparison.RecordOfNew(id), cancellation))
         {
             index.Comparison.NoteAgreement(id);
-            _bound = new BoundIndex(id, IsOwn: _differing is not null);
+            Bind(id);
+        }
+    }
+
+    private void Bind(IndexId id)
+    {
+        if (Interlocked.Exchange(ref _bound, new BoundIndex(id, IsOwn: _differing is not null)).Id != default)
+        {
+            // The former index may have been dropped before its comparison had ended.
+            index.Feed.Interrupt(Outdated());
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class IndexInventory(IndexSet set)
             foreach ((int number, (string name, int version, string text), _) in catalog.Indexes)
             {
                 var id = new IndexId(catalog.Seal, number);
-                bool isDeclared = Array.Exists(set.Declared, index => index.Binding.Id == id);
+                bool isDeclared = set.Declares(id);
                 found.Add(new StoredIndex(name, version == 1 ? text : $"{text}; version {version}", isDeclared, id));
             }
         }

@@ -71,7 +71,9 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
 
         // Two declarations with the same source may still differ, by what they have captured.
         bool isOutdated = !index.FindKeys(new StoredItem(row.Item)).Contains(key);
-        throw isOutdated && index.Binding.TryLeave(moment.Index, name) ? Outdated() : index.Binding.Mismatch(name);
+        throw isOutdated && index.Binding.TryLeave(moment.Index, name)
+            ? index.Binding.Outdated()
+            : index.Binding.Mismatch(name);
     }
 
     public async ValueTask GuardAsync(
@@ -82,17 +84,14 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         await index.Audit.RequirePlacedAsync(settled, cancellation);
         if (settled.State.Id != moment.Index)
         {
-            throw Outdated();
+            throw index.Binding.Outdated();
         }
 
         write.RequireUnchanged(index.Layout.Catalog, settled.State.Catalog.Modified);
-        UniqueClaims.GuardSiblings(write, index.Layout, settled.State);
+        index.Set.GuardAgainstRivals(write, settled.State);
         Bytes entries = index.Layout.EntriesOf(moment.Index.Number);
         write.RequireQuiet(range.Below(entries), moment.Revision);
     }
-
-    private StaleReadException Outdated() =>
-        new($"{index} was built anew while it was read: begin again at the first page");
 
     /// <summary>The moment with its index and its stale items.</summary>
     private async ValueTask<QueryMoment> CheckAsync(QueryMoment? moment, CancellationToken cancellation)
@@ -113,7 +112,7 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         if (moment is not null && moment.Revision != check.Revision)
         {
             check = await index.Monitor.RecallAsync(check.State.Id, moment.Revision, default, cancellation)
-                ?? throw Outdated();
+                ?? throw index.Binding.Outdated();
         }
 
         await index.Audit.RequirePlacedAsync(check, cancellation);

@@ -104,6 +104,47 @@ internal sealed class IndexSet
         return new OpenIndexes(Layout, catalog, [.. open]);
     }
 
+    /// <summary>
+    /// Whether a catalog has an index that this program does not declare. Another version may keep that index instead
+    /// of one of this program's.
+    /// </summary>
+    public bool HasRivals(IndexCatalog catalog)
+    {
+        for (int at = 0; at < catalog.Indexes.Count; at++)
+        {
+            if (!Declares(new IndexId(catalog.Seal, catalog.Indexes[at].Number)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    public bool Declares(IndexId id)
+    {
+        foreach (DeclaredIndex index in _declared)
+        {
+            if (index.Binding.Id == id)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>
+    /// No write of a version without an index may come between the check of that index and a write that relies on it.
+    /// </summary>
+    public void GuardAgainstRivals(GuardedWrite write, IndexState settled)
+    {
+        if (HasRivals(settled.Catalog))
+        {
+            write.RequireQuiet(QueryRange.OfKey(Layout.BypassOf(settled.Id.Number)), settled.Revision);
+        }
+    }
+
     /// <summary>Takes one step towards a catalog that counts. Does nothing if the state has changed.</summary>
     public async ValueTask BeginAsync(CatalogState state, CancellationToken cancellation)
     {

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
@@ -10,7 +9,8 @@ namespace Keelson.Store.Indexes;
 
 /// <summary>
 /// Compares the results of a selector with a stored index, because a constant or a method that it uses may have
-/// changed. Each start compares samples. The first start of each build of the program compares all items.
+/// changed. Each start compares samples. Each build of the program compares all items once, and records in the store
+/// how far it has come.
 /// </summary>
 internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 {
@@ -25,6 +25,19 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     private const int ListedKeysMax = 2000;
     private const int BuildsMax = 8;
 
+    /// <summary>
+    /// The program's files are read at the declaration, before a deployment can replace them. The selector and the type
+    /// may come from a plug-in, which is not among those files.
+    /// </summary>
+    private readonly string _build = Hash64.Compute(
+        Encoding.UTF8.GetBytes(string.Join(
+            ' ',
+            selector.Method.DeclaringType,
+            selector.Method.Name,
+            selector.Method.Module.ModuleVersionId,
+            index.ValueType.Module.ModuleVersionId)),
+        ProgramBuild.Hash).ToString("x16", CultureInfo.InvariantCulture);
+
     /// <summary>An index that this program has begun or compared in full since its last <c>BuildAsync</c>.</summary>
     private object? _agreeing;
 
@@ -32,25 +45,20 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
     private QueryRange AllItems => QueryRange.OfPrefix(Layout.Items);
 
-    /// <summary>Changes with the code of the selector's assembly, of the items' type, and of the program.</summary>
-    private string Build => field ??= Hash64.Compute(Encoding.UTF8.GetBytes(string.Join(
-        ' ',
-        selector.Method.DeclaringType,
-        selector.Method.Name,
-        selector.Method.Module.ModuleVersionId,
-        index.ValueType.Module.ModuleVersionId,
-        Assembly.GetEntryAssembly()?.ManifestModule.ModuleVersionId))).ToString("x16", CultureInfo.InvariantCulture);
-
     /// <summary>Compares as much as a program waits for before it uses a stored index.</summary>
     /// <param name="known">The names of items that have differed before.</param>
     /// <returns>The name of an item for which the index has other keys, or else the items that are left.</returns>
     public async ValueTask<(Bytes? Differing, QueryRange? Left)> BeginAsync(
         IndexId id, Bytes[] known, Revision revision, CancellationToken cancellation)
     {
-        Bytes? sample = await CompareSamplesAsync(id.Number, known, revision, cancellation);
-        return sample is not null || (await ReadBuildsAsync(id, cancellation)).Contains(Build)
-            ? (sample, null)
-            : await CompareItemsAsync(id, AllItems, AwaitedMax, cancellation);
+        if (await CompareSamplesAsync(id.Number, known, revision, cancellation) is { } sample)
+        {
+            return (sample, null);
+        }
+
+        return FindLeft(await ReadBuildsAsync(id, cancellation)) is { } left
+            ? await CompareItemsAsync(id, left, AwaitedMax, cancellation)
+            : (null, null);
     }
 
     /// <summary>If one of the remaining items differs, the next use of the index builds a new one.</summary>
@@ -58,7 +66,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     {
         if (rest is not null)
         {
-            // If the store is closed before the end, the next start compares again.
+            // If the store is closed before the end, the next start continues.
             _ = Task.Run(async () => await FinishAsync(id, rest).IgnoreFailure());
         }
     }
@@ -76,9 +84,18 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
     public void NoteAgreement(IndexId id) => _agreeing = id;
 
-    /// <summary>The write that adds this build to those that agree with an index.</summary>
-    public Operation Record(IndexId id, string[] others) =>
-        Operation.Put(Layout.BuildsOf(id.Number), string.Join(' ', others.Prepend(Build).Take(BuildsMax)));
+    /// <summary>The write that records this build as agreeing with an index that it begins.</summary>
+    public Operation RecordOfNew(IndexId id) => Operation.Put(Layout.BuildsOf(id.Number), _build);
+
+    /// <summary>The items that this build has yet to compare; null if there are none.</summary>
+    private QueryRange? FindLeft(string[] builds) => Array.Find(builds, IsOwn)?.Split(':') switch
+    {
+        null => AllItems,
+        [_, var next] => AllItems.From(Layout.ItemOf(Convert.FromHexString(next))),
+        _ => null,
+    };
+
+    private bool IsOwn(string build) => build.StartsWith(_build, StringComparison.Ordinal);
 
     private async Task FinishAsync(IndexId id, QueryRange? rest)
     {
@@ -99,11 +116,12 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         }
     }
 
-    /// <summary>Records the build once it has reached the last item.</summary>
+    /// <summary>Records how far the build has come, unless an item differs.</summary>
     /// <inheritdoc cref="BeginAsync" path="/returns"/>
     private async ValueTask<(Bytes? Differing, QueryRange? Left)> CompareItemsAsync(
         IndexId id, QueryRange range, long itemsMax, CancellationToken cancellation)
     {
+        bool isFromStart = range.Start == AllItems.Start;
         for (long compared = 0; compared < itemsMax; compared += ListedKeysMax)
         {
             (List<Bytes> keys, bool hasMore, _) =
@@ -118,13 +136,15 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
             if (!hasMore)
             {
-                await RecordAsync(id, cancellation);
+                _agreeing = isFromStart ? id : _agreeing;
+                await RecordAsync(id, left: null, cancellation);
                 return (null, null);
             }
 
             range = range.Behind(keys[^1]);
         }
 
+        await RecordAsync(id, range, cancellation);
         return (null, range);
     }
 
@@ -136,19 +156,29 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     }
 
     /// <summary>If the record is lost or refused, the next start only compares again.</summary>
-    private async ValueTask RecordAsync(IndexId id, CancellationToken cancellation)
+    /// <param name="left">The items that are not compared yet; null for none.</param>
+    private async ValueTask RecordAsync(IndexId id, QueryRange? left, CancellationToken cancellation)
     {
-        NoteAgreement(id);
         string[] builds = await ReadBuildsAsync(id, cancellation);
-        if (builds.Contains(Build) || index.Set.Catalog is not { } catalog || !catalog.Has(id))
+
+        // Another instance of this build may have come further.
+        if (FindLeft(builds) is not { } recorded || (left is { } own && !recorded.Contains(own.Start))
+            || index.Set.Catalog is not { } catalog || !catalog.Has(id))
         {
             return;
         }
 
+        string entry =
+            left is { Start: var next } ? $"{_build}:{Convert.ToHexString(Layout.NameOfItem(next).Span)}" : _build;
+        string value = string.Join(' ', builds.Where(build => !IsOwn(build)).Prepend(entry).Take(BuildsMax));
+        var write = new Transaction
+        {
+            When = [Condition.Unchanged(Layout.Catalog, catalog.Modified)],
+            Then = [Operation.Put(Layout.BuildsOf(id.Number), value)],
+        };
         try
         {
-            Condition unchanged = Condition.Unchanged(Layout.Catalog, catalog.Modified);
-            await index.Store.TransactAsync(new() { When = [unchanged], Then = [Record(id, builds)] }, cancellation);
+            await index.Store.TransactAsync(write, cancellation);
         }
         catch (StoreException refusal) when (refusal.IsWriteRefused)
         {

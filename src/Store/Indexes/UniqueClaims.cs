@@ -21,21 +21,6 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
 
     public int Count => _claims.Count;
 
-    /// <summary>
-    /// Another version of the program keeps its own index of this name instead of this one. None of its writes may come
-    /// between the check of this index and the write that relies on it.
-    /// </summary>
-    public static void GuardSiblings(GuardedWrite write, IndexLayout layout, IndexState settled)
-    {
-        if (settled.Catalog.Indexes.Count > 1)
-        {
-            foreach (ListedIndex sibling in settled.Catalog.SiblingsOf(settled.Id.Number))
-            {
-                write.RequireQuiet(QueryRange.OfKey(layout.GrowthOf(sibling.Number)), settled.Revision);
-            }
-        }
-    }
-
     /// <param name="keys">The item's keys afterwards.</param>
     public void Add(EntryChange change, Bytes[] keys)
     {
@@ -67,7 +52,7 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
             return unplaced;
         }
 
-        GuardSiblings(write, index.Layout, settled.State);
+        index.Set.GuardAgainstRivals(write, settled.State);
         var entries = new CheckedEntries(index, settled.Moment);
         Bytes prefix = index.Layout.EntriesOf(number);
         Revision since = reads ? settled.Revision : default;

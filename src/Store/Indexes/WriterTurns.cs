@@ -5,7 +5,7 @@ using Keelson.Store.Indexes.Layout;
 namespace Keelson.Store.Indexes;
 
 /// <summary>
-/// Lets the versions of a program take turns while each has its own index of a name. A write that relies on its index
+/// Lets the versions of a program take turns while each has an index of its own. A write that relies on its index
 /// fails if another version has written since its check, so a busy version would keep the others out for ever. The one
 /// that fails asks the others to pause. No result depends on whether they do.
 /// </summary>
@@ -51,7 +51,7 @@ internal sealed class WriterTurns(IndexSet set)
     /// <param name="attempt">How long the attempt that has failed took.</param>
     public async ValueTask AskAsync(TimeSpan attempt, CancellationToken cancellation)
     {
-        if (set.Catalog is not { } catalog || ListRivals(catalog) is not [_, ..] rivals
+        if (set.Catalog is not { } catalog || !set.HasRivals(catalog)
             || !(_ownTurn.IsCompleted && _othersTurn.IsCompleted) || Interlocked.Exchange(ref _isAsking, true))
         {
             return;
@@ -59,10 +59,11 @@ internal sealed class WriterTurns(IndexSet set)
 
         try
         {
-            var query = new RangeQuery { Keys = KeyRange.Prefix(set.Layout.Growth) };
-            RangeResult growth = await LatestReads.RangeAsync(set.Store, query, new StoreCaller(cancellation));
+            Bytes[] own = Array.ConvertAll(ListOwn(catalog), set.Layout.BypassOf);
+            var query = new RangeQuery { Keys = KeyRange.Prefix(set.Layout.Bypasses) };
+            RangeResult bypasses = await LatestReads.RangeAsync(set.Store, query, new StoreCaller(cancellation));
             Revision before = _rivalWrite;
-            _rivalWrite = growth.KeyValues.Where(each => rivals.Contains(each.Key))
+            _rivalWrite = bypasses.KeyValues.Where(each => own.Contains(each.Key))
                 .Select(static each => each.ModRevision).DefaultIfEmpty().Max();
             int length = (int)Math.Clamp(3 * attempt.TotalMilliseconds, PauseMillisecondsMin, PauseMillisecondsMax);
             if (_rivalWrite != before && await TryAskAsync(catalog, length, cancellation))
@@ -97,12 +98,4 @@ internal sealed class WriterTurns(IndexSet set)
 
     private int[] ListOwn(IndexCatalog catalog) =>
         [.. set.ListOpen(catalog).Indexes.Select(static open => open.Number).Order()];
-
-    /// <summary>The keys that other versions put with each of their items.</summary>
-    private Bytes[] ListRivals(IndexCatalog catalog)
-    {
-        int[] own = ListOwn(catalog);
-        IEnumerable<int> siblings = own.SelectMany(catalog.SiblingsOf).Select(static listed => listed.Number);
-        return [.. siblings.Except(own).Select(set.Layout.GrowthOf)];
-    }
 }

@@ -148,6 +148,44 @@ public sealed partial class ContractTests
         Assert.That(await counts.GetAsync("n"), Is.EqualTo(60));
     }
 
+    /// <param name="milliseconds">What the callback needs besides its reads.</param>
+    [Test]
+    public async Task LargeTransaction_BesideWritersOfItsProgram_GetsThrough([Values(0, 1100)] int milliseconds)
+    {
+        StoreCollection<int> counts = _one.GetCollection<int>("counts/");
+        await counts.LoadAsync(Enumerable.Range(0, 400), static number => $"{number}");
+        using var done = new CancellationTokenSource();
+        async Task WriteAsync(int first)
+        {
+            for (int at = first; !done.IsCancellationRequested; at += 7)
+            {
+                // These are the last keys that the transaction uses.
+                await counts.ChangeAsync($"{200 + (at % 200)}", static count => count + 1);
+            }
+        }
+
+        async Task RaiseAllAsync(CollectionTransaction tx)
+        {
+            for (int at = 0; at < 400; at++)
+            {
+                tx.Put(counts, $"{at}", await tx.GetAsync(counts, $"{at}") + 1);
+            }
+
+            await Task.Delay(milliseconds);
+        }
+
+        Task writing = Task.WhenAll(Enumerable.Range(0, 4).Select(writer => Task.Run(() => WriteAsync(writer * 50))));
+        try
+        {
+            await Assert.DoesNotThrowAsync(async () => await _one.TransactAsync(RaiseAllAsync, attempts: 4));
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await writing;
+        }
+    }
+
     [Test]
     public async Task Transaction_WritesAThousandItems_AndIsRefusedWholePastTheLimit()
     {

@@ -138,6 +138,39 @@ public sealed class DeclarationTests : StoreFixture
     }
 
     [Test]
+    public async Task Comparison_ContinuesAtTheNextStart_OfAShortLivedProgram()
+    {
+        const int Items = 20_200;
+        await BuildOddAsync(Items);
+        long found = 0;
+        for (int start = 0; start < 3; start++)
+        {
+            using var exit = new CancellationTokenSource();
+            CancellationToken exited = exit.Token;
+            IKeelsonStore store = HookedStore.Create(Store, _ => exited.ThrowIfCancellationRequested());
+            found = await DeclareOdd(store, static value => value == Items - 50).CountAsync();
+            await exit.CancelAsync();
+        }
+
+        Assert.That(found, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task View_ThatIsOpenedDuringTheComparison_ListsAgainWhenThatFindsADifference()
+    {
+        const int Items = 10_200;
+        await BuildOddAsync(Items);
+        using var opened = new ManualResetEventSlim();
+        await using LiveView<int> view =
+            await DeclareOdd(HookedStore.Elsewhere(Store), value => value == Items - 50 && opened.Wait(Patience.Limit))
+                .OpenViewAsync();
+        Assert.That(view.Current.Items, Is.Empty);
+
+        opened.Set();
+        await Patience.UntilAsync(() => view.Current.Items.Count == 1);
+    }
+
+    [Test]
     public async Task Build_IsComparedWithAllItems_OnlyOnce()
     {
         int calls = 0;
@@ -166,11 +199,11 @@ public sealed class DeclarationTests : StoreFixture
     }
 
     [Test]
-    public async Task UniqueIndex_OfTwoVersionsAtOnce_GivesAKeyToOneItem()
+    public async Task UniqueIndex_OfTwoVersionsAtOnce_GivesAKeyToOneItem([Values("number", "renamed")] string name)
     {
         StoreCollection<SampleOrder>[] versions = [Another(), Another()];
         await versions[0].AddIndex("number", order => order.Number, isUnique: true).BuildAsync();
-        await versions[1].AddIndex("number", order => order.Number + 0L, isUnique: true).BuildAsync();
+        await versions[1].AddIndex(name, order => order.Number + 0L, isUnique: true).BuildAsync();
         async Task PutAsync(int attempt)
         {
             try
@@ -265,6 +298,18 @@ public sealed class DeclarationTests : StoreFixture
         Assert.That(Open, Throws.ArgumentException.With.Message.Contains(message));
         Store.AllowOverlap(second?.Length < first.Length ? second : first);
         Assert.That(Open, Throws.Nothing);
+    }
+
+    private static StoreIndex<int, int?> DeclareOdd(IKeelsonStore store, Func<int, bool> isOdd) =>
+        store.GetCollection<int>("n/").AddIndex("odd", value => isOdd(value) ? 1 : (int?)null);
+
+    /// <summary>Its selector is another method than that of <see cref="DeclareOdd"/>, and so another build.</summary>
+    private async Task BuildOddAsync(int items)
+    {
+        Func<int, bool> isOdd = static _ => false;
+        StoreCollection<int> numbers = HookedStore.Elsewhere(Store).GetCollection<int>("n/");
+        await numbers.LoadAsync(Enumerable.Range(0, items), static value => $"{value:00000}");
+        await numbers.AddIndex("odd", value => isOdd(value) ? 1 : (int?)null).BuildAsync();
     }
 
     private StoreCollection<SampleOrder> Another() => OrderBook.Plain(Store);

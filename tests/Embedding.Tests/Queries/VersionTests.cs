@@ -153,6 +153,74 @@ public sealed class VersionTests : StoreFixture
     }
 
     [Test]
+    public async Task Program_WithoutVersion_IsRefused_AlthoughItsTypeHasAFurtherMember()
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        await Newer.PutAsync("2", new Titled("rum", 900, "b"));
+        Func<Task>[] calls =
+        [
+            () => Elsewhere<Labelled>().GetAsync("1").AsTask(),
+            () => Elsewhere<Noted>().PutAsync("3", new Noted("jam", 500, "a", "")).AsTask(),
+        ];
+
+        Assert.Multiple(() => Array.ForEach(calls, call => Assert.That(call, Throws.TypeOf<ItemVersionException>())));
+    }
+
+    [Test]
+    public async Task Version_IsRecordedByItsFirstRead([Values] bool isSynchronous)
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        _ = isSynchronous ? Newer.Get("1") : await Newer.GetAsync("1");
+
+        await Assert.ThrowsAsync<ItemVersionException>(
+            async () => await Elsewhere<Titled>().PutAsync("3", new Titled("jam", 500, "a")));
+        Assert.That(await Older.GetAsync("1"), Is.Not.Null);
+    }
+
+    [Test]
+    public async Task User_WhoMayOnlyRead_ReadsMigratedItems()
+    {
+        await Older.PutAsync("1", new Named("tea", 2, "a"));
+        IKeelsonStore reader = HookedStore.Create(Store, static _ => { }, refuses: "Transact");
+
+        Assert.That((await Declare(reader).GetAsync("1"))!.Price, Is.EqualTo(200));
+    }
+
+    [Test]
+    public async Task Renaming_AdmitsEarlierInstances_AlthoughANestedMemberKeepsTheName()
+    {
+        await Elsewhere<NamedPart>().PutAsync("1", new NamedPart("tea", new Maker("acme", [])));
+        await Elsewhere<TitledPart>().Version(2, static json => json.Rename("Name", "Title"))
+            .PutAsync("2", new TitledPart("mug", new Maker("acme", [])));
+
+        Assert.That((await Elsewhere<NamedPart>().GetAsync("1"))!.Name, Is.EqualTo("tea"));
+        await Assert.ThrowsAsync<ItemVersionException>(async () => await Elsewhere<TitledPart>().GetAsync("1"));
+    }
+
+    [Test]
+    public async Task Renaming_InASubclass_AdmitsEarlierInstances_AlthoughAnotherKeepsTheName()
+    {
+        await Elsewhere<OldPayment>().PutAsync("1", new OldCard("ada"));
+        await Elsewhere<NewPayment>().Version(2, static _ => { }).PutAsync("2", new NewCard("bob"));
+
+        Assert.That(await Elsewhere<OldPayment>().GetAsync("1"), Is.EqualTo(new OldCard("ada")));
+    }
+
+    [Test]
+    public async Task EmptiedCollection_TakesAnyVersion_OnceTheKeyThatTheRefusalNamesIsDeleted()
+    {
+        await Newer.PutAsync("1", new Titled("tea", 200, "a"));
+        await Newer.DeleteAsync("1");
+        StoreCollection<Titled> anew = Elsewhere<Titled>();
+        Assert.That(
+            async () => await anew.GetAsync("1"),
+            Throws.Exception.Message.Contains("""store.DeleteAsync("keelson/index/p/\0#")"""));
+
+        await Store.DeleteAsync("keelson/index/p/\0#");
+        Assert.That(await anew.GetAsync("1"), Is.Null);
+    }
+
+    [Test]
     public async Task Projection_MustDeclareTheVersionsToo()
     {
         await Older.PutAsync("1", new Named("tea", 2, "a"));
@@ -210,8 +278,9 @@ public sealed class VersionTests : StoreFixture
         await Store.PutAsync("p/1", """{"Name":"tea"}""");
         Assert.That(() => Newer.Get("1"), Throws.Exception.Message.StartsWith("p/1: the migration to version 3"));
 
+        await Store.PutAsync("q/1", """{"Name":"tea"}""");
         StoreCollection<JsonObject> objects =
-            Store.GetCollection<JsonObject>("p/").Version(2, static json => json["$type"] = "card");
+            Store.GetCollection<JsonObject>("q/").Version(2, static json => json["$type"] = "card");
         Assert.That(objects.Get("1")!.GetAt(0).Key, Is.EqualTo("$type"));
     }
 
@@ -279,11 +348,49 @@ public sealed class VersionTests : StoreFixture
         .Version(2, static json => json.Rename("Name", "Title"))
         .Version(3, static json => json["Price"] = (int)json["Price"]! * 100);
 
+    private StoreCollection<T> Elsewhere<T>() => HookedStore.Elsewhere(Store).GetCollection<T>("p/");
+
     private sealed record Named(string Name, int Price, string Shelf);
 
     private sealed record Titled(string Title, int Price, string Shelf);
 
     private sealed record Heading(string Title);
+
+    private sealed record Noted(string Title, int Price, string Shelf, string Note);
+
+    /// <summary>Only two of its members are stored.</summary>
+    private sealed record Labelled(string Title, int Price)
+    {
+        public string Label => $"{Title}: {Price}";
+
+        [JsonIgnore]
+        public bool IsChosen { get; set; }
+
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement>? Others { get; set; }
+    }
+
+    private sealed record Maker(string Name, Maker[] Suppliers);
+
+    private sealed record NamedPart(string Name, Maker Maker);
+
+    private sealed record TitledPart(string Title, Maker Maker);
+
+    [JsonDerivedType(typeof(OldCard), "card")]
+    [JsonDerivedType(typeof(OldCheque), "cheque")]
+    private abstract record OldPayment;
+
+    private sealed record OldCard(string Name) : OldPayment;
+
+    private sealed record OldCheque(string Name) : OldPayment;
+
+    [JsonDerivedType(typeof(NewCard), "card")]
+    [JsonDerivedType(typeof(NewCheque), "cheque")]
+    private abstract record NewPayment;
+
+    private sealed record NewCard(string Holder) : NewPayment;
+
+    private sealed record NewCheque(string Name) : NewPayment;
 
     private sealed record Tracked<TStatus>(TStatus? Status, TStatus[] Earlier)
         where TStatus : struct;

@@ -28,6 +28,6 @@ public enum IndexFault
     /// <summary>A write does not notice that entries were put into a range that it relies on.</summary>
     RangesNotGuarded,
 
-    /// <summary>A write does not notice those of a program that has another index of the same name.</summary>
+    /// <summary>A write does not notice those of a program that has another index instead of its own.</summary>
     SiblingsNotGuarded,
 }

@@ -44,6 +44,22 @@ internal sealed class ChangeFeed(IKeelsonStore store, KeyRange keys, Func<KeyVal
         }
     }
 
+    /// <summary>Ends all subscriptions, so that their views list their items again.</summary>
+    public void Interrupt(StaleReadException reason)
+    {
+        FeedSubscription[] subscribers;
+        lock (_lock)
+        {
+            subscribers = _run?.Subscribers ?? [];
+        }
+
+        foreach (FeedSubscription subscriber in subscribers)
+        {
+            subscriber.Fail(reason);
+            subscriber.Dispose();
+        }
+    }
+
     private PlacedChange Place(WatchChange change) => new(change, change.IsDelete ? [] : entriesOf(change.KeyValue));
 
     private void Retire(Run run) => Interlocked.CompareExchange(ref _run, null, run);

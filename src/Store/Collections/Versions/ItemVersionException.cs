@@ -19,8 +19,12 @@ public sealed class ItemVersionException : InvalidOperationException
         : base($"expected version {record.Latest} for {prefix}, found that this program declares version {known} for "
             + $"{type.Name}: " + (known < record.Earliest
                 ? $"MigrateAsync has shut out the versions before {record.Earliest}"
-                : $"version {record.Latest} has all members of that type, so it may lack only the declaration")
-            + ". Upgrade this program, or declare the later versions for that type with Version()")
+                : "its members do not show that it is an earlier type, so it may lack only the declaration")
+            + ". Upgrade this program, or declare the later versions for that type with Version()"
+            + (record.Modified == default
+                ? ""
+                : ". If the collection is empty and should begin again at version 1, stop the programs that declare "
+                    + $"versions, and call store.DeleteAsync(\"keelson/index/{prefix}\\0#\")"))
     {
         (Key, Version, KnownVersion) = (prefix, record.Latest, known);
     }

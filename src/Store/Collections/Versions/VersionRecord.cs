@@ -7,8 +7,8 @@ namespace Keelson.Store.Collections.Versions;
 /// Which versions a collection's items have (docs/formats/index.md), and so which programs may use it. Pure.
 /// </summary>
 /// <param name="Earliest">No item may be written in a version before this one.</param>
-/// <param name="Latest">The highest version in which an item was written.</param>
-/// <param name="Members">The names of the members of all types that were written in that version.</param>
+/// <param name="Latest">The highest version with which a program has used the collection.</param>
+/// <param name="Members">The <see cref="MemberNames"/> of all types that were used with that version.</param>
 internal sealed record VersionRecord(int Earliest, int Latest, ImmutableSortedSet<string> Members)
 {
     /// <summary>That of a collection in which no program has used a version. It is not stored.</summary>
@@ -39,15 +39,16 @@ internal sealed record VersionRecord(int Earliest, int Latest, ImmutableSortedSe
 
     /// <summary>
     /// A program that declares an earlier version may be an earlier instance, or it may have the latest type and lack
-    /// the calls of <c>Version</c>. Only a member that the latest type does not have shows that it is the former.
+    /// the calls of <c>Version</c>. A projection of the latest type lacks members, and a successor of it has more. Only
+    /// a type that differs in both ways, as after a renaming, counts as an earlier instance.
     /// </summary>
     public bool Admits(int version, ImmutableSortedSet<string> members) =>
-        version >= Latest || (version >= Earliest && !members.IsSubsetOf(Members));
+        version >= Latest || (version >= Earliest && !IsWithin(members, Members) && !IsWithin(Members, members));
 
-    /// <summary>The record once a type has been written in a version; this one if that changes nothing.</summary>
+    /// <summary>The record once a type has been used with a version; this one if that changes nothing.</summary>
     public VersionRecord With(int version, ImmutableSortedSet<string> members)
     {
-        if (version < Latest || (version == Latest && members.IsSubsetOf(Members)))
+        if (version < Latest || (version == Latest && IsWithin(members, Members)))
         {
             return this;
         }
@@ -60,4 +61,8 @@ internal sealed record VersionRecord(int Earliest, int Latest, ImmutableSortedSe
 
     public Bytes Encode() =>
         string.Join('\n', Members.Prepend(string.Create(CultureInfo.InvariantCulture, $"{Earliest} {Latest}")));
+
+    /// <summary>Unlike <c>IsSubsetOf</c>, it copies neither set.</summary>
+    private static bool IsWithin(ImmutableSortedSet<string> some, ImmutableSortedSet<string> all) =>
+        all.IsSupersetOf(some);
 }

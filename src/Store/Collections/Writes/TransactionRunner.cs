@@ -11,11 +11,13 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
 {
     public const int DefaultAttempts = 100;
 
-    private const int QueuedKeysMax = 128;
     private const int PauseMillisecondsMax = 50;
 
-    /// <summary>A callback may be slow, or may itself wait for a write of one of these keys.</summary>
-    private static readonly TimeSpan TurnMax = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// A callback may itself wait for a write of one of its keys. So it loses its place in the queues after this time
+    /// plus three times the length of the first attempt, which has had no place and so has kept no write waiting.
+    /// </summary>
+    private static readonly TimeSpan TurnMin = TimeSpan.FromSeconds(1);
 
     public async ValueTask<TResult> RunAsync<TResult>(
         Func<CollectionTransaction, Task<TResult>> work, CancellationToken cancellation)
@@ -23,6 +25,7 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
         CallerContext.Leave();
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(attemptsMax);
         Bytes[] used = [];
+        TimeSpan limit = TurnMin;
         TimeProvider clock = WriterTurns.ClockOf(store);
         for (int attempt = 1; ; attempt++)
         {
@@ -33,7 +36,9 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                 try
                 {
                     cancellation.ThrowIfCancellationRequested();
+                    turn?.EndAfter(limit);
                     TResult result = await work(transaction);
+                    turn?.EndAfter(Timeout.InfiniteTimeSpan);
                     bool mustQueue = attempt == 1 && attemptsMax > 1
                         && transaction.Written.Any(key => KeyUpdateQueues.HasWaiters(store, key));
                     if (!mustQueue && await transaction.TryCommitAsync())
@@ -56,8 +61,13 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                 throw new TransactionConflictException(attempt);
             }
 
-            used = [.. transaction.Written.Union(transaction.Read).Take(QueuedKeysMax).Order(QueryRange.Ascending)];
+            used = [.. transaction.Written.Union(transaction.Read).Order(QueryRange.Ascending)];
             TimeSpan took = clock.GetElapsedTime(began);
+            if (attempt == 1)
+            {
+                limit += 3 * took;
+            }
+
             if (attempt > 2)
             {
                 // The other writer is in another program, which must not keep step with this one.
@@ -72,7 +82,7 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
         }
     }
 
-    /// <summary>The first place in the queues of some keys, which ends by itself.</summary>
+    /// <summary>The first place in the queues of some keys.</summary>
     private sealed class Turn : IDisposable
     {
         private readonly CancellationTokenSource _end = new();
@@ -90,7 +100,6 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                     await ticket.WaitAsync(cancellation);
                 }
 
-                turn._end.CancelAfter(TurnMax);
                 return turn;
             }
             catch
@@ -99,6 +108,8 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                 throw;
             }
         }
+
+        public void EndAfter(TimeSpan time) => _end.CancelAfter(time);
 
         public void Dispose()
         {

@@ -52,10 +52,9 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
                 write.Touch(layout.UnplacedOf(index));
             }
 
-            // The item may get a new key in a sibling although it keeps its keys here.
-            if (ChangesItem && part.IsCurrent && catalog.SiblingsOf(index).Length > 0)
+            if (ChangesItem && Wanted is not null && !part.IsCurrent)
             {
-                write.Touch(layout.GrowthOf(index));
+                write.Touch(layout.BypassOf(index));
             }
 
             if (part.IsCurrent || part.Keys.Length > 0)

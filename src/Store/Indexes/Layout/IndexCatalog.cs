@@ -69,13 +69,6 @@ internal sealed record IndexCatalog(Revision Seal, int Next, IReadOnlyList<Liste
         return null;
     }
 
-    /// <summary>The indexes of the same name that other versions of the program declare, or have declared.</summary>
-    public ListedIndex[] SiblingsOf(int number)
-    {
-        string? name = Find(number)?.Definition.Name;
-        return [.. Indexes.Where(other => other.Number != number && other.Definition.Name == name)];
-    }
-
     public IndexCatalog With(IndexDefinition definition, Bytes sample) =>
         this with { Next = Next + 1, Indexes = [.. Indexes, new ListedIndex(Next, definition, sample)] };
 

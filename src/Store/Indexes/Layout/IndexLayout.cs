@@ -45,13 +45,13 @@ internal sealed class IndexLayout
     /// <summary>The secret of page tokens, for a user who may not have the store's.</summary>
     public Bytes PageKey => Below("!");
 
-    /// <summary>The prefix of all keys of <see cref="GrowthOf"/>.</summary>
-    public Bytes Growth => Below("^");
+    /// <summary>The prefix of all keys of <see cref="BypassOf"/>.</summary>
+    public Bytes Bypasses => Below("^");
 
     /// <summary>Everything that depends on the seal.</summary>
     public KeyRange[] Content =>
     [
-        KeyRange.Prefix(Below(":")), KeyRange.Prefix(Receipts), KeyRange.Prefix(Growth), KeyRange.Prefix(Below("%")),
+        KeyRange.Prefix(Below(":")), KeyRange.Prefix(Receipts), KeyRange.Prefix(Bypasses), KeyRange.Prefix(Below("%")),
         KeyRange.Between(State, Seal), KeyRange.Single(Catalog),
     ];
 
@@ -102,17 +102,17 @@ internal sealed class IndexLayout
     /// <summary>Exists once the index has had an item that its program could not place.</summary>
     public Bytes UnplacedOf(int index) => Below($"~n{index}");
 
-    /// <summary>Put with each item, while the catalog has another index of the same name.</summary>
-    public Bytes GrowthOf(int index) => Below($"^{index}");
+    /// <summary>Put with each item by a program that declares other indexes, but not this one.</summary>
+    public Bytes BypassOf(int index) => Below($"^{index}");
 
-    /// <summary>Lists the builds of programs whose selector has been compared with all entries.</summary>
+    /// <summary>Says how far the selectors of some builds of programs have agreed with the entries.</summary>
     public Bytes BuildsOf(int index) => Below($"%{index}");
 
     /// <summary>All keys of one index, but for its parts of the receipts.</summary>
     public KeyRange[] KeysOf(int index) =>
     [
         KeyRange.Prefix(EntriesOf(index)), KeyRange.Single(MarkOf(index)), KeyRange.Single(DistinctOf(index)),
-        KeyRange.Single(UnplacedOf(index)), KeyRange.Single(GrowthOf(index)), KeyRange.Single(BuildsOf(index)),
+        KeyRange.Single(UnplacedOf(index)), KeyRange.Single(BypassOf(index)), KeyRange.Single(BuildsOf(index)),
     ];
 
     /// <summary>What all keys of an index in format 1 begin with.</summary>
