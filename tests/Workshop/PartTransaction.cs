@@ -57,6 +57,14 @@ internal sealed class PartTransaction<T>(PartShelf<T> shelf, PartJournal journal
             // The rival is in this transaction, so the history cannot explain the refusal.
             return;
         }
+        catch (ArgumentException refusal) when (shelf.Edition <= Edition.First)
+        {
+            long refused = await journal.NowAsync();
+            journal.Add("doubtful moves", history => PartHistory.Require(
+                history.CommitOf(stamp.Id) == 0 && history.During(stamp.Began, refused).Any(MayMoveANote),
+                () => $"a refusal without a reason in {stamp} up to {refused}: {refusal}"));
+            return;
+        }
 
         long ended = await journal.NowAsync();
         journal.Add(isReadOnly ? "snapshots" : "commits", isReadOnly ? history => CheckReads(history, ended) : Check);
@@ -106,6 +114,11 @@ internal sealed class PartTransaction<T>(PartShelf<T> shelf, PartJournal journal
             _writes.Add((_reads.Count, name, value));
         };
     }
+
+    /// <summary>Whether it deletes a part, which may have a note (even a null one), and creates another.</summary>
+    private bool MayMoveANote(IReadOnlyDictionary<string, StoredPart> parts) =>
+        _writes.Exists(write => write.Value is null && parts.ContainsKey(write.Name))
+        && _writes.Exists(write => write.Value is not null && !parts.ContainsKey(write.Name));
 
     private void CheckReads(PartHistory history, long ended) => PartHistory.Require(
         history.During(stamp.Began, ended).Any(parts => FindDifference(parts) is null),

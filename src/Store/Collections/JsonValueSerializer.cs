@@ -17,8 +17,6 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
     /// <summary>Whether the contract cannot report its doubts, so that every value must be read back.</summary>
     private readonly bool _checksEveryValue;
 
-    private KnownMembers? _knownMembers;
-
     private JsonValueSerializer(JsonTypeInfo<T> given)
     {
         _given = given;
@@ -28,6 +26,8 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
 
     /// <summary>The contract that is really used. It also reads private setters, fields and get-only members.</summary>
     public JsonTypeInfo<T> TypeInfo { get; }
+
+    public KnownMembers Members => field ??= KnownMembers.Of(TypeInfo);
 
     /// <summary>The serializer for a program's contract, which is examined only once and is not changed.</summary>
     public static JsonValueSerializer<T> For(JsonTypeInfo<T> typeInfo) =>
@@ -58,44 +58,6 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
     }
 
     public T Deserialize(Bytes bytes) => Read(bytes.Span, out _);
-
-    /// <summary>
-    /// Adds the members of an item's present JSON that the contract does not know to the JSON that replaces it, so that
-    /// an older program does not erase what a newer one has written.
-    /// </summary>
-    /// <returns><paramref name="written"/> itself if there is nothing to add.</returns>
-    /// <inheritdoc cref="ElementMatching.Match" path="/exception"/>
-    public Bytes KeepUnknown(Bytes stored, Bytes written)
-    {
-        KnownMembers known = _knownMembers ??= KnownMembers.Of(TypeInfo);
-        if (known.Kind == JsonTypeInfoKind.None || stored.IsEmpty)
-        {
-            return written;
-        }
-
-        try
-        {
-            int depth = TypeInfo.Options.MaxDepth;
-            var reader = new Utf8JsonReader(stored.Span, new JsonReaderOptions { MaxDepth = depth });
-            return reader.Read() && UnknownMemberScan.FindKept(ref reader, known) is not null
-                ? Merge(stored, written, known, new JsonDocumentOptions { MaxDepth = depth })
-                : written;
-        }
-        catch (Exception garbage) when (garbage is JsonException or InvalidOperationException or FormatException)
-        {
-            // What is not JSON, or not of this type, has no members to keep.
-            return written;
-        }
-    }
-
-    private static Bytes Merge(Bytes stored, Bytes written, KnownMembers known, JsonDocumentOptions options)
-    {
-        using JsonDocument before = JsonDocument.Parse(stored.Memory, options);
-        using JsonDocument after = JsonDocument.Parse(written.Memory, options);
-        return UnknownMemberMerge.Merge(before.RootElement, after.RootElement, known) is { } merged
-            ? new Bytes(merged)
-            : written;
-    }
 
     private T Read(ReadOnlySpan<byte> json, out NotSupportedException? obstacle)
     {

@@ -13,6 +13,9 @@ public sealed partial class StoreCollection<T>
     /// <summary>Null for a serializer of the program's own.</summary>
     private readonly VersionGate? _gate;
 
+    /// <summary>Null for a serializer of the program's own.</summary>
+    internal ItemFormat? Format => _json is null ? null : new ItemFormat(_json.Members, Versions);
+
     private ItemVersions Versions => _gate?.Versions ?? ItemVersions.First;
 
     /// <summary>
@@ -72,32 +75,17 @@ public sealed partial class StoreCollection<T>
     /// <param name="before">Null if there is no item.</param>
     /// <param name="value">From <see cref="Serialize"/>.</param>
     /// <exception cref="ItemVersionException">The item is too new.</exception>
+    /// <exception cref="ArgumentException">An unknown member may or may not belong to a part of the value.</exception>
     internal Bytes Replace(KeyValue? before, Bytes value)
     {
-        if (_json is null)
+        if (Format is not { } format)
         {
             return value;
         }
 
-        ItemVersions versions = Versions;
         _gate!.Stored.NoteWrite(typeof(T));
-        try
-        {
-            if (before is not null)
-            {
-                value = _json.KeepUnknown(versions.Read(before, _json.TypeInfo), value);
-            }
-        }
-        catch (UnplacedMemberException refusal)
-        {
-            throw new ArgumentException($"{before!.Key}: {refusal.Message}", nameof(value));
-        }
-        catch (Exception exception) when (exception is not (ItemVersionException or OutOfMemoryException))
-        {
-            // A put is how an item that cannot be migrated is mended.
-        }
-
-        return VersionEnvelope.Close(versions.Latest, value);
+        return format.Close(
+            before is null ? value : UnknownMemberMerge.Keep(before.Key, format.Open(before), value, format.Known));
     }
 
     /// <exception cref="ItemVersionException">The item is too new.</exception>

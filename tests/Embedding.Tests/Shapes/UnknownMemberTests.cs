@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Store;
 using Keelson.Store.Collections;
+using Keelson.Store.Collections.Json;
 
 namespace Keelson.Embedding.Tests.Shapes;
 
@@ -21,29 +22,34 @@ public sealed class UnknownMemberTests
     [TestCase("{'New':1")]
     [TestCase("{'New':1} and more")]
     [TestCase("{'\\ud83d':1}")]
-    [TestCase("{'$type':'gift','Sku':'a','New':1}")]
     public void Stored_WithNothingToKeep_GivesTheWrittenBytesThemselves(string stored)
     {
         JsonValueSerializer<Line> serializer = SerializerOf<Line>(JsonSerializerOptions.Default);
         Bytes written = serializer.Serialize(new Line("b", 2));
-        Assert.That(serializer.KeepUnknown(stored.Replace('\'', '"'), written).Memory, Is.EqualTo(written.Memory));
+        Bytes kept = UnknownMemberMerge.Keep("k", stored.Replace('\'', '"'), written, serializer.Members);
+        Assert.That(kept.Memory, Is.EqualTo(written.Memory));
     }
+
+    [Test]
+    public void Subclass_ThatWouldBeWrittenAsItsBase_IsRefused() => Assert.That(
+        () => Keep("{'$type':'gift','Sku':'a','New':1}", new Line("a", 2)),
+        Throws.ArgumentException.With.Message.Contains("[JsonDerivedType]"));
 
     [Test]
     public void Scan_WithoutUnknownMembers_AllocatesNothing()
     {
         JsonValueSerializer<Basket> serializer = SerializerOf<Basket>(JsonSerializerOptions.Default);
         Bytes json = serializer.Serialize(new Basket("Ann") { Lines = { new Line("a", 1) } });
-        serializer.KeepUnknown(json, json);
+        UnknownMemberMerge.Keep(default, json, json, serializer.Members);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        serializer.KeepUnknown(json, json);
+        UnknownMemberMerge.Keep(default, json, json, serializer.Members);
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
     }
 
     [Test]
     public void Members_AtAnyDepth_AreKept() => Assert.That(
         Keep(
-            "{'Content':{'a':{'Sku':'a','Count':1,'N':[1.0,{}]},'gone':{'Sku':'g','N':2}},'Top':'\\u00e4'}",
+            "{'Content':{'a':{'Sku':'a','Count':1,'N':[1.0,{}]},'gone':{'Sku':'g'}},'Top':'\\u00e4'}",
             new Holder<Dictionary<string, Line>>(new() { ["new"] = new("n", 1), ["a"] = new("b", 2) })),
         Is.EqualTo(
             "{'Content':{'new':{'Sku':'n','Count':1},'a':{'Sku':'b','Count':2,'N':[1.0,{}]}},'Top':'\\u00e4'}"));
@@ -62,13 +68,12 @@ public sealed class UnknownMemberTests
     [TestCase("a1A b2B", "b2", "b2B", Description = "removed")]
     [TestCase("a1A b2B", "a3 a1 b2", "a3 a1A b2B", Description = "added")]
     [TestCase("a1A b2", "a1 b7", "a1A b7", Description = "changed, with nothing to keep")]
-    [TestCase("a1A b2B", "a7 b8", "a7A b8B", Description = "one number changed")]
     [TestCase("a1A a1B", "a1 a1", "a1A a1B")]
     [TestCase("a1A a1A", "a1", "a1A")]
-    public void Elements_WithoutAnId_AreRecognizedIfUnchangedButForANumber(
-        string stored, string written, string expected) =>
+    public void Elements_WithoutAnId_AreRecognizedIfUnchanged(string stored, string written, string expected) =>
         Assert.That(KeepLines(stored, written), Is.EqualTo(expected));
 
+    [TestCase("a1A b2B", "a7 b2", Description = "with another number, or replaced by a similar one")]
     [TestCase("a1A b2B", "c1 b2", Description = "with another text, or replaced by a similar one")]
     [TestCase("a1A b2B", "b2 a7", Description = "moved and changed, or replaced")]
     [TestCase("a1A b2B", "c7 b2", Description = "changed in all members, or replaced")]
@@ -178,6 +183,18 @@ public sealed class UnknownMemberTests
             new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve }),
         Is.EqualTo("{'$id':'1','$values':[{'$id':'2','Sku':'a','Count':1,'N':1}]}"));
 
+    [Test]
+    public void Object_ThatBecomesAReference_IsRefused()
+    {
+        var line = new Line("a", 1);
+        Assert.That(
+            () => Keep(
+                "{'$id':'1','a':{'$id':'2','Sku':'a','Count':1},'b':{'$id':'3','Sku':'a','Count':1,'N':1}}",
+                new Dictionary<string, Line> { ["a"] = line, ["b"] = line },
+                new JsonSerializerOptions { ReferenceHandler = ReferenceHandler.Preserve }),
+            Throws.ArgumentException);
+    }
+
     /// <summary>In "a1A", a is the SKU, 1 the count, and A the value of an unknown member.</summary>
     private static string KeepLines(string stored, string written)
     {
@@ -192,7 +209,7 @@ public sealed class UnknownMemberTests
     private static string Keep<T>(string stored, T value, JsonSerializerOptions? options = null)
     {
         JsonValueSerializer<T> serializer = SerializerOf<T>(options ?? JsonSerializerOptions.Default);
-        return serializer.KeepUnknown(stored.Replace('\'', '"'), serializer.Serialize(value))
+        return UnknownMemberMerge.Keep("k", stored.Replace('\'', '"'), serializer.Serialize(value), serializer.Members)
             .ToString().Replace('"', '\'');
     }
 

@@ -5,28 +5,26 @@ using System.Text.Json.Serialization.Metadata;
 namespace Keelson.Store.Collections.Json;
 
 /// <summary>
-/// Finds the stored element that each written element of a list stems from: the one with the same identifier, with the
-/// same known members, or with one other number in the same place (decision 53).
+/// Finds the stored element that each written element of a list stems from: the one with the same identifier, or with
+/// the same known members (decision 53).
 /// </summary>
 internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] written, KnownMembers known)
 {
-    private readonly JsonElement[] _sources = new JsonElement[written.Length];
+    private readonly int[] _sources = [.. Enumerable.Repeat(-1, written.Length)];
     private readonly bool[] _isTaken = new bool[stored.Length];
 
     private IEnumerable<int> StoredLeft => Enumerable.Range(0, stored.Length).Where(at => !_isTaken[at]);
 
-    private IEnumerable<int> WrittenLeft =>
-        Enumerable.Range(0, written.Length).Where(at => _sources[at].ValueKind == JsonValueKind.Undefined);
+    private IEnumerable<int> WrittenLeft => Enumerable.Range(0, written.Length).Where(at => _sources[at] < 0);
 
     /// <summary>Whether one entity has replaced another.</summary>
-    public static bool HaveOtherIds(JsonElement stored, JsonElement written, KnownMembers? known) =>
-        known is not null && IdOf(stored, known) is { } one && IdOf(written, known) is { } other && one != other;
+    public static bool HaveOtherIds(JsonElement stored, JsonElement written, KnownMembers known) =>
+        IdOf(stored, known) is { } one && IdOf(written, known) is { } other && one != other;
 
-    /// <returns>For each written element, its stored element or an undefined one.</returns>
-    /// <exception cref="UnplacedMemberException">An unknown member may or may not belong to one of them.</exception>
-    public JsonElement[] Match()
+    /// <returns>For each written element, the index of its stored element, or -1.</returns>
+    public int[] Match()
     {
-        JsonElement[] read = Array.ConvertAll(stored, AsRead);
+        JsonElement[] read = Array.ConvertAll(stored, element => AsRead(element, known));
         foreach ((int[] from, int[] to) in Group(read, IdOf))
         {
             if (from.Length == 1 && to.Length == 1)
@@ -45,17 +43,10 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
             }
         }
 
-        if (stored.Length == written.Length && StoredLeft.ToArray() is var left && left.SequenceEqual(WrittenLeft))
-        {
-            int[] edited = Array.FindAll(left, at => IsEdited(read[at], written[at]));
-            Pair(edited, edited);
-        }
-
-        RequireRemoved(read);
         return _sources;
     }
 
-    private static string? IdOf(JsonElement value, KnownMembers declared)
+    public static string? IdOf(JsonElement value, KnownMembers declared)
     {
         KnownMembers known = declared.For(value);
         return MembersOf(value, known).TryGetValue(known.IdPlace, out JsonElement id)
@@ -64,7 +55,7 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
     }
 
     /// <summary>A text that is equal for two values if all that the contract reads of them is equal.</summary>
-    private static string ContentOf(JsonElement value, KnownMembers? known)
+    public static string ContentOf(JsonElement value, KnownMembers? known)
     {
         switch (value.ValueKind)
         {
@@ -87,6 +78,21 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
                 return $"{text.Length}'{text}";
             default:
                 return value.GetRawText();
+        }
+    }
+
+    /// <summary>A stored element as this program writes it unchanged: in its spelling, with initial values.</summary>
+    public static JsonElement AsRead(JsonElement element, KnownMembers known)
+    {
+        try
+        {
+            return JsonSerializer.SerializeToElement(
+                InitialValues.Read(JsonMarshal.GetRawUtf8Value(element), known.Contract), known.Contract);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            // For example, it refers to an object outside itself. Its stored form may still be the written one.
+            return element;
         }
     }
 
@@ -113,21 +119,6 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
         return members;
     }
 
-    /// <summary>A stored element as this program writes it unchanged: in its spelling, with initial values.</summary>
-    private JsonElement AsRead(JsonElement element)
-    {
-        try
-        {
-            return JsonSerializer.SerializeToElement(
-                InitialValues.Read(JsonMarshal.GetRawUtf8Value(element), known.Contract), known.Contract);
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)
-        {
-            // For example, it refers to an object outside itself. Its stored form may still be the written one.
-            return element;
-        }
-    }
-
     /// <summary>The places of the remaining stored and written elements, for each key of a written one.</summary>
     private (int[] From, int[] To)[] Group(JsonElement[] read, Func<JsonElement, KnownMembers, string?> keyOf)
     {
@@ -140,49 +131,11 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
         ];
     }
 
-    /// <summary>Whether two objects differ in one quantity or state, and agree in all else that they have.</summary>
-    private bool IsEdited(JsonElement before, JsonElement after)
-    {
-        KnownMembers own = known.For(before);
-        (SortedList<int, JsonElement> one, SortedList<int, JsonElement> other) =
-            (MembersOf(before, own), MembersOf(after, own));
-        string? Content(SortedList<int, JsonElement> members, int place) =>
-            members.TryGetValue(place, out JsonElement value) ? ContentOf(value, own.At(place)) : null;
-
-        int[] places = [.. one.Keys.Union(other.Keys).Where(place => !own.IsComputed(place))];
-        return TypeOf(before, known) == TypeOf(after, known) && places.Length > 1
-            && Array.FindAll(places, place => Content(one, place) != Content(other, place)) is [var changed]
-            && own.IsQuantity(changed);
-    }
-
     private void Pair(int[] from, int[] to)
     {
         foreach ((int source, int target) in from.Zip(to))
         {
-            (_sources[target], _isTaken[source]) = (stored[source], true);
-        }
-    }
-
-    /// <summary>
-    /// A remaining stored element may lose its unknown members only if no remaining written element can be it: each is
-    /// of another subclass, or has another identifier.
-    /// </summary>
-    private void RequireRemoved(JsonElement[] read)
-    {
-        Dictionary<string, HashSet<string?>> idsByType = WrittenLeft
-            .GroupBy(at => TypeOf(written[at], known), at => IdOf(written[at], known))
-            .ToDictionary(static group => group.Key, static group => group.ToHashSet());
-        var format = new JsonReaderOptions { MaxDepth = known.Contract.Options.MaxDepth };
-        foreach (int at in StoredLeft)
-        {
-            var reader = new Utf8JsonReader(JsonMarshal.GetRawUtf8Value(stored[at]), format);
-            if (idsByType.TryGetValue(TypeOf(read[at], known), out HashSet<string?>? ids)
-                && (IdOf(read[at], known) is not { } id || ids.Contains(id) || ids.Contains(null))
-                && reader.Read()
-                && UnknownMemberScan.FindKept(ref reader, known) is { } member)
-            {
-                throw new UnplacedMemberException(at, member);
-            }
+            (_sources[target], _isTaken[source]) = (source, true);
         }
     }
 }

@@ -95,15 +95,6 @@ internal sealed class KnownMembers
             ?? _contract.PreferredPropertyObjectCreationHandling
             ?? _contract.Options.PreferredObjectCreationHandling) != JsonObjectCreationHandling.Populate;
 
-    /// <summary>Whether a member is a number, flag, enum or time that does not say which thing its object is.</summary>
-    public bool IsQuantity(int place)
-    {
-        JsonPropertyInfo member = _members[place];
-        Type type = Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType;
-        return type.IsValueType && type != typeof(Guid) && place != IdPlace
-            && !DeclaredName(member).EndsWith("Id", StringComparison.Ordinal);
-    }
-
     /// <summary>The JSON name of the member that is read and has this name in C#, or null.</summary>
     public string? StoredNameOf(string declaredName) =>
         Array.FindIndex(_members, each => DeclaredName(each) == declaredName) is >= 0 and var place

@@ -1,94 +1,80 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Keelson.Store.Collections.Json;
 
-/// <summary>Copies written JSON, and adds the members of the stored JSON that the contract does not know.</summary>
+/// <summary>
+/// Adds the members that a program does not know to the JSON that it writes (decision 53). It pairs the stored and the
+/// written objects of each item from the top, and then looks for moves among the objects that are left over.
+/// </summary>
 internal sealed class UnknownMemberMerge
 {
-    private readonly ArrayBufferWriter<byte> _output = new();
-    private bool _hasAdded;
+    private readonly List<LooseObject> _removed = [];
+    private readonly List<LooseObject> _added = [];
+    private readonly List<(ItemChange Item, int Offset, byte[] Text)> _insertions = [];
 
-    /// <summary>Null if there is nothing to add.</summary>
-    /// <inheritdoc cref="ElementMatching.Match" path="/exception"/>
-    public static byte[]? Merge(JsonElement stored, JsonElement written, KnownMembers known)
+    /// <returns><paramref name="written"/> itself if there is nothing to add.</returns>
+    /// <exception cref="ArgumentException">An unknown member may or may not belong to a written object.</exception>
+    public static Bytes Keep(Bytes key, Bytes stored, Bytes written, KnownMembers known) =>
+        HasUnknown(stored, known) ? Merge([new ItemChange(key, stored, written, known)])[0] : written;
+
+    /// <summary>The JSON for each of the items that are written together; null if there is nothing to add.</summary>
+    /// <exception cref="ArgumentException">An unknown member may or may not belong to a written object.</exception>
+    public static Bytes[]? Keep(List<ItemChange> items) =>
+        items.Exists(static item => HasUnknown(item.Stored, item.Known)) ? Merge(items) : null;
+
+    /// <summary>What is not JSON, or not of the collection's type, has no members to keep.</summary>
+    private static bool IsGarbage(Exception failure) =>
+        failure is JsonException or InvalidOperationException or FormatException;
+
+    private static bool HasUnknown(Bytes stored, KnownMembers known)
+    {
+        try
+        {
+            return known.Kind != JsonTypeInfoKind.None && !stored.IsEmpty
+                && UnknownMemberScan.FindKept(stored.Span, known) is not null;
+        }
+        catch (Exception failure) when (IsGarbage(failure))
+        {
+            return false;
+        }
+    }
+
+    private static Bytes[] Merge(List<ItemChange> items)
     {
         var merge = new UnknownMemberMerge();
-        merge.Write(stored, written, known);
-        return merge._hasAdded ? merge._output.WrittenSpan.ToArray() : null;
+        items.ForEach(merge.Pair);
+        foreach ((LooseObject from, LooseObject to) in LooseObject.FindMoves(merge._removed, merge._added))
+        {
+            merge.Pair(from.Place, to.Place, from.Known);
+        }
+
+        LooseObject.RequireRemoved(merge._removed, merge._added);
+        ILookup<ItemChange, (int, byte[])> insertions =
+            merge._insertions.ToLookup(static each => each.Item, static each => (each.Offset, each.Text));
+        return [.. items.Select(item => Insert(item.Written, insertions[item]))];
     }
 
-    private static bool HaveSameType(JsonElement stored, JsonElement written, string discriminator)
+    private static Bytes Insert(Bytes json, IEnumerable<(int Offset, byte[] Text)> insertions)
     {
-        bool isNamed = stored.TryGetProperty(discriminator, out JsonElement one);
-        return isNamed == written.TryGetProperty(discriminator, out JsonElement other)
+        List<byte> result = [];
+        int copied = 0;
+        foreach ((int offset, byte[] text) in insertions.OrderBy(static each => each.Offset))
+        {
+            result.AddRange(json.Span[copied..offset]);
+            result.AddRange(text);
+            copied = offset;
+        }
+
+        return copied == 0 ? json : (byte[])[.. result, .. json.Span[copied..]];
+    }
+
+    private static bool Agree(JsonElement stored, JsonElement written, string name)
+    {
+        bool isNamed = stored.TryGetProperty(name, out JsonElement one);
+        return isNamed == written.TryGetProperty(name, out JsonElement other)
             && (!isNamed || JsonElement.DeepEquals(one, other));
-    }
-
-    private void Write(JsonElement stored, JsonElement written, KnownMembers? known)
-    {
-        switch (stored.ValueKind == written.ValueKind ? written.ValueKind : JsonValueKind.Undefined, known?.Kind)
-        {
-            case (JsonValueKind.Object, JsonTypeInfoKind.Object)
-                when HaveSameType(stored, written, known!.Discriminator):
-                WriteObject(stored, written, known);
-                break;
-            case (JsonValueKind.Object, JsonTypeInfoKind.Dictionary):
-                WriteEntries(stored, written, known!.Elements);
-                break;
-            case (JsonValueKind.Object, JsonTypeInfoKind.Enumerable)
-                when HaveSameType(stored, written, known!.Discriminator):
-                WriteEntries(stored, written, known);
-                break;
-            case (JsonValueKind.Array, JsonTypeInfoKind.Enumerable):
-                WriteElements([.. stored.EnumerateArray()], [.. written.EnumerateArray()], known!.Elements!);
-                break;
-            default:
-                _output.Write(JsonMarshal.GetRawUtf8Value(written));
-                break;
-        }
-    }
-
-    private void WriteObject(JsonElement stored, JsonElement written, KnownMembers declared)
-    {
-        KnownMembers known = declared.For(written);
-        var before = new Dictionary<int, JsonElement>();
-        var unknown = new List<JsonProperty>();
-        int leading = 0;
-        foreach (JsonProperty member in stored.EnumerateObject())
-        {
-            int place = known.PlaceOf(member.Name);
-            if (place >= 0 || declared.IsMetadata(member.Name))
-            {
-                before[place] = member.Value;
-            }
-            else if (known.KeepsOthers && !written.TryGetProperty(member.Name, out _) && !IsLinked(member, known))
-            {
-                unknown.Add(member);
-                leading += before.Count == 0 ? 1 : 0;
-            }
-        }
-
-        // A member that came first may be a discriminator that only the newer program knows, which must stay first.
-        // The written object's own metadata comes before everything.
-        if (written.EnumerateObject().Any(member => declared.IsMetadata(member.Name)))
-        {
-            leading = 0;
-        }
-
-        _output.Write("{"u8);
-        unknown[..leading].ForEach(WriteUnknown);
-        foreach (JsonProperty member in written.EnumerateObject())
-        {
-            int place = known.PlaceOf(member.Name);
-            KnownMembers? below = place < 0 ? null : known.At(place);
-            WriteMember(before.GetValueOrDefault(place), member, below);
-        }
-
-        unknown[leading..].ForEach(WriteUnknown);
-        _output.Write("}"u8);
     }
 
     /// <summary>Each write numbers its objects anew, so an old $id or $ref would point at another object.</summary>
@@ -97,69 +83,118 @@ internal sealed class UnknownMemberMerge
         && JsonMarshal.GetRawUtf8Value(member.Value) is var json
         && (json.IndexOf("\"$id\""u8) >= 0 || json.IndexOf("\"$ref\""u8) >= 0);
 
-    private void WriteEntries(JsonElement stored, JsonElement written, KnownMembers? values)
+    private void Pair(ItemChange item)
     {
-        var before = new Dictionary<string, JsonElement>(StringComparer.Ordinal);
-        foreach (JsonProperty entry in stored.EnumerateObject())
-        {
-            before[entry.Name] = entry.Value;
-        }
-
-        _output.Write("{"u8);
-        foreach (JsonProperty entry in written.EnumerateObject())
-        {
-            WriteMember(before.GetValueOrDefault(entry.Name), entry, values);
-        }
-
-        _output.Write("}"u8);
-    }
-
-    private void WriteElements(JsonElement[] stored, JsonElement[] written, KnownMembers elements)
-    {
-        JsonElement[] earlier = new ElementMatching(stored, written, elements).Match();
-        _output.Write("["u8);
-        for (int index = 0; index < written.Length; index++)
-        {
-            _output.Write(index == 0 ? [] : ","u8);
-            try
-            {
-                Write(earlier[index], written[index], elements);
-            }
-            catch (UnplacedMemberException refusal)
-            {
-                refusal.Prepend($"[{index}]");
-                throw;
-            }
-        }
-
-        _output.Write("]"u8);
-    }
-
-    private void WriteMember(JsonElement stored, JsonProperty written, KnownMembers? known)
-    {
-        WriteName(written);
+        (int removed, int added, int inserted) = (_removed.Count, _added.Count, _insertions.Count);
+        JsonPlace written = JsonPlace.Root(item, item.Written);
         try
         {
-            Write(stored, written.Value, ElementMatching.HaveOtherIds(stored, written.Value, known) ? null : known);
+            Pair(JsonPlace.Root(item, item.Stored), written, item.Known);
         }
-        catch (UnplacedMemberException refusal)
+        catch (Exception failure) when (IsGarbage(failure))
         {
-            refusal.Prepend($".{written.Name}");
-            throw;
+            CollectionsMarshal.SetCount(_removed, removed);
+            CollectionsMarshal.SetCount(_added, added);
+            CollectionsMarshal.SetCount(_insertions, inserted);
+            Pair(default, written, item.Known);
         }
     }
 
-    private void WriteUnknown(JsonProperty member)
+    /// <summary>Either place may be the default, if the other has no counterpart.</summary>
+    private void Pair(JsonPlace stored, JsonPlace written, KnownMembers known)
     {
-        _hasAdded = true;
-        WriteName(member);
-        _output.Write(JsonMarshal.GetRawUtf8Value(member.Value));
+        JsonValueKind kind = stored.Json.ValueKind == written.Json.ValueKind ? written.Json.ValueKind : default;
+        if (kind == JsonValueKind.Array && known.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            PairElements(stored, written, known);
+        }
+        else if (kind == JsonValueKind.Object
+            && (known.Kind == JsonTypeInfoKind.Dictionary || Agree(stored.Json, written.Json, known.Discriminator))
+            && (!known.HasReferences || Agree(stored.Json, written.Json, "$ref")))
+        {
+            PairMembers(stored, written, known);
+        }
+        else
+        {
+            LooseObject.Collect(_removed, stored, known, isStored: true);
+            LooseObject.Collect(_added, written, known, isStored: false);
+        }
     }
 
-    private void WriteName(JsonProperty member)
+    private void PairElements(JsonPlace stored, JsonPlace written, KnownMembers list)
     {
-        _output.Write(_output.WrittenSpan[^1] == '{' ? "\""u8 : ",\""u8);
-        _output.Write(JsonMarshal.GetRawUtf8PropertyName(member));
-        _output.Write("\":"u8);
+        JsonPlace[] before = [.. stored.Below(list).Select(static each => each.Place)];
+        JsonPlace[] after = [.. written.Below(list).Select(static each => each.Place)];
+        if (list.Elements is { Kind: not JsonTypeInfoKind.None } known)
+        {
+            int[] sources =
+                new ElementMatching([.. stored.Json.EnumerateArray()], [.. written.Json.EnumerateArray()], known)
+                    .Match();
+            foreach ((int source, JsonPlace element) in sources.Zip(after))
+            {
+                Pair(source < 0 ? default : before[source], element, known);
+            }
+
+            foreach (int source in Enumerable.Range(0, before.Length).Except(sources))
+            {
+                Pair(before[source], default, known);
+            }
+        }
+    }
+
+    private void PairMembers(JsonPlace stored, JsonPlace written, KnownMembers declared)
+    {
+        var before = new Dictionary<string, (JsonPlace Place, KnownMembers Known)>(StringComparer.Ordinal);
+        foreach ((string name, JsonPlace place, KnownMembers known) in stored.Below(declared))
+        {
+            before[name] = (place, known);
+        }
+
+        foreach ((string name, JsonPlace place, KnownMembers known) in written.Below(declared))
+        {
+            bool isSame = before.TryGetValue(name, out (JsonPlace Place, KnownMembers) earlier)
+                && !ElementMatching.HaveOtherIds(earlier.Place.Json, place.Json, known)
+                && before.Remove(name);
+            Pair(isSame ? earlier.Place : default, place, known);
+        }
+
+        foreach ((JsonPlace place, KnownMembers known) in before.Values)
+        {
+            Pair(place, default, known);
+        }
+
+        if (declared.Kind == JsonTypeInfoKind.Object)
+        {
+            AddUnknown(stored.Json, written, declared);
+        }
+    }
+
+    private void AddUnknown(JsonElement stored, JsonPlace written, KnownMembers declared)
+    {
+        KnownMembers known = declared.For(stored);
+        ReadOnlySpan<byte> json = JsonMarshal.GetRawUtf8Value(written.Json);
+        written.Item.Written.Span.Overlaps(json, out int start);
+        bool isEmpty = written.Json.GetPropertyCount() == 0;
+
+        // A member that came first may be a discriminator that only the newer program knows, which must stay first.
+        // The written object's own metadata comes before everything.
+        bool leads = !isEmpty && !written.Json.EnumerateObject().Any(member => declared.IsMetadata(member.Name));
+        foreach (JsonProperty member in stored.EnumerateObject())
+        {
+            if (known.PlaceOf(member.Name) >= 0 || declared.IsMetadata(member.Name))
+            {
+                leads = false;
+            }
+            else if (known.KeepsOthers && !written.Json.TryGetProperty(member.Name, out _) && !IsLinked(member, known))
+            {
+                byte[] text =
+                [
+                    .. leads || isEmpty ? "\""u8 : ",\""u8, .. JsonMarshal.GetRawUtf8PropertyName(member), .. "\":"u8,
+                    .. JsonMarshal.GetRawUtf8Value(member.Value), .. leads ? ","u8 : [],
+                ];
+                _insertions.Add((written.Item, leads ? start + 1 : start + json.Length - 1, text));
+                isEmpty = false;
+            }
+        }
     }
 }

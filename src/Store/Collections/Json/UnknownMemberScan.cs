@@ -7,8 +7,11 @@ namespace Keelson.Store.Collections.Json;
 internal static class UnknownMemberScan
 {
     /// <summary>The name of the first unknown member that a write may have to keep, or null.</summary>
-    public static string? FindKept(ref Utf8JsonReader reader, KnownMembers known) =>
-        Find(ref reader, known, static (owner, name) => owner.KeepsOthers ? name : null);
+    public static string? FindKept(ReadOnlySpan<byte> json, KnownMembers known)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = known.Contract.Options.MaxDepth });
+        return reader.Read() ? Find(ref reader, known, static (owner, name) => owner.KeepsOthers ? name : null) : null;
+    }
 
     /// <summary>Reads the value at the reader's token, and stops at the first unknown member with a result.</summary>
     /// <param name="reader">At the value's first token.</param>

@@ -3,6 +3,7 @@ using Keelson.Store.Collections;
 using Keelson.Store.Collections.Queries;
 using Keelson.Store.Collections.Writes;
 using Keelson.Store.Indexes;
+using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store;
 
@@ -25,16 +26,11 @@ public sealed class CollectionTransaction
     private readonly CancellationToken _cancellation;
     private readonly TransactionReads _reads;
 
-    /// <summary>By the keys in the store. The item is null for a deletion.</summary>
-    private readonly Dictionary<Bytes, (KeyValue? Item, ItemWrite Write)> _writes = [];
+    /// <summary>By the keys in the store.</summary>
+    private readonly Dictionary<Bytes, PendingWrite> _writes = [];
 
-    /// <summary>An item that takes the key of a deleted one keeps none of its members.</summary>
-    private readonly HashSet<Bytes> _deleted = [];
-
-    /// <summary>
-    /// The items from which objects were read. Such an object takes its unknown members to a new key.
-    /// </summary>
-    private readonly Dictionary<object, KeyValue> _origins = new(ReferenceEqualityComparer.Instance);
+    /// <summary>Of the objects that were read. Such an object takes its unknown members to a new key.</summary>
+    private readonly Dictionary<object, ItemOrigin> _origins = new(ReferenceEqualityComparer.Instance);
 
     private bool _hasEnded;
 
@@ -66,15 +62,9 @@ public sealed class CollectionTransaction
         CallerContext.Leave();
         Bytes full = KeyOf(collection, key);
         await collection.RequireVersionAsync(_cancellation);
-        bool isWritten;
-        (KeyValue? Item, ItemWrite) written;
-        lock (_lock)
-        {
-            isWritten = _writes.TryGetValue(full, out written);
-        }
-
-        KeyValue? found = isWritten ? written.Item : await _reads.GetAsync(full);
-        return found is null ? null : NoteOrigin(found, collection.ItemOf(found));
+        PendingWrite? written = FindWrite(full);
+        KeyValue? found = await (written is null ? _reads.GetAsync(full) : ReadAsync(written, collection.Format));
+        return found is null ? null : NoteOrigin(collection.ItemOf(found), found, written, collection.Format);
     }
 
     /// <summary>Reads the one item that has a key in an index; null if there is none.</summary>
@@ -125,8 +115,11 @@ public sealed class CollectionTransaction
         Add(collection, key, value, lease, mustBeNew: true);
 
     /// <summary>Deletes a key at the commit, if it exists.</summary>
-    public void Delete<T>(StoreCollection<T> collection, Bytes key) =>
-        Add(null, collection.WriteOf(KeyOf(collection, key), collection.Deleting), mustBeNew: false);
+    public void Delete<T>(StoreCollection<T> collection, Bytes key)
+    {
+        ItemWrite write = Require(collection).WriteOf(collection.KeyOf(key), collection.Deleting);
+        Add(new PendingWrite(write, collection.Format, Item: null, Body: default, ItemOrigin.None), mustBeNew: false);
+    }
 
     /// <returns>False after a conflict.</returns>
     internal async ValueTask<bool> TryCommitAsync()
@@ -136,8 +129,11 @@ public sealed class CollectionTransaction
         {
             if (_writes.Count > 0 && !IsStale)
             {
-                ItemWrite[] writes = [.. _writes.Values.Select(static each => each.Write)];
-                await new ItemWriter(_store, writes, await _reads.FinishAsync()).WriteAsync(_cancellation);
+                PendingWrite[] pending = [.. _writes.Values];
+                ItemWrite[] writes = Array.ConvertAll(pending, static each => each.Write);
+                GuardedWrite reads = await _reads.FinishAsync();
+                await new ItemWriter(_store, writes, reads, found => PendingWrite.DecideAll(pending, found))
+                    .WriteAsync(_cancellation);
             }
 
             return !IsStale;
@@ -189,58 +185,87 @@ public sealed class CollectionTransaction
 
     private async ValueTask<List<QueryHit<T>>> ListAsync<T>(QueryPlan<T> plan)
     {
-        List<QueryHit<T>> hits = await _reads.ListAsync(plan, WrittenIn(plan.Source.Collection));
-        hits.ForEach(hit => NoteOrigin(hit.Row.Item, hit.Item));
+        ItemFormat? format = plan.Source.Collection.Format;
+        Dictionary<Bytes, PendingWrite> written = WrittenIn(plan.Source.Collection);
+        var items = new Dictionary<Bytes, KeyValue?>(written.Count);
+        foreach ((Bytes key, PendingWrite write) in written)
+        {
+            items[key] = await ReadAsync(write, format);
+        }
+
+        List<QueryHit<T>> hits = await _reads.ListAsync(plan, items);
+        hits.ForEach(hit => NoteOrigin(hit.Item, hit.Row.Item, written.GetValueOrDefault(hit.Row.Item.Key), format));
         return hits;
     }
 
-    private CollectionItem<T> NoteOrigin<T>(KeyValue stored, CollectionItem<T> item)
+    /// <summary>Only a reader of another type can know members that the writer has left out.</summary>
+    private async ValueTask<KeyValue?> ReadAsync(PendingWrite write, ItemFormat? reader) =>
+        write.Format == reader || write.Origin.Key.IsEmpty
+            ? write.Item
+            : write.Complete(await _reads.GetAsync(write.Origin.Key));
+
+    /// <param name="written">Null if the item was read from the store.</param>
+    private CollectionItem<T> NoteOrigin<T>(
+        CollectionItem<T> item, KeyValue found, PendingWrite? written, ItemFormat? format)
     {
-        if (item.Value is { } value && !typeof(T).IsValueType)
+        if (!typeof(T).IsValueType && item.Value is { } value && format is { } source)
         {
             lock (_lock)
             {
-                _origins[value] = stored;
+                _origins[value] = written?.OriginFor(source) ?? new ItemOrigin(found.Key, _ => source.Open(found));
             }
         }
 
         return item;
     }
 
-    private KeyValue? FindOrigin(object? value)
+    /// <summary>The object's own origin, or else that of the item that it replaces.</summary>
+    private ItemOrigin FindOrigin(object? value, Bytes key, ItemFormat format)
     {
         lock (_lock)
         {
-            return value is null ? null : _origins.GetValueOrDefault(value);
+            return value is not null && _origins.TryGetValue(value, out ItemOrigin own)
+                ? own
+                : _writes.GetValueOrDefault(key)?.OriginFor(format) ?? new ItemOrigin(key, format.Open);
         }
     }
 
-    private Dictionary<Bytes, KeyValue?> WrittenIn<T>(StoreCollection<T> collection)
+    private PendingWrite? FindWrite(Bytes key)
+    {
+        lock (_lock)
+        {
+            return _writes.GetValueOrDefault(key);
+        }
+    }
+
+    private Dictionary<Bytes, PendingWrite> WrittenIn<T>(StoreCollection<T> collection)
     {
         Bytes prefix = Require(collection).Prefix;
         lock (_lock)
         {
-            return _writes.Where(each => each.Key.Span.StartsWith(prefix.Span))
-                .ToDictionary(static each => each.Key, static each => each.Value.Item);
+            return _writes.Where(each => each.Key.Span.StartsWith(prefix.Span)).ToDictionary();
         }
     }
 
     private void Add<T>(StoreCollection<T> collection, Bytes key, T value, LeaseId lease, bool mustBeNew)
     {
         (Bytes full, Bytes body) = (KeyOf(collection, key), collection.Serialize(value));
-        KeyValue? origin = FindOrigin(value);
-        var item = new KeyValue { Key = full, Value = collection.Replace(origin, body) };
+        var item = new KeyValue { Key = full, Value = collection.Replace(before: null, body) };
         ItemStep? Decide(KeyValue? before)
         {
-            bool displaces = (origin is not null || _deleted.Contains(full)) && collection.Deleting(before) is not null;
-            return new ItemStep(before is null || displaces ? item.Value : collection.Replace(before, body), lease);
+            // An item that is too new to be deleted is too new to be replaced.
+            collection.Deleting(before);
+            return new ItemStep(item.Value, lease);
         }
 
-        Add(item, collection.WriteOf(full, Decide), mustBeNew);
+        ItemFormat? format = collection.Format;
+        ItemOrigin origin = format is null ? ItemOrigin.None : FindOrigin(value, full, format.Value);
+        Add(new PendingWrite(collection.WriteOf(full, Decide), format, item, body, origin), mustBeNew);
     }
 
-    private void Add(KeyValue? item, ItemWrite write, bool mustBeNew)
+    private void Add(PendingWrite pending, bool mustBeNew)
     {
+        ItemWrite write = pending.Write;
         lock (_lock)
         {
             if (_hasEnded)
@@ -248,7 +273,7 @@ public sealed class CollectionTransaction
                 throw Ended();
             }
 
-            if (_writes.TryGetValue(write.Key, out (KeyValue? Item, ItemWrite Write) earlier))
+            if (_writes.TryGetValue(write.Key, out PendingWrite? earlier))
             {
                 // The item that this transaction has deleted may be created again.
                 mustBeNew = mustBeNew && earlier.Item is not null
@@ -256,17 +281,14 @@ public sealed class CollectionTransaction
                     : earlier.Write.IsCreation;
             }
 
-            if (item is null)
+            _writes[write.Key] = !mustBeNew ? pending : pending with
             {
-                _deleted.Add(write.Key);
-            }
-
-            Func<KeyValue?, ItemStep?> decide = write.Decide;
-            _writes[write.Key] = (item, !mustBeNew ? write : write with
-            {
-                IsCreation = true,
-                Decide = before => before is null ? decide(null) : throw new ItemExistsException(before.Key),
-            });
+                Write = write with
+                {
+                    IsCreation = true,
+                    Decide = before => before is null ? write.Decide(null) : throw new ItemExistsException(before.Key),
+                },
+            };
         }
     }
 }

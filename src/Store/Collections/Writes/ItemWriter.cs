@@ -10,7 +10,12 @@ namespace Keelson.Store.Collections.Writes;
 /// </summary>
 /// <param name="writes">Each for another key.</param>
 /// <param name="reads">What the writes were decided on; null if nothing.</param>
-internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, GuardedWrite? reads = null)
+/// <param name="decideAll">Gets the item of each write, and decides them together; null if each decides alone.</param>
+internal sealed class ItemWriter(
+    IKeelsonStore store,
+    ItemWrite[] writes,
+    GuardedWrite? reads = null,
+    Func<KeyValue?[], ItemStep?[]>? decideAll = null)
 {
     /// <summary>After these, a typed transaction counts a conflict, although its own reads still hold.</summary>
     private const int AttemptsWithReads = 3;
@@ -42,7 +47,8 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
                     return outcome;
                 }
             }
-            catch (Exception refusal) when (reads is not null && refusal is UniqueIndexException or ItemExistsException)
+            catch (Exception refusal)
+                when (reads is not null && refusal is UniqueIndexException or ItemExistsException or ArgumentException)
             {
                 // With current reads, the caller might not have asked for this write.
                 await RequireReadsAsync(mayGoOn: true, cancellation);
@@ -193,16 +199,29 @@ internal sealed class ItemWriter(IKeelsonStore store, ItemWrite[] writes, Guarde
         return [.. keys];
     }
 
+    /// <summary>The items among the results for <see cref="ListKeys"/>.</summary>
+    private KeyValue?[] ItemsIn(KeyValue?[] found)
+    {
+        var items = new KeyValue?[writes.Length];
+        for (int at = 0, next = 0; at < writes.Length; next += writes[at++].Indexes is null ? 1 : 2)
+        {
+            items[at] = found[next];
+        }
+
+        return items;
+    }
+
     private List<UniqueClaims> Compose(GuardedWrite write, KeyValue?[] found, Revision seen)
     {
         List<UniqueClaims> claims = [];
-        int next = 0;
-        foreach (ItemWrite item in writes)
+        ItemStep?[]? steps = decideAll?.Invoke(ItemsIn(found));
+        for (int at = 0, next = 0; at < writes.Length; at++)
         {
+            ItemWrite item = writes[at];
             KeyValue? before = found[next++];
             KeyValue? receipt = item.Indexes is null ? null : found[next++];
             write.RequireUnchanged(item.Key, before?.ModRevision ?? default);
-            if (item.Decide(before) is not var (value, lease))
+            if ((steps is null ? item.Decide(before) : steps[at]) is not var (value, lease))
             {
                 continue;
             }
