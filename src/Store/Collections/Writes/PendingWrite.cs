@@ -9,37 +9,52 @@ namespace Keelson.Store.Collections.Writes;
 /// <param name="Body">The serialized value; empty for a deletion.</param>
 internal sealed record PendingWrite(ItemWrite Write, ItemFormat? Format, KeyValue? Item, Bytes Body, ItemOrigin Origin)
 {
+    private bool PutsJson => Item is not null && Format is not null;
+
     /// <summary>Decides all writes together, since an object may have moved from one item to another.</summary>
     /// <param name="found">The present item for each write.</param>
     public static ItemStep?[] DecideAll(PendingWrite[] writes, KeyValue?[] found)
     {
-        ItemStep?[] steps = [.. writes.Select((each, at) => each.Write.Decide(found[at]))];
-        int[] puts = [.. Enumerable.Range(0, writes.Length).Where(at => writes[at] is { Item: { }, Format: { } })];
+        var steps = new ItemStep?[writes.Length];
+        var stored = new Dictionary<Bytes, KeyValue?>(writes.Length);
+        for (int at = 0; at < writes.Length; at++)
+        {
+            (steps[at], stored[writes[at].Write.Key]) = (writes[at].Write.Decide(found[at]), found[at]);
+        }
+
+        PendingWrite[] puts = Array.FindAll(writes, static each => each.PutsJson);
         if (puts.Length == 0)
         {
             return steps;
         }
 
-        Dictionary<Bytes, KeyValue> stored = found.OfType<KeyValue>().ToDictionary(static item => item.Key);
-        List<ItemChange> changes = [];
-        foreach ((ItemWrite write, ItemFormat? format, _, Bytes body, ItemOrigin from) in puts.Select(at => writes[at]))
+        var changes = new List<ItemChange>(writes.Length);
+        foreach ((ItemWrite write, ItemFormat? format, _, Bytes body, ItemOrigin from) in puts)
         {
             changes.Add(new(write.Key, from.JsonOf(stored.GetValueOrDefault(from.Key)), body, format!.Value.Known));
         }
 
         // The items from which no value stems are deleted or displaced.
-        Array.ForEach(puts, at => stored.Remove(writes[at].Origin.Key));
+        foreach (PendingWrite put in puts)
+        {
+            stored.Remove(put.Origin.Key);
+        }
+
         foreach (PendingWrite each in writes)
         {
-            if (each.Format is { } format && stored.TryGetValue(each.Write.Key, out KeyValue? item))
+            if (each.Format is { } format && stored.GetValueOrDefault(each.Write.Key) is { } item)
             {
                 changes.Add(new ItemChange(item.Key, format.Open(item), written: default, format.Known));
             }
         }
 
-        foreach ((int at, Bytes json) in puts.Zip(UnknownMemberMerge.Keep(changes) ?? []))
+        Bytes[]? merged = UnknownMemberMerge.Keep(changes);
+        for (int at = 0, next = 0; merged is not null && at < writes.Length; at++)
         {
-            steps[at] = steps[at]!.Value with { Value = writes[at].Format!.Value.Close(json) };
+            if (writes[at].PutsJson)
+            {
+                steps[at] = steps[at]!.Value with { Value = writes[at].Format!.Value.Close(merged[next++]) };
+            }
         }
 
         return steps;
