@@ -5,7 +5,8 @@ namespace Keelson.Simulation.Indexes;
 /// <summary>Goal: an index is never silently wrong, whoever writes and whatever happens to the store.</summary>
 public sealed class IndexTests
 {
-    private const int SeedsMax = 50;
+    /// <summary>The rarest planted fault shows in about one seed of thirty.</summary>
+    private const int SeedsMax = 200;
 
     [Seeds(1, 40, basicCount: 2)]
     public void Run_ASeed_KeepsAllPromises(int seed)
