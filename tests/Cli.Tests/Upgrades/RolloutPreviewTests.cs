@@ -1,8 +1,6 @@
-using Keelson.Hosting.Life;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Tools.Rollouts;
-using Keelson.Tools.Upgrades;
 
 namespace Keelson.Cli.Tests.Upgrades;
 

@@ -2,7 +2,6 @@ using System.Text;
 using Keelson.ApiServer.Encryption;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Hosting.Tests.Upgrades;
@@ -11,7 +10,6 @@ using Keelson.Machines.Keys;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc;
 

@@ -1,10 +1,8 @@
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Tests.Upgrades;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 

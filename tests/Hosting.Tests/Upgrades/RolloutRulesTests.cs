@@ -2,7 +2,6 @@ using Keelson.Hosting.Life;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 

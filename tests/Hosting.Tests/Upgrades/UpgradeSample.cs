@@ -1,6 +1,4 @@
-using Keelson.Hosting.Life;
 using Keelson.Machines.Plans;
-using Keelson.Machines.Upgrades;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 
