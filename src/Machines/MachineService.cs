@@ -180,7 +180,7 @@ internal sealed class MachineService : INodeAdministration
                 return (await _report.GetAsync(cancellation)).ToPage();
             case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Upgrade) is { } plans:
                 return (await plans.ReadAsync(cancellation)).Plan?.OrderFor(name) is { } order
-                    ? JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.RolloutOrder)
+                    ? JsonSerializer.SerializeToUtf8Bytes(order, RolloutJson.Default.RolloutOrder)
                     : [];
             case [RolloutPaths.File, var hash, var text]
                 when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset):
@@ -199,7 +199,7 @@ internal sealed class MachineService : INodeAdministration
                 return (await _report.GetAsync(cancellation)).ToPage();
             case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Settings) is { } plans:
                 SettingsOrder order = SettingsOrder.Of(await plans.ReadAsync(cancellation), name).ForNodes(SharedFlags);
-                return JsonSerializer.SerializeToUtf8Bytes(order, UpgradeJson.Default.SettingsOrder);
+                return JsonSerializer.SerializeToUtf8Bytes(order, RolloutJson.Default.SettingsOrder);
             default:
                 return null;
         }

@@ -1,5 +1,5 @@
 using Keelson.Client;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines;
 using Keelson.Objects.AppsV1;

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 using Keelson.Tools.Rollouts;
 using Keelson.Tools.Setup;
@@ -49,9 +49,11 @@ internal static class ConfigCommand
     /// <exception cref="FormatException">A word is no cluster-wide setting that may change.</exception>
     internal static FlagSet ReadChanges(MachineFlags machine, string[] words, bool sets)
     {
-        words = sets && words is [var only, var text] && !only.Contains('=', StringComparison.Ordinal)
-            ? [$"{only}={text}"]
-            : words;
+        if (sets && words is [var only, var text] && !only.Contains('=', StringComparison.Ordinal))
+        {
+            words = [$"{only}={text}"];
+        }
+
         FlagSet changes =
         [
             .. from word in words

@@ -26,56 +26,16 @@ internal static class RestoreCommand
         var moment = new MomentFlags();
         command.Add(Define.Config());
         moment.AddTo(command);
-        command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(async () =>
+        command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() =>
         {
             if (flags.GetValue(abandons) == (flags.GetValue(file) is not null))
             {
                 throw new FormatException($"expected either a backup or {abandons.Name}");
             }
 
-            if (flags.GetValue(abandons))
-            {
-                return await MachineRestore.AbandonAsync(flags.FindDataDirectory(directory));
-            }
-
-            CancellationToken stop = new StopSignals().Token;
-            string target = flags.GetResult(directory) is { Implicit: true } && MachineRestore.FindSetUp() is { } own
-                ? own
-                : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
-            FlagSet typed = flags.ReadGiven();
-            string? Find(Option option) => ConfigFile.Find(typed, option.Name, option.FindPathKind());
-            RestoreInput input = moment.Read(flags, flags.GetRequiredValue(file), Find);
-            if (flags.GetValue(moment.Lists))
-            {
-                await input.ListAsync(stop);
-                return ExitCode.Success;
-            }
-
-            if (flags.GetValue(moment.Serves) && input.FindStore() is { } store)
-            {
-                string? machine = flags.GetResult(directory) is { Implicit: true }
-                    ? StoppedCluster.FindMachine(store)
-                    : null;
-                return await BackupView.ServeClusterAsync(StoppedCluster.Read(store, machine ?? target, stop), stop);
-            }
-
-            if (flags.GetValue(moment.Serves))
-            {
-                return await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
-            }
-
-            input.RequireBackup();
-            int code =
-                await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
-            if (flags.GetResult(directory) is { Implicit: true }
-                && DataDirectories.FindInstalled() is { } installed && installed != target)
-            {
-                await Console.Error.WriteLineAsync(
-                    "The installed service is as it was. To restore its cluster, add "
-                    + ShellLine.Of("--data-dir", installed));
-            }
-
-            return code;
+            return flags.GetValue(file) is { } backup
+                ? RunAsync(flags, backup, directory, moment)
+                : MachineRestore.AbandonAsync(flags.FindDataDirectory(directory));
         }));
         return command.WithExamples("""
             # Restore a backup, and print the command that starts the cluster
@@ -84,5 +44,48 @@ internal static class RestoreCommand
             # Look at the cluster as it was ten minutes ago
             keelson restore /var/lib/keelson/backups --at 10m --serve
             """);
+    }
+
+    private static async Task<int> RunAsync(
+        ParseResult flags, string backup, Option<string> directory, MomentFlags moment)
+    {
+        CancellationToken stop = new StopSignals().Token;
+        string target = flags.GetResult(directory) is { Implicit: true } && MachineRestore.FindSetUp() is { } own
+            ? own
+            : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
+        FlagSet typed = flags.ReadGiven();
+        string? Find(Option option) => ConfigFile.Find(typed, option.Name, option.FindPathKind());
+        RestoreInput input = moment.Read(flags, backup, Find);
+        if (flags.GetValue(moment.Lists))
+        {
+            await input.ListAsync(stop);
+            return ExitCode.Success;
+        }
+
+        if (flags.GetValue(moment.Serves) && input.FindStore() is { } store)
+        {
+            string? machine = flags.GetResult(directory) is { Implicit: true }
+                ? StoppedCluster.FindMachine(store)
+                : null;
+            return await BackupView.ServeClusterAsync(StoppedCluster.Read(store, machine ?? target, stop), stop);
+        }
+
+        if (flags.GetValue(moment.Serves))
+        {
+            return await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
+        }
+
+        input.RequireBackup();
+        int code =
+            await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
+        if (flags.GetResult(directory) is { Implicit: true }
+            && DataDirectories.FindInstalled() is { } installed && installed != target)
+        {
+            await Console.Error.WriteLineAsync(
+                "The installed service is as it was. To restore its cluster, add "
+                + ShellLine.Of("--data-dir", installed));
+        }
+
+        return code;
     }
 }

@@ -7,7 +7,6 @@ using Keelson.StoreServer.Membership;
 using Keelson.Tools.Rollouts;
 using Keelson.Tools.Setup;
 using Keelson.Tools.Units;
-using Keelson.Tools.Upgrades;
 
 namespace Keelson.Cli.Commands;
 

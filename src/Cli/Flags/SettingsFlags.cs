@@ -1,5 +1,5 @@
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Status;
 
@@ -27,8 +27,8 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
         {
             ParseResult next = Apply(Select(settings));
             return running.SetEquals(next.ReadGiven().ToWords())
-                ? new SettingsCheck(NeedsRestart: false)
-                : new SettingsCheck(NeedsRestart: true, FindError(next, findConflict));
+                ? new SettingsEffect(NeedsRestart: false)
+                : new SettingsEffect(NeedsRestart: true, FindError(next, findConflict));
         });
     }
 

@@ -1,5 +1,5 @@
 using Keelson.Hosting.Local;
-using Keelson.Tools.Upgrades;
+using Keelson.Tools.Rollouts;
 
 namespace Keelson.Cli.Flags;
 

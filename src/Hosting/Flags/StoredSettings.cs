@@ -36,8 +36,8 @@ internal sealed record SettingValue(string Name, string Value, string Source, st
 
 /// <summary>What other settings would mean for a machine.</summary>
 /// <param name="Error">Why it cannot run with them; null if it can.</param>
-internal readonly record struct SettingsCheck(bool NeedsRestart, string? Error = null);
+internal readonly record struct SettingsEffect(bool NeedsRestart, string? Error = null);
 
 /// <summary>A running machine's flags, as its command line has put them together.</summary>
 internal sealed record RunningSettings(
-    IReadOnlyList<SettingValue> Values, Func<IReadOnlyList<string>, SettingsCheck> Check);
+    IReadOnlyList<SettingValue> Values, Func<IReadOnlyList<string>, SettingsEffect> Check);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Base.Net;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Hosting.Local;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Hosting.Local;
 

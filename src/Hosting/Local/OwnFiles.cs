@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Keelson.ApiServer.Certificates;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Hosting.Local;
 

@@ -1,7 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Disk;

@@ -1,6 +1,6 @@
 using Keelson.Hosting;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;

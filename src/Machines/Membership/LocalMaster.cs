@@ -3,8 +3,8 @@ using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Stores;
 using Keelson.StoreServer.Membership;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Plans;

@@ -1,9 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Flags;
-using Keelson.Machines.Settings;
 using Keelson.Machines.Status;
-using Keelson.Machines.Upgrades;
 
 namespace Keelson.Machines.Plans;
 
@@ -54,7 +52,7 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
     {
         try
         {
-            return JsonSerializer.Deserialize(value, UpgradeJson.Default.RolloutPlan) ?? throw new JsonException();
+            return JsonSerializer.Deserialize(value, RolloutJson.Default.RolloutPlan) ?? throw new JsonException();
         }
         catch (JsonException exception)
         {
@@ -131,5 +129,4 @@ internal enum RolloutStage
 [JsonSerializable(typeof(RolloutPlan))]
 [JsonSerializable(typeof(RolloutOrder))]
 [JsonSerializable(typeof(SettingsOrder))]
-[JsonSerializable(typeof(UpgradeState))]
-internal sealed partial class UpgradeJson : JsonSerializerContext;
+internal sealed partial class RolloutJson : JsonSerializerContext;

@@ -2,8 +2,6 @@ using System.Net;
 using System.Text.Json;
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
-using Keelson.Machines.Settings;
-using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Certificates;
 
 namespace Keelson.Machines.Plans;
@@ -23,7 +21,7 @@ internal sealed class RolloutSource(string directory, MachineRole role, TimeProv
         using var links = new MachineLinks(directory, role);
         string path = $"{PlanKind.Upgrade.Path}/{RolloutPaths.Order}/{name}";
         byte[] page = await AskAnyAsync(ListMasters(links, []), path, OrderTimeout, stop);
-        return page.Length == 0 ? null : JsonSerializer.Deserialize(page, UpgradeJson.Default.RolloutOrder);
+        return page.Length == 0 ? null : JsonSerializer.Deserialize(page, RolloutJson.Default.RolloutOrder);
     }
 
     /// <inheritdoc cref="ReadOrderAsync" path="/exception"/>
@@ -34,7 +32,7 @@ internal sealed class RolloutSource(string directory, MachineRole role, TimeProv
         byte[] page = await AskAnyAsync(ListMasters(links, []).ConvertAll(OrNothing), path, OrderTimeout, stop);
         return page.Length == 0
             ? SettingsOrder.None
-            : JsonSerializer.Deserialize(page, UpgradeJson.Default.SettingsOrder)!;
+            : JsonSerializer.Deserialize(page, RolloutJson.Default.SettingsOrder)!;
     }
 
     /// <exception cref="IOException">No master has the file, or what arrived has another hash.</exception>

@@ -34,7 +34,7 @@ internal sealed class RolloutStore(IKeyValueStore store, PlanKind kind)
     /// <inheritdoc cref="PlanKey.WriteAsync" path="/returns|/exception"/>
     public Task<bool> ReplaceAsync(StoredPlan read, RolloutPlan next, CancellationToken stop)
     {
-        byte[] value = JsonSerializer.SerializeToUtf8Bytes(next, UpgradeJson.Default.RolloutPlan);
+        byte[] value = JsonSerializer.SerializeToUtf8Bytes(next, RolloutJson.Default.RolloutPlan);
 
         // The second key outlasts the next plan and a restore.
         byte[][] keys = next is { IsDecided: true, Release.Settings: not null } ? [Key.Bytes, _settled] : [Key.Bytes];

@@ -1,8 +1,8 @@
 using Keelson.Base;
 using Keelson.Hosting;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 

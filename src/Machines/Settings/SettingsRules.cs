@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 
 namespace Keelson.Machines.Settings;
@@ -24,7 +24,7 @@ internal static class SettingsRules
 
     /// <summary>The next step of a machine that runs, and is not restarting.</summary>
     public static MachineRecord Follow(
-        MachineRecord record, SettingsOrder order, Func<IReadOnlyList<string>, SettingsCheck> check)
+        MachineRecord record, SettingsOrder order, Func<IReadOnlyList<string>, SettingsEffect> check)
     {
         if (MayGoBack(record) && (order.Change is null || order.Id != record.Trial!.Id))
         {
@@ -83,7 +83,7 @@ internal static class SettingsRules
     private static MachineRecord TurnBack(MachineRecord record, string? reason) =>
         record with { Trial = record.Trial! with { Phase = RolloutPhase.Returning, Reason = reason } };
 
-    private static SettingsTrial Check(SettingsTrial trial, SettingsCheck result) => result switch
+    private static SettingsTrial Check(SettingsTrial trial, SettingsEffect result) => result switch
     {
         { NeedsRestart: false } => trial with { Phase = RolloutPhase.Current },
         { Error: null } => trial with { Phase = RolloutPhase.Checked },

@@ -1,5 +1,5 @@
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Repairs;
 using Keelson.StoreServer.Startup;

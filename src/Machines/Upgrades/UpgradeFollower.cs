@@ -1,6 +1,6 @@
 using Keelson.Hosting;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 

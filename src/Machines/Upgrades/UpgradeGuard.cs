@@ -1,7 +1,8 @@
 using Keelson.Base;
 using Keelson.Hosting;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Installation;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Upgrades;

@@ -1,5 +1,5 @@
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Text;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;

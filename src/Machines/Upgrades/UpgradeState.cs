@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 
 namespace Keelson.Machines.Upgrades;
@@ -39,3 +39,12 @@ internal sealed record UpgradeState(Release Release, RolloutPhase Phase, string 
     /// <summary>The same while the guard changes the program.</summary>
     public UpgradeState End() => IsChanging ? this : this with { IsOver = true };
 }
+
+/// <inheritdoc cref="RolloutJson"/>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(UpgradeState))]
+internal sealed partial class UpgradeJson : JsonSerializerContext;

@@ -60,7 +60,15 @@ internal sealed class StoredVersions(IKeelsonStore store, Bytes prefix)
         };
         try
         {
-            _ = caller.Waits ? store.Transact(write) : await store.TransactAsync(write, caller.Cancellation);
+            if (caller.Waits)
+            {
+                store.Transact(write);
+            }
+            else
+            {
+                await store.TransactAsync(write, caller.Cancellation);
+            }
+
             IsHidden = false;
         }
         catch (StoreException denial) when (denial.Error == StoreError.PermissionDenied)

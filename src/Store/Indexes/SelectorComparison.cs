@@ -136,7 +136,11 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
             if (!hasMore)
             {
-                _agreeing = isFromStart ? id : _agreeing;
+                if (isFromStart)
+                {
+                    _agreeing = id;
+                }
+
                 await RecordAsync(id, left: null, cancellation);
                 return (null, null);
             }

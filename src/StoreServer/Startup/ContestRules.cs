@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.StoreServer.Membership;
 
 namespace Keelson.StoreServer.Startup;
@@ -49,10 +50,13 @@ internal static class ContestRules
             : null;
     }
 
-    /// <summary>Whether a person has named a cluster, or has just added this machine to one.</summary>
+    /// <summary>
+    /// Whether a person has named a cluster, or has added this machine to one. The flags of a restore add nothing, as
+    /// they may be old.
+    /// </summary>
     private static bool IsChosen(MemberFacts facts, Survey survey, PeerReply? home) => facts.RejoinsAt is not null
-        || (home is not null && facts.FindPlace(home.Report, survey) is { Name: "" } place
-            && !home.Report.HasRun(place.ID));
+        || (home is not null && facts.FindPlace(home.Report, survey) is { } place && !home.Report.HasRun(place.ID)
+            && !survey.Replies.Any(reply => reply.Report.Founders.Contains(new MemberId(place.ID))));
 
     /// <summary>
     /// The newest response of each other cluster that lists this process, also if it has fallen silent since. A cluster

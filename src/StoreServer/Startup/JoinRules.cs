@@ -117,11 +117,12 @@ internal static class JoinRules
     /// <summary>
     /// Whether a cluster that only calls is this process's own. It may mean another machine, which had the address
     /// before. And if it has never seen this machine's present flags, it is a cluster that the machine has left.
+    /// After a contest the flags show nothing, and <see cref="ContestRules"/> waits for a person's choice.
     /// </summary>
     public static bool IsCalledHome(MemberFacts facts, MemberReport caller, Member? place)
     {
         bool hasLeft = facts.Contacts.Count > 0 && caller.Cluster != facts.Cluster && caller.Foundable.Count > 0
-            && !caller.HasFlagsOf(NodeIdentity.Of(facts.Options).Cluster);
+            && !caller.HasFlagsOf(NodeIdentity.Of(facts.Options).Cluster) && facts.Verdict?.Case != StartCase.Contested;
         return !hasLeft && !IsNewMachine(facts) && (place?.Name is "" || place?.Name == facts.Options.Name);
     }
 

@@ -6,7 +6,6 @@ using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Setup;
-using Keelson.Tools.Upgrades;
 
 namespace Keelson.Tools.Rollouts;
 

@@ -1,7 +1,7 @@
 using Keelson.Base;
 using Keelson.Client;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;

@@ -1,7 +1,8 @@
 using System.Text;
 using Keelson.Base;
-using Keelson.Hosting.Life;
+using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Settings;
 using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
@@ -38,7 +39,7 @@ internal sealed class SettingsGuard(string directory)
         int code = await run();
         Console.SetError(errors.Target);
         await ended.CancelAsync();
-        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await watching.IgnoreCancellation();
         if (code != ExitCode.Success && !StopSignals.WasReceived)
         {
             Judge($"it does not start: {errors.Text}");

@@ -1,6 +1,6 @@
 using Keelson.Hosting.ControlPlane;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Installation;
 
 namespace Keelson.Tools.Setup;

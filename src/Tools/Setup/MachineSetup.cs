@@ -1,8 +1,8 @@
 using Keelson.Base;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Membership;

@@ -1,6 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Membership;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Keelson.Base;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;

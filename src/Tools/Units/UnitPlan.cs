@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Units;

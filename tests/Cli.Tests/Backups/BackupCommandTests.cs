@@ -1,8 +1,8 @@
 using Keelson.Cli.Tests.Machines;
 using Keelson.Client;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Backups;

@@ -170,7 +170,7 @@ public sealed class VersionTests : StoreFixture
     public async Task Version_IsRecordedByItsFirstRead([Values] bool isSynchronous)
     {
         await Older.PutAsync("1", new Named("tea", 2, "a"));
-        _ = isSynchronous ? Newer.Get("1") : await Newer.GetAsync("1");
+        Assert.That(isSynchronous ? Newer.Get("1") : await Newer.GetAsync("1"), Is.Not.Null);
 
         await Assert.ThrowsAsync<ItemVersionException>(
             async () => await Elsewhere<Titled>().PutAsync("3", new Titled("jam", 500, "a")));

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Backups;
 using Keelson.Store;
 

@@ -1,6 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Hosting.Tests.Machines;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Hosting.Tests.Machines;
 

@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Settings;
@@ -74,7 +74,7 @@ internal sealed class SettingsModel
             : SettingsRules.Follow(
                 record,
                 SettingsOrder.Of(_stored, name),
-                settings => new SettingsCheck(NeedsRestart: FlagsOf(name, settings).Find(Flag) != ValueOf(name)));
+                settings => new SettingsEffect(NeedsRestart: FlagsOf(name, settings).Find(Flag) != ValueOf(name)));
         if (SettingsRules.IsRestarting(_records[name]))
         {
             Start(name);

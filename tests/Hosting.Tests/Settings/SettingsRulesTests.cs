@@ -1,5 +1,5 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Settings;
 

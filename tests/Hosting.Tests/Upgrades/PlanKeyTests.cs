@@ -34,7 +34,10 @@ internal sealed class PlanKeyTests : HostFixture
                 begun.Where(static task => task.IsFaulted).Select(static task => task.Exception!.Message),
                 Has.Exactly(2).Items.And.All.Contain("is under way"));
             await Task.WhenAll(rollouts.Select(store => SetAsync(store, busy with { Stage = RolloutStage.Done })));
-            await (begun[0].IsFaulted ? Task.CompletedTask : RotateAsync(null));
+            if (!begun[0].IsFaulted)
+            {
+                await RotateAsync(null);
+            }
         }
     }
 }

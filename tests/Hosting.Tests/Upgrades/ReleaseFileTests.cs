@@ -1,6 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
-using Keelson.Machines.Upgrades;
+using Keelson.Machines.Plans;
 
 namespace Keelson.Hosting.Tests.Upgrades;
 

@@ -1,4 +1,4 @@
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;

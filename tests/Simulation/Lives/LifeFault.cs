@@ -1,4 +1,4 @@
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Simulation.Lives;
 
@@ -35,10 +35,8 @@ internal static class PlantedRules
             (LifeFault.RejoinsTwice, _) => record with { UsedTokens = null },
             _ => record,
         };
-        signs = fault == LifeFault.ForcesWithoutStore && command is MachineCommand.Force
-            ? signs with { HasStore = true }
-            : signs;
-        MachineStep step = MachineRules.Decide(seen, signs, command);
+        bool seesStore = signs.HasStore || (fault == LifeFault.ForcesWithoutStore && command is MachineCommand.Force);
+        MachineStep step = MachineRules.Decide(seen, signs with { HasStore = seesStore }, command);
         return (fault, step.Action) switch
         {
             (LifeFault.StartFoundsAfterMending, _) => step with { ThenEnds = false },

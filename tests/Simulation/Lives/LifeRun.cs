@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Keelson.Hosting.Life;
+using Keelson.Hosting.Local.Life;
 using Keelson.Simulation.World;
 using Keelson.Workshop;
 

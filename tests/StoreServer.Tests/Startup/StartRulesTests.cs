@@ -285,14 +285,15 @@ internal sealed class StartRulesTests
         yield return Case("noted, then by one", StartCase.Contested, noted, Hears(Leader));
         yield return Case("noted, then by none", StartCase.Contested, noted, Hears());
         yield return Case("noted, then added", StartCase.Added, noted, Hears(Expecting));
+        MemberReport adding = other with { Members = Expecting.Members, Foundable = [new(5)] };
+        yield return Case("noted, then added by a caller", StartCase.Added, noted, Called(adding));
         MemberFacts chosen = noted with { WantsRejoin = true, RejoinsAt = Url(9) };
         yield return Case("noted, then named", StartCase.Applicant, chosen, Called(other));
         MemberReport left = other with { Members = [Started(1), Started(2), Started(9)], Foundable = [new(5)] };
         yield return Case("and by a leftover", StartCase.Forgetful, Empty, Called(left with { HasLeader = false }));
         Survey founding = Hears() with { Replies = [new PeerReply(Url(9), left, IsNamed: false)] };
         yield return Case("only by one that two have left", StartCase.Founder, Empty, founding);
-        var unused = new Member { ID = Started(1).ID, Name = "m1", PeerURLs = { Started(1).PeerURLs } };
-        PeerReply expecting = new(Url(2), Leader with { Members = [unused, Started(2), Started(3)] });
+        PeerReply expecting = new(Url(2), Expecting with { Founders = [new(Expecting.FindAt([$"{Url(1)}"])!.ID)] });
         Survey restored = Hears() with { Replies = [expecting, new PeerReply(Url(9), other, IsNamed: false)] };
         yield return Case("twice, unused in a restore", StartCase.Contested, Empty, restored);
         MemberReport successor = Leader with { Generation = Restore, Lineage = [First.Id], IsSuccessor = true };

@@ -27,7 +27,7 @@ public sealed class CollectionTransaction
     private readonly TransactionReads _reads;
 
     /// <summary>By the keys in the store.</summary>
-    private readonly Dictionary<Bytes, PendingWrite> _writes = [];
+    private readonly Dictionary<Bytes, UncommittedWrite> _writes = [];
 
     /// <summary>Of the objects that were read. Such an object takes its unknown members to a new key.</summary>
     private readonly Dictionary<object, ItemOrigin> _origins = new(ReferenceEqualityComparer.Instance);
@@ -62,7 +62,7 @@ public sealed class CollectionTransaction
         CallerContext.Leave();
         Bytes full = KeyOf(collection, key);
         await collection.RequireVersionAsync(_cancellation);
-        PendingWrite? written = FindWrite(full);
+        UncommittedWrite? written = FindWrite(full);
         KeyValue? found = await (written is null ? _reads.GetAsync(full) : ReadAsync(written, collection.Format));
         return found is null ? null : NoteOrigin(collection.ItemOf(found), found, written, collection.Format);
     }
@@ -118,7 +118,7 @@ public sealed class CollectionTransaction
     public void Delete<T>(StoreCollection<T> collection, Bytes key)
     {
         ItemWrite write = Require(collection).WriteOf(collection.KeyOf(key), collection.Deleting);
-        Add(new PendingWrite(write, collection.Format, Item: null, Body: default, ItemOrigin.None), mustBeNew: false);
+        Add(new UncommittedWrite(write, collection.Format, Item: null, Body: default, ItemOrigin.None), mustBeNew: false);
     }
 
     /// <returns>False after a conflict.</returns>
@@ -129,10 +129,10 @@ public sealed class CollectionTransaction
         {
             if (_writes.Count > 0 && !IsStale)
             {
-                PendingWrite[] pending = [.. _writes.Values];
+                UncommittedWrite[] pending = [.. _writes.Values];
                 ItemWrite[] writes = Array.ConvertAll(pending, static each => each.Write);
                 GuardedWrite reads = await _reads.FinishAsync();
-                await new ItemWriter(_store, writes, reads, found => PendingWrite.DecideAll(pending, found))
+                await new ItemWriter(_store, writes, reads, found => UncommittedWrite.DecideAll(pending, found))
                     .WriteAsync(_cancellation);
             }
 
@@ -186,9 +186,9 @@ public sealed class CollectionTransaction
     private async ValueTask<List<QueryHit<T>>> ListAsync<T>(QueryPlan<T> plan)
     {
         ItemFormat? format = plan.Source.Collection.Format;
-        Dictionary<Bytes, PendingWrite> written = WrittenIn(plan.Source.Collection);
+        Dictionary<Bytes, UncommittedWrite> written = WrittenIn(plan.Source.Collection);
         var items = new Dictionary<Bytes, KeyValue?>(written.Count);
-        foreach ((Bytes key, PendingWrite write) in written)
+        foreach ((Bytes key, UncommittedWrite write) in written)
         {
             items[key] = await ReadAsync(write, format);
         }
@@ -199,14 +199,14 @@ public sealed class CollectionTransaction
     }
 
     /// <summary>Only a reader of another type can know members that the writer has left out.</summary>
-    private async ValueTask<KeyValue?> ReadAsync(PendingWrite write, ItemFormat? reader) =>
+    private async ValueTask<KeyValue?> ReadAsync(UncommittedWrite write, ItemFormat? reader) =>
         write.Format == reader || write.Origin.Key.IsEmpty
             ? write.Item
             : write.Complete(await _reads.GetAsync(write.Origin.Key));
 
     /// <param name="written">Null if the item was read from the store.</param>
     private CollectionItem<T> NoteOrigin<T>(
-        CollectionItem<T> item, KeyValue found, PendingWrite? written, ItemFormat? format)
+        CollectionItem<T> item, KeyValue found, UncommittedWrite? written, ItemFormat? format)
     {
         if (!typeof(T).IsValueType && item.Value is { } value && format is { } source)
         {
@@ -230,7 +230,7 @@ public sealed class CollectionTransaction
         }
     }
 
-    private PendingWrite? FindWrite(Bytes key)
+    private UncommittedWrite? FindWrite(Bytes key)
     {
         lock (_lock)
         {
@@ -238,7 +238,7 @@ public sealed class CollectionTransaction
         }
     }
 
-    private Dictionary<Bytes, PendingWrite> WrittenIn<T>(StoreCollection<T> collection)
+    private Dictionary<Bytes, UncommittedWrite> WrittenIn<T>(StoreCollection<T> collection)
     {
         Bytes prefix = Require(collection).Prefix;
         lock (_lock)
@@ -260,10 +260,10 @@ public sealed class CollectionTransaction
 
         ItemFormat? format = collection.Format;
         ItemOrigin origin = format is null ? ItemOrigin.None : FindOrigin(value, full, format.Value);
-        Add(new PendingWrite(collection.WriteOf(full, Decide), format, item, body, origin), mustBeNew);
+        Add(new UncommittedWrite(collection.WriteOf(full, Decide), format, item, body, origin), mustBeNew);
     }
 
-    private void Add(PendingWrite pending, bool mustBeNew)
+    private void Add(UncommittedWrite pending, bool mustBeNew)
     {
         ItemWrite write = pending.Write;
         lock (_lock)
@@ -273,7 +273,7 @@ public sealed class CollectionTransaction
                 throw Ended();
             }
 
-            if (_writes.TryGetValue(write.Key, out PendingWrite? earlier))
+            if (_writes.TryGetValue(write.Key, out UncommittedWrite? earlier))
             {
                 // The item that this transaction has deleted may be created again.
                 mustBeNew = mustBeNew && earlier.Item is not null

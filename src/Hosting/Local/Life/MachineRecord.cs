@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Local;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// What a machine has recorded about itself: <c>machine.json</c> (docs/formats/machine.md). Null means that there is

@@ -7,13 +7,13 @@ namespace Keelson.Store.Collections.Writes;
 /// <param name="Format">Null if the collection has a serializer of its own.</param>
 /// <param name="Item">As the transaction reads it; null for a deletion.</param>
 /// <param name="Body">The serialized value; empty for a deletion.</param>
-internal sealed record PendingWrite(ItemWrite Write, ItemFormat? Format, KeyValue? Item, Bytes Body, ItemOrigin Origin)
+internal sealed record UncommittedWrite(ItemWrite Write, ItemFormat? Format, KeyValue? Item, Bytes Body, ItemOrigin Origin)
 {
     private bool PutsJson => Item is not null && Format is not null;
 
     /// <summary>Decides all writes together, since an object may have moved from one item to another.</summary>
     /// <param name="found">The present item for each write.</param>
-    public static ItemStep?[] DecideAll(PendingWrite[] writes, KeyValue?[] found)
+    public static ItemStep?[] DecideAll(UncommittedWrite[] writes, KeyValue?[] found)
     {
         var steps = new ItemStep?[writes.Length];
         var stored = new Dictionary<Bytes, KeyValue?>(writes.Length);
@@ -22,7 +22,7 @@ internal sealed record PendingWrite(ItemWrite Write, ItemFormat? Format, KeyValu
             (steps[at], stored[writes[at].Write.Key]) = (writes[at].Write.Decide(found[at]), found[at]);
         }
 
-        PendingWrite[] puts = Array.FindAll(writes, static each => each.PutsJson);
+        UncommittedWrite[] puts = Array.FindAll(writes, static each => each.PutsJson);
         if (puts.Length == 0)
         {
             return steps;
@@ -35,12 +35,12 @@ internal sealed record PendingWrite(ItemWrite Write, ItemFormat? Format, KeyValu
         }
 
         // The items from which no value stems are deleted or displaced.
-        foreach (PendingWrite put in puts)
+        foreach (UncommittedWrite put in puts)
         {
             stored.Remove(put.Origin.Key);
         }
 
-        foreach (PendingWrite each in writes)
+        foreach (UncommittedWrite each in writes)
         {
             if (each.Format is { } format && stored.GetValueOrDefault(each.Write.Key) is { } item)
             {

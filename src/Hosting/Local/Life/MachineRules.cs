@@ -1,7 +1,6 @@
-using Keelson.Hosting.Local;
 using Keelson.Hosting.Text;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>What a look into the data directory shows, apart from the record.</summary>
 /// <param name="HasStore">Whether a store has files there.</param>

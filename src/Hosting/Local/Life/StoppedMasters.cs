@@ -1,6 +1,4 @@
-using Keelson.Hosting.Local;
-
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// Records the masters and arbiters that a restore on this machine stops. A successful restore replaces that record.

@@ -4,7 +4,7 @@ using Keelson.NodeAgent.Files;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Units;
 
-namespace Keelson.Tools.Upgrades;
+namespace Keelson.Tools.Rollouts;
 
 /// <summary>Finds out whether an upgrade may replace the program of this process, which runs a machine.</summary>
 internal static class InstalledProgram

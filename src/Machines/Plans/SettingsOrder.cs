@@ -1,7 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Machines.Plans;
 
-namespace Keelson.Machines.Settings;
+namespace Keelson.Machines.Plans;
 
 /// <summary>The cluster's <see cref="StoredSettings"/>, and a machine's part in their latest change.</summary>
 /// <param name="Id">That of the latest plan; empty if there is none.</param>

@@ -1,4 +1,4 @@
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>What a start or a command has to do next.</summary>
 /// <param name="Message">Why it is refused, or what the step is for.</param>

@@ -1,6 +1,4 @@
-using Keelson.Hosting.Local;
-
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>What somebody wants of a machine.</summary>
 internal abstract record MachineCommand

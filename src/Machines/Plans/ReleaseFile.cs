@@ -6,7 +6,7 @@ using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
 /// <summary>A Debian package or a tarball with the program for one architecture.</summary>
 /// <param name="Architecture">As Debian names it.</param>

@@ -1,4 +1,4 @@
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>How far a machine has come with a release: a new program, or new settings.</summary>
 /// <param name="Id">That of the plan.</param>

@@ -1,6 +1,4 @@
-using Keelson.Hosting.Local;
-
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// Keeps a machine's record, and takes the steps that <see cref="MachineRules"/> decides. Every start and every command

@@ -1,4 +1,4 @@
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// A machine's data directory. Paths are relative to it. Each change is atomic, and is durable when its call returns,

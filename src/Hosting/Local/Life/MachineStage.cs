@@ -1,4 +1,4 @@
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>Where a machine is in its life.</summary>
 internal enum MachineStage

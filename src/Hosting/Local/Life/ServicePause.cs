@@ -1,4 +1,4 @@
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>The service that runs a machine.</summary>
 internal interface IMachineService

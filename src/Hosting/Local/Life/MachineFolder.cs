@@ -1,12 +1,11 @@
 using System.Runtime.InteropServices;
 using Keelson.Base;
 using Keelson.Base.Tasks;
-using Keelson.Hosting.Local;
 using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Disk;
 using Microsoft.Win32.SafeHandles;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>A data directory on the real disk.</summary>
 internal sealed class MachineFolder(string directory) : IMachineFiles

@@ -1,7 +1,6 @@
 using Keelson.Hosting.Flags;
-using Keelson.Hosting.Local;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// The files in which release 0.6.0 and earlier ones keep what is now a <see cref="MachineRecord"/>. They stay in use

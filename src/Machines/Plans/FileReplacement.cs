@@ -1,7 +1,7 @@
 using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Files;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
 /// <summary>Replaces programs so that a power cut leaves the old or the new one whole.</summary>
 internal static class FileReplacement

@@ -1,8 +1,7 @@
 using System.Globalization;
-using Keelson.Hosting.Local;
 using Keelson.Store.Host.Snapshots;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>
 /// Gives a data directory another store, other keys and another record. The former ones are set aside, not deleted:

@@ -1,9 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
-using Keelson.Hosting.Local;
 
-namespace Keelson.Hosting.Life;
+namespace Keelson.Hosting.Local.Life;
 
 /// <summary>Reads and writes a <see cref="MachineRecord"/>, which is replaced as a whole.</summary>
 internal static class RecordFile

@@ -4,9 +4,8 @@ using Keelson.Machines.Plans;
 using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
-using Keelson.Tools.Rollouts;
 
-namespace Keelson.Tools.Upgrades;
+namespace Keelson.Tools.Rollouts;
 
 /// <summary>The files that <c>keelson upgrade</c> was given.</summary>
 /// <param name="Files">By their paths.</param>
