@@ -20,7 +20,7 @@ fail() {
 
 require_sdk() {
     dotnet --version >/dev/null 2>&1 ||
-        fail "expected the .NET 10 SDK, but \`dotnet --version\` fails: see https://dotnet.microsoft.com/download"
+        fail "expected the .NET 11 SDK, but \`dotnet --version\` fails: see https://dotnet.microsoft.com/download"
     # The launcher of a program that is built for the runtime does not search PATH for it.
     export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
 }

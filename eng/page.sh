@@ -7,7 +7,7 @@ page=src/Dashboard/Page
 tools=$PWD/eng/page/node_modules
 
 if ! cmp -s eng/page/package-lock.json "$tools/.installed"; then
-    command -v npm >/dev/null || fail "checking the dashboard's page needs npm: apt-get install npm"
+    command -v npm >/dev/null || fail "checking the dashboard's page needs Node.js 26 with npm: see https://nodejs.org/en/download"
     (cd eng/page && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
     cp eng/page/package-lock.json "$tools/.installed"
 fi

@@ -21,7 +21,7 @@ suite=trixie
 old_suite=bookworm
 # Debian 14 has containerd 2.
 new_suite=forky
-stamp="$peers/complete-$suite-6"
+stamp="$peers/complete-$suite-7"
 
 die() {
     echo "peers.sh: $*" >&2

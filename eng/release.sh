@@ -39,9 +39,9 @@ build() {
     trap 'rm -rf "$sources"' EXIT
     read_history archive "$commit" src eng .editorconfig 'Directory.*' | tar -x -C "$sources"
     tune_for_short_runs
-    # A later SDK may have new warnings, and the sources of a release cannot be corrected.
+    # A later SDK may have new warnings, and the sources of a release cannot be corrected. Its runtime may be gone.
     dotnet_with_progress build "$sources/src/Cli" -c "$configuration" -p:RunAnalyzers=false \
-        -p:TreatWarningsAsErrors=false -p:GenerateDocumentationFile=false \
+        -p:TreatWarningsAsErrors=false -p:GenerateDocumentationFile=false -p:RollForward=Major \
         -p:SourceRevisionId="$(read_history rev-parse "$commit")"
     eng/one-file.sh "$sources/$(output_folder Keelson.Cli)" "$sources/one-file"
     # Only a complete file gets the name that later runs trust.

@@ -65,6 +65,9 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: make test-all PART=${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
@@ -96,7 +97,7 @@ internal sealed class FailoverBench(Testbed testbed, RunClock clock)
         for (TimeSpan end = clock.Now + RequestTimeout; !answered.Task.IsCompleted && clock.Now < end;)
         {
             _ = TryAsync();
-            await Task.WhenAny(answered.Task, Task.Delay(AttemptInterval));
+            await answered.Task.WaitAtMost(AttemptInterval, TimeProvider.System);
         }
 
         return answered.Task.IsCompleted;

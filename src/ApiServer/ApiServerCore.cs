@@ -2,6 +2,7 @@ using Keelson.ApiServer.Pipeline;
 using Keelson.ApiServer.Pipeline.Stages;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
@@ -158,10 +159,10 @@ internal sealed class ApiServerCore : IAsyncDisposable
 
         // The objects that a start needs may be encrypted. Until the plugin is back, the gate tells clients so.
         _initializing = _loops.RunAsync(InitializeAsync);
-        await Task.WhenAny(_initializing, Task.Delay(DegradedStartDelay, _context.Time));
+        await _initializing.WaitAtMost(DegradedStartDelay, _context.Time);
         if (_storage.Encryption.LastError is null)
         {
-            await Task.WhenAny(_initializing, Task.Delay(SlowStartDelay, _context.Time));
+            await _initializing.WaitAtMost(SlowStartDelay, _context.Time);
         }
     }
 

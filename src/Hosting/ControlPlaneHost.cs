@@ -120,7 +120,7 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
         // Without a majority, each last call of the services would only wait for its timeout.
         while (!stopping.IsCompleted && _store is { LacksMajority: false })
         {
-            await Task.WhenAny(stopping, Task.Delay(RetryDelays.UntilReady, _context.Time));
+            await stopping.WaitAtMost(RetryDelays.UntilReady, _context.Time);
         }
 
         if (_store is not null)

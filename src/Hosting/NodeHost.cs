@@ -63,7 +63,7 @@ internal sealed class NodeHost(
             MachineLife.In(_node.DataDirectory).Clear();
         }
 
-        await context.Output.WriteLineAsync("this node has left its cluster");
+        await context.Output.WriteLineAsync("this node has left its cluster", CancellationToken.None);
     }
 
     /// <summary>Only then are its kubeconfig and its CAs the node's own to change.</summary>
@@ -94,7 +94,7 @@ internal sealed class NodeHost(
             .TryChange(record => record with { LastName = _node.Name }, context.Warnings.WriteLine);
         session.Informers.Start();
         network.Start();
-        await context.Output.WriteLineAsync($"node {_node.Name} is registered");
+        await context.Output.WriteLineAsync($"node {_node.Name} is registered", CancellationToken.None);
         await using var administering = new BackgroundWork(_administration.RunAsync);
         await using var tunnels =
             new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);

@@ -122,7 +122,7 @@ public static partial class KeelsonStoreExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         options.MakeReadOnly(populateMissingResolver: true);
-        return store.GetCollection(prefix, (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return store.GetCollection(prefix, options.GetTypeInfo<T>());
     }
 
     /// <summary>The keys below a prefix, with values of one type that are stored as a serializer says.</summary>

@@ -109,8 +109,9 @@ public sealed class ChaosRunTests
             server + " --data-dir {data} --listen-peer-urls http://{peer} --advertise-client-urls http://{client}"
                 + " --listen-client-urls http://{client}," + side,
             "--members 1 --fault Pause --seconds 2 --profile kubernetes");
-        while (await Task.WhenAny(running, Task.Delay(100)) != running)
+        while (!running.IsCompleted)
         {
+            await Task.Delay(100);
             await stranger.CallAsync(new Operation.Put("key", "value"), Recorder.Timeout);
         }
 

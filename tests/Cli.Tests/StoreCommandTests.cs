@@ -195,8 +195,8 @@ internal sealed class StoreCommandTests
     public async Task Store_Started_SaysReady_AndStopsOnSigterm()
     {
         using KeelsonProcess process = KeelsonProcess.Start(ServeArguments);
-        JsonElement line = JsonDocument.Parse(
-            await process.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement line = JsonElement.Parse(
+            await process.WaitForLineAsync("ready to serve client requests"));
         string address = line.GetProperty("addresses")[0].GetString()!;
         using var http = new HttpClient();
         string version = await http.GetStringAsync(new Uri(address + "/version"));
@@ -262,8 +262,8 @@ internal sealed class StoreCommandTests
     public async Task Store_OnAPortInUse_ExitsOne()
     {
         using KeelsonProcess first = KeelsonProcess.Start(ServeArguments);
-        JsonElement line = JsonDocument.Parse(
-            await first.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement line = JsonElement.Parse(
+            await first.WaitForLineAsync("ready to serve client requests"));
         string address = line.GetProperty("addresses")[0].GetString()!;
         using KeelsonProcess second = KeelsonProcess.Start(
             "store", "--data-dir", Path.Combine(_directory, "second"), "--listen-client-urls", address,
@@ -298,8 +298,8 @@ internal sealed class StoreCommandTests
         string backup = Path.Combine(_directory, "backup.db");
         using (KeelsonProcess server = KeelsonProcess.Start(ServeArguments))
         {
-            JsonElement line = JsonDocument.Parse(
-                await server.WaitForLineAsync("ready to serve client requests")).RootElement;
+            JsonElement line = JsonElement.Parse(
+                await server.WaitForLineAsync("ready to serve client requests"));
             string address = line.GetProperty("addresses")[0].GetString()!;
             using KeelsonProcess save = KeelsonProcess.Start(
                 "store", "snapshot", "save", backup, "--endpoint", address);

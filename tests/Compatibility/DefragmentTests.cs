@@ -41,6 +41,6 @@ public sealed class DefragmentTests
     private static long SizeOf(EtcdApiProcess server)
     {
         string status = server.Etcdctl("endpoint", "status", "-w", "json").RequireSuccess();
-        return JsonDocument.Parse(status).RootElement[0].GetProperty("Status").GetProperty("dbSize").GetInt64();
+        return JsonElement.Parse(status)[0].GetProperty("Status").GetProperty("dbSize").GetInt64();
     }
 }

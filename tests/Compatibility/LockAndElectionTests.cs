@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Keelson.Base.Tasks;
 using Keelson.Compatibility.Processes;
 
 namespace Keelson.Compatibility;
@@ -37,7 +38,8 @@ public sealed class LockAndElectionTests
         await call("lock/lock", $$"""{"name":"{{Base64("l")}}","lease":17}""");
         Task<string> second = call("lock/lock", $$"""{"name":"{{Base64("l")}}","lease":18}""");
         await WaitForKeyAsync(await call("", ""), "l/12");
-        Assert.That(await Task.WhenAny(second, Task.Delay(Moment)), Is.Not.SameAs(second), "the lock is taken");
+        await second.WaitAtMost(Moment, TimeProvider.System);
+        Assert.That(second.IsCompleted, Is.False, "the lock is taken");
         await call("lock/unlock", $$"""{"key":"{{Base64("l/11")}}"}""");
         await second;
         await call("lock/unlock", $$"""{"key":"{{Base64("l/12")}}"}""");

@@ -49,7 +49,7 @@ public sealed class MovingTests
         string json = server.Etcdctl("get", "", "--prefix", "-w", "json").RequireSuccess();
         return
         [
-            .. JsonDocument.Parse(json).RootElement.GetProperty("kvs").EnumerateArray()
+            .. JsonElement.Parse(json).GetProperty("kvs").EnumerateArray()
                 .Select(static pair => pair.GetRawText()),
         ];
     }

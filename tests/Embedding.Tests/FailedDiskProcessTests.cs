@@ -40,7 +40,7 @@ public sealed class FailedDiskProcessTests
         """;
 
     private const string Runtime = """
-        {"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "10.0.0"}}}
+        {"runtimeOptions": {"framework": {"name": "Microsoft.NETCore.App", "version": "11.0.0"}}}
         """;
 
     private static readonly Type[] Libraries = [typeof(KeyValueStore), typeof(Revision), typeof(ILogger)];

@@ -25,20 +25,20 @@ public sealed class PackageTests
     [OneTimeTearDown]
     public void Delete() => Directory.Delete(_directory, recursive: true);
 
-    [TestCase("Keelson.Base", "lib/net10.0/Keelson.Base.dll")]
-    [TestCase("Keelson.Caching", "lib/net10.0/Keelson.Caching.dll")]
-    [TestCase("Keelson.Client", "lib/net10.0/Keelson.Client.dll")]
-    [TestCase("Keelson.Cluster", "lib/net10.0/Keelson.StoreServer.dll")]
-    [TestCase("Keelson.Extensions", "lib/net10.0/Keelson.Extensions.dll")]
-    [TestCase("Keelson.Objects", "lib/net10.0/Keelson.Objects.dll")]
-    [TestCase("Keelson.Store", "lib/net10.0/Keelson.Store.dll")]
-    [TestCase("Keelson.Operators", "lib/net10.0/Keelson.Operators.dll")]
-    [TestCase("Keelson.Remote", "lib/net10.0/Keelson.Remote.dll")]
-    [TestCase("Keelson.S3", "lib/net10.0/Keelson.S3.dll")]
-    [TestCase("Keelson.SignalR", "lib/net10.0/Keelson.SignalR.dll")]
-    [TestCase("Keelson.Testing", "lib/net10.0/Keelson.ApiServer.dll")]
-    [TestCase("keelson", "tools/net10.0/any/keelson.dll")]
-    [TestCase("keelson-verify", "tools/net10.0/any/Keelson.Chaos.dll")]
+    [TestCase("Keelson.Base", "lib/net11.0/Keelson.Base.dll")]
+    [TestCase("Keelson.Caching", "lib/net11.0/Keelson.Caching.dll")]
+    [TestCase("Keelson.Client", "lib/net11.0/Keelson.Client.dll")]
+    [TestCase("Keelson.Cluster", "lib/net11.0/Keelson.StoreServer.dll")]
+    [TestCase("Keelson.Extensions", "lib/net11.0/Keelson.Extensions.dll")]
+    [TestCase("Keelson.Objects", "lib/net11.0/Keelson.Objects.dll")]
+    [TestCase("Keelson.Store", "lib/net11.0/Keelson.Store.dll")]
+    [TestCase("Keelson.Operators", "lib/net11.0/Keelson.Operators.dll")]
+    [TestCase("Keelson.Remote", "lib/net11.0/Keelson.Remote.dll")]
+    [TestCase("Keelson.S3", "lib/net11.0/Keelson.S3.dll")]
+    [TestCase("Keelson.SignalR", "lib/net11.0/Keelson.SignalR.dll")]
+    [TestCase("Keelson.Testing", "lib/net11.0/Keelson.ApiServer.dll")]
+    [TestCase("keelson", "tools/net11.0/any/keelson.dll")]
+    [TestCase("keelson-verify", "tools/net11.0/any/Keelson.Chaos.dll")]
     public void Package_Opened_HasWhatAStrangerLooksFor(string name, string file)
     {
         using ZipArchive package = ZipFile.OpenRead(Path.Combine(Feed, $"{name}.{Version}.nupkg"));
@@ -72,7 +72,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Testing", 9)]
     public void Libraries_OfAPackage_HaveTheirSymbols(string name, int count)
     {
-        PEReader[] libraries = [.. Open(name, "lib/net10.0", ".dll").Select(static file => new PEReader(file))];
+        PEReader[] libraries = [.. Open(name, "lib/net11.0", ".dll").Select(static file => new PEReader(file))];
         Assert.That(libraries, Has.Length.EqualTo(count));
         foreach (PEReader library in libraries)
         {
@@ -88,7 +88,7 @@ public sealed class PackageTests
     [TestCase("Keelson.Base")]
     [TestCase("Keelson.Caching")]
     [TestCase("Keelson.Client")]
-    [TestCase("Keelson.Cluster", "ref/net10.0")]
+    [TestCase("Keelson.Cluster", "ref/net11.0")]
     [TestCase("Keelson.Extensions")]
     [TestCase("Keelson.Objects")]
     [TestCase("Keelson.Store")]
@@ -96,8 +96,8 @@ public sealed class PackageTests
     [TestCase("Keelson.Remote")]
     [TestCase("Keelson.S3")]
     [TestCase("Keelson.SignalR")]
-    [TestCase("Keelson.Testing", "ref/net10.0")]
-    public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net10.0")
+    [TestCase("Keelson.Testing", "ref/net11.0")]
+    public void Documentation_OfAPackage_IsOneSummaryForEachPublicType(string name, string folder = "lib/net11.0")
     {
         foreach ((Stream library, Stream documentation) in Open(name, folder, ".dll").Zip(Open(name, folder, ".xml")))
         {

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Keelson.Base.Tasks;
 using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Wire;
@@ -99,7 +100,7 @@ public sealed class StoppingStreamTests
         await _called.Task.WaitAsync(TimeLimit);
 
         Task stop = _server.Server.StopAsync(Drain);
-        await Task.WhenAny(stop, Task.Delay(LongerThanAnyGrace));
+        await stop.WaitAtMost(LongerThanAnyGrace, TimeProvider.System);
         Assert.That(stop.IsCompleted, Is.False);
         _released.SetResult();
         Assert.That((await call).Value?.ID, Is.EqualTo(7));

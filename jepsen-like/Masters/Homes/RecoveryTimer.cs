@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Chaos.Faults;
 using Keelson.Chaos.Masters.Clients;
 using Keelson.Chaos.Masters.Machines;
@@ -103,7 +104,7 @@ internal sealed class RecoveryTimer(Testbed testbed, RunClock clock)
             }
 
             attempts.Add(AttemptAsync());
-            await Task.WhenAny(answered.Task, Task.Delay(AttemptPeriod));
+            await answered.Task.WaitAtMost(AttemptPeriod, TimeProvider.System);
         }
     }
 }

@@ -27,7 +27,7 @@ internal static class VerifyCommand
         catch (Exception refusal) when (
             refusal is ArgumentException or FormatException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"error: {refusal.Message}");
+            await Console.Error.WriteLineAsync($"error: {refusal.Message}", CancellationToken.None);
             return RunRecord.Inconclusive;
         }
     }

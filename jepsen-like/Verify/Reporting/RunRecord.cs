@@ -118,7 +118,7 @@ internal sealed class RunRecord
             Errors.Add(failure.Message.Contains(cause, StringComparison.Ordinal)
                 ? failure.Message
                 : $"{failure.Message} {cause}");
-            await Console.Error.WriteLineAsync(Screen.Plain($"error: {Errors[^1]}"));
+            await Console.Error.WriteLineAsync(Screen.Plain($"error: {Errors[^1]}"), CancellationToken.None);
         }
     }
 }

@@ -27,7 +27,8 @@ internal static class BackupCommand
                 ? "It is encrypted like all backups in that folder: a restore needs the master's --backup-key-file."
                 : "It has the cluster's keys and secrets: keep it on another machine, where nobody else reads it.";
             await Console.Out.WriteLineAsync(
-                $"saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}\n{advice}");
+                $"saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}\n{advice}",
+                CancellationToken.None);
             return ExitCode.Success;
         }));
         return command.WithExamples("""

@@ -133,7 +133,7 @@ internal static class KeysCommand
                     new KeyPrinter(store, output, KeySourceFlags.FormatOf(flags, format)).ExportAsync(query, stop);
                 await Console.Error.WriteLineAsync(path == ImportFile.StandardStream
                     ? await WriteAsync(LineOutput.OfProcess())
-                    : await ExportFile.WriteAsync(path, WriteAsync));
+                    : await ExportFile.WriteAsync(path, WriteAsync), CancellationToken.None);
                 return ExitCode.Success;
             }
 

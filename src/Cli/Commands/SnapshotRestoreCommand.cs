@@ -70,7 +70,7 @@ internal static class SnapshotRestoreCommand
         {
             await Console.Error.WriteLineAsync(
                 $"--bump-revision takes 1 to {RestoreOptions.RevisionBumpMax} and needs --mark-compacted, "
-                + "which is not allowed without it");
+                + "which is not allowed without it", CancellationToken.None);
             return ExitCode.Usage;
         }
 

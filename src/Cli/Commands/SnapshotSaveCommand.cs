@@ -51,10 +51,10 @@ internal static class SnapshotSaveCommand
     {
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
         string version = await SnapshotDownload.RunAsync(connection, file, new DownloadProgress(), cancellationToken);
-        await Console.Out.WriteLineAsync($"Snapshot saved at {file}");
+        await Console.Out.WriteLineAsync($"Snapshot saved at {file}", CancellationToken.None);
         if (version.Length > 0)
         {
-            await Console.Out.WriteLineAsync($"Server version {version}");
+            await Console.Out.WriteLineAsync($"Server version {version}", CancellationToken.None);
         }
 
         return ExitCode.Success;

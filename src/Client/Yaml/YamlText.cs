@@ -76,7 +76,7 @@ internal static class YamlText
                 '\r' => escaped.Append("\\r"),
                 '\t' => escaped.Append("\\t"),
                 > char.MaxValue when IsHidden(each) => escaped.Append(null, $"\\U{each.Value:x8}"),
-                > char.MaxValue => escaped.Append(each.ToString()),
+                > char.MaxValue => escaped.Append(each),
                 var code when Unprintable.Contains((char)code) || IsHidden(each) =>
                     escaped.Append(null, $"\\u{code:x4}"),
                 var code => escaped.Append((char)code),

@@ -1,6 +1,5 @@
 using System.Net;
 using DnsClient;
-using DnsClient.Protocol;
 using Keelson.Base.Net;
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Options;
@@ -55,9 +54,8 @@ internal sealed class SrvMembers(StoreServerOptions options, ILogger logger)
         {
             IDnsQueryResponse response = await _client.QueryAsync(
                 name, QueryType.SRV, QueryClass.IN, cancellationToken);
-            SrvRecord[] records = [.. response.Answers.SrvRecords().OrderBy(static record => record.Priority)];
             var targets = new List<SrvTarget>();
-            foreach (SrvRecord record in records)
+            foreach (var record in response.Answers.SrvRecords().OrderBy(static record => record.Priority))
             {
                 string host = record.Target.Value.TrimEnd('.');
                 IPAddress[] addresses = await HostAddresses.FindAsync(host, cancellationToken);

@@ -44,7 +44,8 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
                 {
                     logged = exception.Message;
                     await output.WriteLineAsync(
-                        $"waiting for {(exception is RuntimeException ? "the runtime" : "an API server")}: {logged}");
+                        $"waiting for {(exception is RuntimeException ? "the runtime" : "an API server")}: {logged}",
+                        CancellationToken.None);
                 }
             }
 

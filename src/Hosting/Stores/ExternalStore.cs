@@ -62,7 +62,7 @@ internal sealed class ExternalStore(ExternalStoreOptions options, HostContext co
                 loggedAt = context.Time.GetTimestamp();
                 await context.Warnings.WriteLineAsync(
                     $"waiting for the store at {options.Servers}: {status.Message}; is it running, "
-                    + $"and is this its address ({options.FlagName})?");
+                    + $"and is this its address ({options.FlagName})?", CancellationToken.None);
             }
 
             await Task.Delay(RetryDelays.UntilReady, context.Time, stop);

@@ -35,7 +35,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
         {
             await context.Warnings.WriteLineAsync(
                 $"the store has no majority: the backup has what {source.Member.Address} knows, and may lack later "
-                + "writes");
+                + "writes", CancellationToken.None);
         }
 
         var manifest = BackupManifest.Of(source, directory, context.Time.GetUtcNow());

@@ -44,7 +44,7 @@ internal static partial class Ed25519Certificate
             || key?.GetValue(context) is not SafeHandle signing)
         {
             throw new CryptographicException(
-                $"Ed25519 keys need OpenSSL 3 and .NET 10, found .NET {Environment.Version} with OpenSSL "
+                $"Ed25519 keys need OpenSSL 3 and .NET 11, found .NET {Environment.Version} with OpenSSL "
                 + $"{SafeEvpPKeyHandle.OpenSslVersion >> 28}: use a certificate with an ECDSA or RSA key");
         }
 

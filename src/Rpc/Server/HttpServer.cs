@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Headers;
 using Keelson.Rpc.Server.Http2;
@@ -117,7 +118,7 @@ public sealed class HttpServer : IAsyncDisposable
     {
         for (TimeSpan idle = TimeSpan.Zero; idle < GracePeriod && !stopped.IsCompleted;)
         {
-            await Task.WhenAny(stopped, Task.Delay(PollInterval, _options.Time));
+            await stopped.WaitAtMost(PollInterval, _options.Time);
             idle = Running.IsIdle ? idle + PollInterval : TimeSpan.Zero;
         }
 

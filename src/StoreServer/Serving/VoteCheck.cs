@@ -1,3 +1,4 @@
+using Keelson.Base.Tasks;
 using Keelson.Store;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Repairs;
@@ -32,7 +33,8 @@ internal sealed class VoteCheck(MemberEngine member, DiskHealth disk, TimeProvid
 
         // The read ends once this member has all that the leader has committed.
         Task<StoreError> read = replica.ReadAsync().AsTask();
-        if (await Task.WhenAny(read, Task.Delay(Patience, time)) != read || await read != StoreError.None)
+        await read.WaitAtMost(Patience, time);
+        if (!read.IsCompleted || await read != StoreError.None)
         {
             return "it is behind the leader";
         }

@@ -80,12 +80,14 @@ internal sealed class RestoreInput(
 
         foreach (IGrouping<string, BackupSpan> timeline in spans.GroupBy(static span => span.Timeline))
         {
-            await Console.Out.WriteLineAsync(timeline.Key + TimelineListing.Describe(timeline, "  "));
+            await Console.Out.WriteLineAsync(
+                timeline.Key + TimelineListing.Describe(timeline, "  "), CancellationToken.None);
         }
 
         foreach ((string name, BackupHead head) in scheduled)
         {
-            await Console.Out.WriteLineAsync(head.Revision == 0 ? name : $"{name}\n  revision {head.Revision}");
+            await Console.Out.WriteLineAsync(
+                head.Revision == 0 ? name : $"{name}\n  revision {head.Revision}", CancellationToken.None);
         }
 
         if (spans.Length > 0)
@@ -158,7 +160,8 @@ internal sealed class RestoreInput(
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"warning: a restore with these flags would fail: {exception.Message}");
+            await Console.Error.WriteLineAsync(
+                $"warning: a restore with these flags would fail: {exception.Message}", CancellationToken.None);
         }
     }
 
@@ -230,9 +233,9 @@ internal sealed class RestoreInput(
 
     private static async Task DownloadAsync(S3Location place, Stream plain, CancellationToken stop)
     {
-        await Console.Out.WriteLineAsync($"downloading from {place.UrlOf(place.Key)}");
+        await Console.Out.WriteLineAsync($"downloading from {place.UrlOf(place.Key)}", CancellationToken.None);
         string url = await new S3Backups(place, TimeProvider.System).DownloadAsync(plain, stop);
-        await Console.Out.WriteLineAsync($"decrypted {url}");
+        await Console.Out.WriteLineAsync($"decrypted {url}", CancellationToken.None);
     }
 
     private static async Task DecryptAsync(string file, BackupCipher cipher, Stream plain, CancellationToken stop)

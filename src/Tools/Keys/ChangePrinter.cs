@@ -27,7 +27,8 @@ internal sealed class ChangePrinter(OpenedStore source, LineOutput output, KeyFo
         _next = from ?? current.Next();
         if (!source.IsAtRest)
         {
-            await Console.Error.WriteLineAsync($"watching from revision {_next}; the store is at {current}");
+            await Console.Error.WriteLineAsync(
+                $"watching from revision {_next}; the store is at {current}", CancellationToken.None);
         }
 
         try
@@ -36,7 +37,7 @@ internal sealed class ChangePrinter(OpenedStore source, LineOutput output, KeyFo
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !source.IsAtRest)
         {
-            await Console.Error.WriteLineAsync($"go on with --from {_next}");
+            await Console.Error.WriteLineAsync($"go on with --from {_next}", CancellationToken.None);
         }
         catch (Exception exception)
             when (exception is IOException or StoreException { Error: not StoreError.Compacted })

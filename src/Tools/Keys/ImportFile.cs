@@ -30,7 +30,8 @@ internal static class ImportFile
         catch (Exception) when (import.Written > 0)
         {
             await Console.Error.WriteLineAsync(
-                $"imported the first {KeyProgress.Count(import.Written)}; the import can be repeated from its start");
+                $"imported the first {KeyProgress.Count(import.Written)}; the import can be repeated from its start",
+                CancellationToken.None);
             throw;
         }
 
@@ -39,7 +40,8 @@ internal static class ImportFile
             + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had ended")
             + (import.OfIndexes == 0 ? "" : $"; left out {import.OfIndexes} of indexes, which their programs build")
             + (import.OfCachesAndHubs == 0 ? "" : $"; left out {import.OfCachesAndHubs} of caches and hubs")
-            + (import.HasLeftOutPageKey ? "; left out the secret for page tokens, since each store has its own" : ""));
+            + (import.HasLeftOutPageKey ? "; left out the secret for page tokens, since each store has its own" : ""),
+            CancellationToken.None);
     }
 
     private static FileStream Open(string path) => File.Exists(path)

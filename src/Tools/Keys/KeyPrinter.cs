@@ -22,7 +22,8 @@ internal sealed class KeyPrinter(OpenedStore source, LineOutput output, KeyForma
         if (result.KeyValues is not [var found])
         {
             await Console.Error.WriteLineAsync(
-                $"there is no key {EscapedText.Show(key)} at revision {revision ?? result.Revision}");
+                $"there is no key {EscapedText.Show(key)} at revision {revision ?? result.Revision}",
+                CancellationToken.None);
             return ExitCode.NoSuchKey;
         }
 

@@ -48,7 +48,8 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         {
             await Console.Out.WriteLineAsync(
                 "start the new server, then copy what is written meanwhile: "
-                + $"keelson mirror --endpoints {server} --rev {restored.Revision.Next()} NEW-SERVER");
+                + $"keelson mirror --endpoints {server} --rev {restored.Revision.Next()} NEW-SERVER",
+                CancellationToken.None);
         }
 
         return ExitCode.Success;
@@ -72,7 +73,8 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         {
             MirrorProgress end = await mirror.RunAsync(Task.CompletedTask, cancellationToken);
             await Console.Out.WriteLineAsync(
-                $"imported revision {end.Revision} into {target}: {end.Written} changes were necessary");
+                $"imported revision {end.Revision} into {target}: {end.Written} changes were necessary",
+                CancellationToken.None);
             return ExitCode.Success;
         }
         catch (MirrorException exception) when (exception.IsTransient)

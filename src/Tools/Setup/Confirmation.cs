@@ -17,7 +17,7 @@ internal sealed record Confirmation(bool IsGiven)
             return;
         }
 
-        await Console.Out.WriteAsync($"{question} [y/N] ");
+        await Console.Out.WriteAsync($"{question} [y/N] ", CancellationToken.None);
         string? reply = await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(stop);
         if (reply?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
         {

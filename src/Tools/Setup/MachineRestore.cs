@@ -41,10 +41,11 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         (BackupManifest manifest, string? name) =
             await new MachineRestore(former, shared).RestoreAsync(source, stage: null, stop);
         await Console.Out.WriteLineAsync(
-            $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}");
+            $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}",
+            CancellationToken.None);
         if (manifest.AcceptsMachines)
         {
-            await Console.Out.WriteLineAsync(OtherMachines);
+            await Console.Out.WriteLineAsync(OtherMachines, CancellationToken.None);
         }
 
         return ExitCode.Success;
@@ -84,17 +85,18 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         await Console.Out.WriteLineAsync($"""
             restored the cluster as of {manifest.Created:u} into {directory}, at revision {store.Revision}
             {DescribeFiles(directory, replaced)}
-            """);
+            """, CancellationToken.None);
         if (ClusterSettings.Parse(manifest.Flags).StoreUrls is { } endpoints)
         {
             await Console.Error.WriteLineAsync(
-                $"The objects were in the store at {endpoints}; now the master has them.");
+                $"The objects were in the store at {endpoints}; now the master has them.", CancellationToken.None);
         }
 
         if (store.AuthWasEnabled)
         {
             await Console.Error.WriteLineAsync(
-                "That store had users, and this one asks for them too: `etcdctl auth disable` as its root ends that.");
+                "That store had users, and this one asks for them too: `etcdctl auth disable` as its root ends that.",
+                CancellationToken.None);
         }
 
         return (manifest, name);

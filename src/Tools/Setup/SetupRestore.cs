@@ -77,7 +77,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             FlagChanges = present is null ? null : FindFlagChanges(flags),
             EndsUpgrade = Troubles.Find(_directory, PlanKind.Upgrade.Path) is not null,
         };
-        await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()));
+        await Console.Out.WriteLineAsync(preview.Describe(Time.GetUtcNow()), CancellationToken.None);
 
         // An earlier drill has the cluster's keys too, so only the masters can say that this machine is one of them.
         await ConfirmAsync(Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs)), stop);
@@ -139,7 +139,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             return;
         }
 
-        await Console.Out.WriteLineAsync($"stopping {string.Join(", ", serving.Select(each => $"{each}"))}");
+        await Console.Out.WriteLineAsync(
+            $"stopping {string.Join(", ", serving.Select(each => $"{each}"))}", CancellationToken.None);
         if (grows)
         {
             await masters.CollectWritesAsync(serving, isMember ? MachineFile.Find(_directory)?.PeerUrl : null, stop);

@@ -4,6 +4,7 @@ using System.Text;
 using Keelson.ApiServer.Transport;
 using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.ApiServer.Transport.Webhooks;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Tunnels;
 using Microsoft.Extensions.Time.Testing;
 
@@ -118,7 +119,7 @@ internal sealed class NodeDialerTests : IDisposable
         await Task.Delay(100);
         time.Advance(TimeSpan.FromSeconds(1));
 
-        await Task.WhenAny(served, Task.Delay(vouches ? 300 : 30_000));
+        await served.WaitAtMost(vouches ? 300 : 30_000, TimeProvider.System);
         Assert.That(served.IsCompleted, Is.EqualTo(!vouches));
     }
 

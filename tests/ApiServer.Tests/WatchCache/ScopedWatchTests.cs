@@ -221,7 +221,7 @@ public sealed class ScopedWatchTests
 
         Assert.That(() => later.WaitAsync(TimeSpan.FromSeconds(0.3)), Throws.TypeOf<TimeoutException>());
         Assert.That(link.Watches, Is.EqualTo(2));
-        while (await Task.WhenAny(later, Task.Delay(10)) != later)
+        for (; !later.IsCompleted; await Task.Delay(10))
         {
             time.Advance(TimeSpan.FromMinutes(1));
         }

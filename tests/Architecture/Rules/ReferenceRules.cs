@@ -48,13 +48,6 @@ internal static class ReferenceRules
             "Keelson.Caching", "Keelson.SignalR",
         ];
 
-    // Abstractions only: the program that embeds the store chooses the implementations.
-    private static readonly string[] Abstractions =
-    [
-        "Microsoft.Extensions.Configuration.Abstractions",
-        "Microsoft.Extensions.DependencyInjection.Abstractions", "Microsoft.Extensions.Logging.Abstractions",
-    ];
-
     private static readonly string[] PackageFree = ["Keelson.Base", "Keelson.Raft", "Keelson.Store", "Keelson.Objects"];
 
     public static IEnumerable<RuleViolation> Check(ProjectFile project)
@@ -95,8 +88,7 @@ internal static class ReferenceRules
 
     private static IEnumerable<RuleViolation> CheckPackages(ProjectFile project) =>
         PackageFree.Contains(project.Name)
-            ? project.Packages.Where(name => project.Name != "Keelson.Store" || !Abstractions.Contains(name))
-                .Select(name => ViolationOf(project, name, "a core references no package"))
+            ? project.Packages.Select(name => ViolationOf(project, name, "a core references no package"))
             : [];
 
     private static RuleViolation ViolationOf(ProjectFile project, string subject, string advice) =>

@@ -52,7 +52,7 @@ internal sealed class DescriptorLimitTests
         Uri uri = await ReadyAsync(process);
         await ConnectAsync(uri, filesLimit);
         string full = await process.WaitForLineAsync("connection limit reached");
-        int max = JsonDocument.Parse(full).RootElement.GetProperty("max").GetInt32();
+        int max = JsonElement.Parse(full).GetProperty("max").GetInt32();
         await Task.WhenAll(_connections.Take(max).Select(each => each.Answered)).WaitAsync(TestTimeout);
         Assert.That(_connections.Skip(max).Count(each => each.Answered.IsCompleted), Is.Zero);
 
@@ -89,8 +89,8 @@ internal sealed class DescriptorLimitTests
 
     private static async Task<Uri> ReadyAsync(KeelsonProcess process)
     {
-        JsonElement ready = JsonDocument.Parse(
-            await process.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement ready = JsonElement.Parse(
+            await process.WaitForLineAsync("ready to serve client requests"));
         return new Uri(ready.GetProperty("addresses")[0].GetString()!);
     }
 

@@ -43,8 +43,8 @@ internal sealed class ManyConnectionsTests
                 "--data-dir", _directory, "--listen-client-urls", "http://127.0.0.1:0",
                 "--advertise-client-urls", "http://127.0.0.1:2379",
             ]);
-        JsonElement ready = JsonDocument.Parse(
-            await _process.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement ready = JsonElement.Parse(
+            await _process.WaitForLineAsync("ready to serve client requests"));
         _uri = new Uri(ready.GetProperty("addresses")[0].GetString()!);
     }
 

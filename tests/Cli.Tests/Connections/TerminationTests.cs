@@ -73,8 +73,8 @@ internal sealed class TerminationTests
 
     private static async Task<Uri> ReadyAsync(KeelsonProcess process)
     {
-        JsonElement ready = JsonDocument.Parse(
-            await process.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement ready = JsonElement.Parse(
+            await process.WaitForLineAsync("ready to serve client requests"));
         return new Uri(ready.GetProperty("addresses")[0].GetString()!);
     }
 

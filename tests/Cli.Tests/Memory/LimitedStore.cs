@@ -33,8 +33,8 @@ internal sealed class LimitedStore(MemoryLimit limit, string directory) : IAsync
                 "--listen-client-urls", "http://127.0.0.1:0", "--advertise-client-urls", "http://127.0.0.1:2379",
             ]);
         _process = KeelsonProcess.StartWrapped(program, arguments);
-        JsonElement ready = JsonDocument.Parse(
-            await _process.WaitForLineAsync("ready to serve client requests")).RootElement;
+        JsonElement ready = JsonElement.Parse(
+            await _process.WaitForLineAsync("ready to serve client requests"));
         Address = new Uri(ready.GetProperty("addresses")[0].GetString()!);
         _channel = new EtcdChannel(new EtcdChannelOptions { Endpoints = [Address] });
         Client = new EtcdClient(_channel, new EtcdCallOptions { Timeout = TimeSpan.FromSeconds(60) });

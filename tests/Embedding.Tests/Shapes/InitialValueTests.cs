@@ -49,7 +49,7 @@ public sealed partial class InitialValueTests
         reflecting.MakeReadOnly();
         void Check<T>(T value, JsonTypeInfo<T> generated, string expected)
         {
-            var reflected = (JsonTypeInfo<T>)reflecting.GetTypeInfo(typeof(T));
+            var reflected = reflecting.GetTypeInfo<T>();
             string json = $"{JsonValueSerializer<T>.For(isGenerated ? generated : reflected).Serialize(value)}";
             Assert.That(json.Replace('"', '\''), Is.EqualTo(expected));
             Assert.That(new[] { Read(json, generated), Read(json, reflected) }, Is.All.EqualTo(value));

@@ -24,7 +24,7 @@ public sealed partial class LocalTimeTests
     {
         SetZone(zone);
         var time = DateTime.SpecifyKind(DateTime.Parse(clock, CultureInfo.InvariantCulture), DateTimeKind.Local);
-        var reflected = (JsonTypeInfo<Times>)JsonSerializerOptions.Default.GetTypeInfo(typeof(Times));
+        var reflected = JsonSerializerOptions.Default.GetTypeInfo<Times>();
         foreach (JsonTypeInfo<Times> contract in new[] { reflected, TimeJson.Default.Times })
         {
             JsonValueSerializer<Times> serializer = JsonValueSerializer<Times>.For(contract);

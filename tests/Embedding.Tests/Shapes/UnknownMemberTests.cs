@@ -2,7 +2,6 @@ using System.ComponentModel.DataAnnotations;
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Keelson.Store;
 using Keelson.Store.Collections;
 using Keelson.Store.Collections.Json;
@@ -216,7 +215,7 @@ public sealed class UnknownMemberTests
     private static JsonValueSerializer<T> SerializerOf<T>(JsonSerializerOptions options)
     {
         options.MakeReadOnly(populateMissingResolver: true);
-        return JsonValueSerializer<T>.For((JsonTypeInfo<T>)options.GetTypeInfo(typeof(T)));
+        return JsonValueSerializer<T>.For(options.GetTypeInfo<T>());
     }
 
     private sealed record Pack(double Weight, string Unit = "kg")

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 
 namespace Keelson.Store.Tests.Host;
 
@@ -254,7 +255,8 @@ public sealed class KeyValueStoreTests : IDisposable
             EmbeddedCalls.All.Append(("dispose", static store => store.DisposeAsync().AsTask())))
         {
             Task ended = EmbeddedCalls.BlockOnABusyThread(isScheduler, () => call(store));
-            Assert.That(await Task.WhenAny(ended, Task.Delay(TimeSpan.FromSeconds(30))), Is.SameAs(ended), name);
+            await ended.WaitAtMost(TimeSpan.FromSeconds(30), TimeProvider.System);
+            Assert.That(ended.IsCompleted, name);
             await ended;
         }
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
 using Keelson.Store.Host.Threads;
@@ -124,7 +125,7 @@ public sealed class LogWriterPoolTests
         LogWrite write = StageOne(appender, 1);
         pool.Submit(write);
         var closing = Task.Run(pool.Dispose);
-        await Task.WhenAny(closing, Task.Delay(50));
+        await closing.WaitAtMost(TimeSpan.FromMilliseconds(50), TimeProvider.System);
         Assert.That((closing.IsCompleted, _completions.Count), Is.EqualTo((false, 0)));
 
         network.Run();

@@ -1,4 +1,5 @@
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Simulation;
 using Keelson.Store.Host.Disk;
 using Keelson.Store.Tests.Log;
@@ -162,7 +163,7 @@ public sealed class RealDiskTests(bool isPortable)
         using (File.OpenRead(Path.Combine(_directory, "a")))
         {
             changing = Task.Run(change);
-            await Task.WhenAny(changing, Task.Delay(300));
+            await changing.WaitAtMost(TimeSpan.FromMilliseconds(300), TimeProvider.System);
         }
 
         await changing;

@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Base.Tasks;
 using Keelson.Simulation;
 using Keelson.Simulation.Disk;
 using Keelson.Store.CatchUp;
@@ -121,7 +122,7 @@ public sealed class StateTransferTests
             return begun;
         });
         // Long enough to finish the build, if it did not wait for the removal.
-        await Task.WhenAny(building, Task.Delay(TimeSpan.FromSeconds(1)));
+        await building.WaitAtMost(TimeSpan.FromSeconds(1), TimeProvider.System);
         mayRemove.SetResult();
         await applying;
         using StateBuild build = await building;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Keelson.Store.Tests.Host;
 
@@ -43,5 +42,5 @@ internal sealed class StrictUtf8Tests
     }
 
     private static StoreCollection<string[]> Texts(KeyValueStore store) => store.GetCollection(
-        "texts/", (JsonTypeInfo<string[]>)JsonSerializerOptions.Default.GetTypeInfo(typeof(string[])));
+        "texts/", JsonSerializerOptions.Default.GetTypeInfo<string[]>());
 }

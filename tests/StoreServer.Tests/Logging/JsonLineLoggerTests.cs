@@ -69,6 +69,6 @@ internal sealed class JsonLineLoggerTests
         act(logger);
         return [.. Encoding.UTF8.GetString(output.ToArray())
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => JsonDocument.Parse(line).RootElement)];
+            .Select(line => JsonElement.Parse(line))];
     }
 }

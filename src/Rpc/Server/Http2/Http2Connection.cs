@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Keelson.Base.Tasks;
 using Keelson.Rpc.Server.Connections;
 using Keelson.Rpc.Server.Headers;
 using Microsoft.AspNetCore.Connections;
@@ -257,7 +258,7 @@ internal sealed partial class Http2Connection
         await Sender.DrainAsync();
         // Let the client close first: .NET's drops a status that it has already received if the connection ends before
         // it has finished its own side of the stream.
-        await Task.WhenAny(_finished.Task, Task.Delay(RetryDelays.UntilOthersAct, Options.Time));
+        await _finished.Task.WaitAtMost(RetryDelays.UntilOthersAct, Options.Time);
         StopReading();
     }
 
@@ -265,7 +266,7 @@ internal sealed partial class Http2Connection
     private async Task FailAsync(Http2Error error)
     {
         SendGoAway(error);
-        await Task.WhenAny(Sender.DrainAsync(), Task.Delay(TimeSpan.FromSeconds(1), Options.Time));
+        await Sender.DrainAsync().WaitAtMost(TimeSpan.FromSeconds(1), Options.Time);
     }
 
     /// <summary>Ends the read that waits for the client.</summary>

@@ -26,7 +26,7 @@ internal static class StoredContracts
 
         try
         {
-            return (JsonTypeInfo<T>)Copies.GetValue(options, Copy).GetTypeInfo(typeof(T));
+            return Copies.GetValue(options, Copy).GetTypeInfo<T>();
         }
         catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException)
         {
