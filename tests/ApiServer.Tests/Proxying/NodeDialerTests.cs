@@ -119,7 +119,7 @@ internal sealed class NodeDialerTests : IDisposable
         await Task.Delay(100);
         time.Advance(TimeSpan.FromSeconds(1));
 
-        await served.WaitAtMost(vouches ? 300 : 30_000, TimeProvider.System);
+        await served.WaitAtMost(TimeSpan.FromMilliseconds(vouches ? 300 : 30_000), TimeProvider.System);
         Assert.That(served.IsCompleted, Is.EqualTo(!vouches));
     }
 
