@@ -1,6 +1,5 @@
 using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Keelson.Objects.ApiextensionsV1;
@@ -73,9 +72,7 @@ internal sealed class KindClass
     {
         try
         {
-            var tree = JsonNode.Parse(json.Utf8.Span, documentOptions: new() { MaxDepth = _options.MaxDepth });
-            PropertyInitializers.Apply(tree, InfoOf(part));
-            return tree.Deserialize(InfoOf(part));
+            return JsonSerializer.Deserialize(json.Utf8.Span, InfoOf(part));
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {

@@ -102,7 +102,7 @@ internal sealed class ClassSchemas(JsonSerializerOptions options)
             .Where(static property => property is { Get: { }, IsExtensionData: false }))
         {
             string fieldPath = $"{path}.{property.Name}";
-            JsonTypeInfo ofValue = PropertyInitializers.InfoOf(property);
+            JsonTypeInfo ofValue = PropertyContracts.InfoOf(property);
             JSONSchemaProps field = schema.Properties[property.Name] =
                 property.CustomConverter is null ? Of(property.PropertyType, fieldPath) : OfScalar(ofValue);
             JsonParameterInfo? parameter = property.AssociatedParameter;

@@ -65,11 +65,7 @@ internal sealed class JsonValueSerializer<T> : IValueSerializer<T>
         try
         {
             // The text "null" is the null that a program has stored in a collection of a nullable type.
-            long suspicions = InitialValues.Suspicions;
-            T value = JsonSerializer.Deserialize(json, TypeInfo)!;
-            return InitialValues.Suspicions != suspicions && InitialValues.Complete(json, TypeInfo) is { } completed
-                ? completed.Deserialize(TypeInfo)!
-                : value;
+            return JsonSerializer.Deserialize(json, TypeInfo)!;
         }
         catch (NotSupportedException failure) when (TypeInfo != _given)
         {

@@ -70,7 +70,7 @@ public sealed partial class LimitTests
     private static IEnumerable<decimal> ValuesOf(string type, string name) =>
         Types[type].SelectMany(each => each.GetMember(name, Any)).Select(Read).Select(value => value switch
         {
-            TimeSpan time => (decimal)time.TotalSeconds,
+            TimeSpan time => (decimal)time.Ticks / TimeSpan.TicksPerSecond,
             _ => Convert.ToDecimal(value, CultureInfo.InvariantCulture)
                 / (name.Contains("Milliseconds", StringComparison.Ordinal) ? 1000 : 1),
         });

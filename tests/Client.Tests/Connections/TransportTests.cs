@@ -66,7 +66,7 @@ public sealed class TransportTests
     {
         Assert.That(await AskAsync(Connect(cluster: "tls-server-name: server")), Has.Member("TLS: for server"));
         Exception? error = await VirtualThread.CatchAsync(AskAsync(Connect(cluster: "tls-server-name: other")));
-        Assert.That(error?.InnerException?.Message, Does.Contain("RemoteCertificateNameMismatch"));
+        Assert.That(error?.Message, Does.Contain("RemoteCertificateNameMismatch"));
     }
 
     [Test]

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -86,8 +85,7 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
     {
         try
         {
-            return JsonSerializer.SerializeToElement(
-                InitialValues.Read(JsonMarshal.GetRawUtf8Value(element), known.Contract), known.Contract);
+            return JsonSerializer.SerializeToElement(element.Deserialize(known.Contract), known.Contract);
         }
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {

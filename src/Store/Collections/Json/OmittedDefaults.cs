@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -27,6 +28,40 @@ internal static class OmittedDefaults
                     (owner, value) => condition is null || condition(owner, value) || IsDefault(json, value);
             }
         }
+    }
+
+    /// <summary>
+    /// Under .NET 10, generated code gave a missing init member the default instead of its initial value. Release 0.6.0
+    /// has therefore stored such a default by leaving the member out, if the options or an attribute said so.
+    /// </summary>
+    public static void KeepEarlierMeaning(JsonTypeInfo contract)
+    {
+        if (contract.OriginatingResolver is not JsonSerializerContext)
+        {
+            return;
+        }
+
+        foreach (JsonPropertyInfo json in contract.Properties.Where(IsOmittedInitMember))
+        {
+            object? empty = Doubts.DefaultOf(json.PropertyType);
+            contract.OnDeserializing += target => json.Set!(target, empty);
+        }
+    }
+
+    private static bool IsOmittedInitMember(JsonPropertyInfo json)
+    {
+        if (json is not { AssociatedParameter: null, Set: not null, AttributeProvider: PropertyInfo property })
+        {
+            return false;
+        }
+
+        JsonIgnoreCondition condition =
+            property.GetCustomAttribute<JsonIgnoreAttribute>()?.Condition ?? json.Options.DefaultIgnoreCondition;
+        bool isOmitted = json.IsGetNullable
+            ? condition is JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull
+            : condition is JsonIgnoreCondition.WhenWritingDefault && json.PropertyType.IsValueType;
+        return isOmitted && property.SetMethod is { IsPublic: true } setter
+            && setter.ReturnParameter.GetRequiredCustomModifiers().Contains(typeof(IsExternalInit));
     }
 
     private static bool MayBeMissing(ObjectLayout layout, StoredMember member)

@@ -72,13 +72,9 @@ internal static class StoredContracts
 
         var setters = new MemberSetters(layout, given);
         bool isCreated = ObjectCreation.Choose(layout, setters);
-        if (isCreated)
-        {
-            InitialValues.Keep(contract);
-        }
-
         setters.AddAll();
         OmittedDefaults.Limit(layout);
+        OmittedDefaults.KeepEarlierMeaning(contract);
         Doubts.WatchObject(layout, isCreated);
     }
 

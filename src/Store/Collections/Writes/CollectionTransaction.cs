@@ -118,7 +118,8 @@ public sealed class CollectionTransaction
     public void Delete<T>(StoreCollection<T> collection, Bytes key)
     {
         ItemWrite write = Require(collection).WriteOf(collection.KeyOf(key), collection.Deleting);
-        Add(new UncommittedWrite(write, collection.Format, Item: null, Body: default, ItemOrigin.None), mustBeNew: false);
+        var deletion = new UncommittedWrite(write, collection.Format, Item: null, Body: default, ItemOrigin.None);
+        Add(deletion, mustBeNew: false);
     }
 
     /// <returns>False after a conflict.</returns>

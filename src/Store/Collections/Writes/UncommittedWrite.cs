@@ -7,7 +7,8 @@ namespace Keelson.Store.Collections.Writes;
 /// <param name="Format">Null if the collection has a serializer of its own.</param>
 /// <param name="Item">As the transaction reads it; null for a deletion.</param>
 /// <param name="Body">The serialized value; empty for a deletion.</param>
-internal sealed record UncommittedWrite(ItemWrite Write, ItemFormat? Format, KeyValue? Item, Bytes Body, ItemOrigin Origin)
+internal sealed record UncommittedWrite(
+    ItemWrite Write, ItemFormat? Format, KeyValue? Item, Bytes Body, ItemOrigin Origin)
 {
     private bool PutsJson => Item is not null && Format is not null;
 
