@@ -16,6 +16,10 @@ internal static class ConfigCommand
         ("running pods keep the former value", [FlagNames.ClusterDns, "--cluster-domain"]),
         ("the pods' tokens would be refused", ["--service-account-issuer", "--api-audiences"]),
         ("the machines find each other by it", [FlagNames.ApiPort, FlagNames.PeerPort, FlagNames.VirtualIP]),
+        ("a full store could not record a higher one", ["--quota-backend-bytes"]),
+        (
+            "it can lock out the cluster's own components and machines",
+            ["--authorization-mode", "--authorization-config", "--anonymous-auth"]),
         ("Secrets could become unreadable", [FlagNames.EncryptionFile, FlagNames.SecretsEncryption]),
         (
             "it says where the cluster's objects are",
@@ -83,12 +87,10 @@ internal static class ConfigCommand
         {
             var machine = new MachineFlags(flags.RootCommandResult.Command);
             FlagSet changes = ReadChanges(machine, flags.GetValue(words) ?? [], sets);
-            IGivenRelease? given = changes.Count == 0 ? null : new GivenSettings(changes);
+            string data = flags.FindDataDirectory(directory);
+            IGivenRelease? given = changes.Count == 0 ? null : new GivenSettings(changes, data);
             var rollout = new ClusterRollout(
-                PlanKind.Settings,
-                flags.FindDataDirectory(directory),
-                flags.ReadDuration(timeout),
-                new Confirmation(flags.GetValue(agrees)));
+                PlanKind.Settings, data, flags.ReadDuration(timeout), new Confirmation(flags.GetValue(agrees)));
             return ToolRunner.RunOnClusterAsync(() => rollout.RunAsync(() => Task.FromResult(given)));
         }));
         return command;
@@ -111,7 +113,8 @@ internal static class ConfigCommand
         }
 
         return Array.Find(Fixed, each => each.Names.Contains(name)).Reason is { } reason
-            ? throw new FormatException($"{key} cannot be changed this way, because {reason}")
+            ? throw new FormatException(
+                $"{key} cannot be stored in the cluster, because {reason}. It remains a flag of each machine")
             : name;
     }
 

@@ -25,7 +25,7 @@ internal static class NodeCommand
     public static Command Create()
     {
         var command = new Command("node", "Run the node agent, in place of the kubelet");
-        command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data, UpgradeFlag.Option);
+        command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data, UpgradeFlag.Option, SettingsFlags.OwnNames);
         Access.AddTo(command);
         command.AddFlags(HelpGroup.Node, CloudFlags.Provider, CloudFlags.ProviderId);
         command.AddFlags(HelpGroup.Network, PublicAddressFlag.Option);

@@ -70,7 +70,7 @@ internal static class UpFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Common, DataDirectory, Runtime, Nodes, KeepsPods, Level, Port);
-        command.AddFlags(HelpGroup.Common, Define.Config(), UpgradeFlag.Option);
+        command.AddFlags(HelpGroup.Common, Define.Config(), UpgradeFlag.Option, SettingsFlags.OwnNames);
         command.AddFlags(HelpGroup.Network, Pods, Balancers, PublicAddressFlag.Option);
         command.AddFlags(
             HelpGroup.Controllers, WithoutControllers, WithoutScheduler, WithoutProvisioner, CloudFlags.Config);

@@ -13,7 +13,7 @@ internal static class ArbiterFlags
     public static IReadOnlyList<string> Names { get; } =
     [
         FlagNames.NodeName, FlagNames.AdvertiseAddress, FlagNames.BindAddress, FlagNames.PeerPort,
-        FlagNames.AutoReplace, "--listen-metrics-urls", Level, UpgradeFlag.Option.Name,
+        FlagNames.AutoReplace, "--listen-metrics-urls", Level, UpgradeFlag.Option.Name, FlagNames.OwnSettings,
     ];
 
     /// <summary>Describes the first flag that an arbiter does not have; null if there is none.</summary>

@@ -12,6 +12,10 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
     private readonly MachineRecord _record = MachineLife.In(directory).Read();
     private readonly FlagSet _own = own.ReadGiven();
 
+    public static Option<string[]> OwnNames { get; } = Define.Flag<string[]>(
+        FlagNames.OwnSettings, "Settings for which this machine does not take the value of `keelson config set`.")
+        .Checking(static name => name.StartsWith('-') ? "write the name without its dashes" : null);
+
     /// <summary>The flags with which the machine runs.</summary>
     public ParseResult Effective => field ??= Stored is [] ? own : Apply(Stored);
 
@@ -34,7 +38,7 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
 
     private string[] Select(IEnumerable<string> settings) =>
     [
-        .. from word in settings
+        .. from word in StoredSettings.WithoutOwn(_own, settings)
            let name = GivenFlag.NameOf(word)
            where Command.Options.FindNamed(name) is not null
            where role != MachineRole.Arbiter || ArbiterFlags.Names.Contains(name)
@@ -75,13 +79,13 @@ internal sealed class SettingsFlags(ParseResult own, string directory, MachineRo
                 : Array.Find(file, entry => option.IsNamed(entry.Flag)) is { } entry
                     ? $"{entry.File}:{entry.Line}"
                     : null;
-            string TextOf(FlagSet flags) => flags.FindAll(name) switch
-            {
-                [] => "the default",
-                var values => option.IsSecret() ? "(hidden)" : string.Join(',', values),
-            };
-
+            string TextOf(FlagSet flags) => option.IsSecret() ? "(hidden)" : StoredSettings.TextOf(flags, name);
             string? replaced = source is not null && conflicts.Has(name) ? $"{TextOf(_own)} from {source}" : null;
+            if (FlagSet.Parse(_record.SettingsInForce) is var all && all.Has(name) && !stored.Has(name))
+            {
+                source = $"{source ?? "this machine"}, although the cluster has {TextOf(all)}";
+            }
+
             bool isInherited = _record.Membership is { HasJoined: true } joined && joined.Cluster.Flags.Has(name);
             yield return stored.Has(name)
                 ? new SettingValue(name[2..], TextOf(stored), "the cluster", replaced)

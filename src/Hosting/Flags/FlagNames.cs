@@ -18,6 +18,7 @@ internal static class FlagNames
     public const string NetworkPolicy = "--network-policy";
     public const string NodeIP = "--node-ip";
     public const string NodeName = "--hostname-override";
+    public const string OwnSettings = "--own-settings";
     public const string SimulatedNodes = "--simulated-nodes";
     public const string PeerPort = "--peer-port";
     public const string PodNetwork = "--pod-network";

@@ -12,6 +12,13 @@ internal static class StoredSettings
         return [.. own.Without(stored), .. stored.Where(static flag => flag.Value is not null)];
     }
 
+    /// <summary>Leaves out the settings for which a machine's flags ask for its own values.</summary>
+    public static string[] WithoutOwn(FlagSet own, IEnumerable<string> settings)
+    {
+        string[] kept = string.Join(',', own.FindAll(FlagNames.OwnSettings)).Split(',', StringSplitOptions.TrimEntries);
+        return [.. settings.Where(word => !kept.Contains(GivenFlag.NameOf(word)[2..]))];
+    }
+
     public static string[] Change(IEnumerable<string> settings, FlagSet changes) =>
     [
         .. changes.WithDefaults(FlagSet.Parse(settings)).OrderBy(static flag => flag.Name, StringComparer.Ordinal)
@@ -24,6 +31,10 @@ internal static class StoredSettings
         FlagSet effective = Apply(own, settings);
         return own.Where(flag => !ValuesOf(effective, flag.Name).SequenceEqual(ValuesOf(own, flag.Name)));
     }
+
+    /// <summary>A setting's values, for people.</summary>
+    public static string TextOf(FlagSet flags, string name) =>
+        flags.FindAll(name) is [_, ..] values ? string.Join(',', values) : "the default";
 
     private static IEnumerable<string> ValuesOf(FlagSet flags, string name) =>
         flags.Named(name).Select(static flag => flag.Value ?? "true");

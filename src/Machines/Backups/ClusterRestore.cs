@@ -30,6 +30,9 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     /// <summary>Adds files to the folder that it is given. They take effect together with the restored state.</summary>
     public Action<BackupManifest, string>? Stage { get; init; }
 
+    /// <summary>Whether the restored cluster is a copy, which must know nothing of the real machines.</summary>
+    public bool IsDrill { get; init; }
+
     /// <summary>Completes the record that the restored machine begins with.</summary>
     public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
 
@@ -71,7 +74,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             LaterBackups.Forget(directory, manifest, stage);
             Stage?.Invoke(manifest, stage);
             Array.ForEach(made, DurableFiles.SyncName);
-            MachineRecord Next(MachineRecord own) => Record(own with { HasHadStore = true });
+            MachineRecord Next(MachineRecord own) => Record(own with { HasHadStore = true, IsDrill = IsDrill });
             return (manifest, store, new StateExchange(life).Run(Next, time.GetUtcNow()));
         }
         catch when (life.TryRead()?.Exchange is null)
@@ -153,10 +156,10 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             Path.Combine(work, BackupArchive.StoreName), Path.Combine(work, "store"), options, member, stop);
     }
 
-    private static void Amend(IRestoredState state, SkippedRevisions skipped)
+    private void Amend(IRestoredState state, SkippedRevisions skipped)
     {
         var request = new ProtoBuffer();
-        foreach (KeyRange keys in RestorePlan.OfOldMasters)
+        foreach (KeyRange keys in RestorePlan.OfOldMasters.Concat(IsDrill ? RestorePlan.OfRealMachines : []))
         {
             RequestEncoder.DeleteRange(request, keys);
             state.Apply(RequestKind.DeleteRange, request.Written);

@@ -29,6 +29,14 @@ internal static class RestorePlan
         KeyRange.Single($"/registry/leases/kube-system/{Elections.SchedulerLease}"),
     ];
 
+    /// <summary>A drill has its cluster's keys, so these would lead its requests to the real machines.</summary>
+    public static IReadOnlyList<KeyRange> OfRealMachines { get; } =
+    [
+        KeyRange.Prefix("/registry/minions/"),
+        KeyRange.Prefix("/registry/leases/kube-node-lease/"),
+        KeyRange.Prefix("/registry/pods/"),
+    ];
+
     /// <summary>
     /// The revision at which a cluster goes on after a loss. It rises faster than any cluster writes, so it is ahead of
     /// every earlier restore too, of which the backup may know nothing.

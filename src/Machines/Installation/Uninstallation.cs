@@ -79,9 +79,10 @@ internal sealed class Uninstallation(string directory, HostContext context)
     private async Task<CniFolders> ClearRuntimeAsync(string socket, NodeRemoval pods)
     {
         bool isOwn = socket == OwnContainerd.Socket;
-        if (isOwn && !await _systemd.IsInstalledAsync(OwnContainerd.Unit))
+        bool mayHavePods = Path.Exists(socket) || new OwnContainerd(directory).IsConfigured;
+        if (isOwn && !(mayHavePods && await _systemd.IsInstalledAsync(OwnContainerd.Unit)))
         {
-            // An earlier run has removed the pods before the unit.
+            // An earlier run has removed the pods before the runtime's files and its unit.
             return CniFolders.Default;
         }
 

@@ -26,7 +26,9 @@ internal sealed class SettingsFollower(
     {
         // The machine's start does not wait for this.
         await Task.Yield();
-        while (_life.Read().IsInEarlierFiles)
+
+        // An upgrade may still go back, and a setup that is finishing a restore needs its master to keep running.
+        while (_life.Read() is { IsInEarlierFiles: true } or { Stage: MachineStage.Restored, IsSetUp: true })
         {
             await Task.Delay(RetryDelays.AfterFailure, context.Time, stop);
         }
@@ -80,7 +82,7 @@ internal sealed class SettingsFollower(
             "own settings",
             conflicts is [] ? null : string.Join("; ", conflicts),
             "remove that from the configuration file, or run `keelson setup` again to drop it from the service. "
-                + "`keelson config set` changes the cluster's value");
+                + $"`keelson config set` changes the cluster's value, and {FlagNames.OwnSettings} keeps this one");
         Tell(
             "missed settings",
             record.Trial?.Reason is { } reason ? $"it keeps its previous settings: {reason}" : null,

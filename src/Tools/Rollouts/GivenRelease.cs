@@ -45,6 +45,8 @@ internal sealed record GivenRelease(string Version, IReadOnlyDictionary<string, 
     public Release Complete(Release empty, StoredPlan last) =>
         empty with { Version = Version, Files = [.. Files.Values] };
 
+    public IEnumerable<string> Describe() => [];
+
     public bool IsSameAs(Release release) => Files.Values.ToHashSet().SetEquals(release.Files);
 
     public void Publish()

@@ -9,6 +9,9 @@ internal interface IGivenRelease
     /// <param name="last">The plan that is replaced.</param>
     Release Complete(Release empty, StoredPlan last);
 
+    /// <summary>Lines for the person who has to agree.</summary>
+    IEnumerable<string> Describe();
+
     bool IsSameAs(Release release);
 
     /// <summary>Puts its files where the machines fetch them.</summary>

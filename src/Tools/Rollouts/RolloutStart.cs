@@ -36,7 +36,8 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         await store.Key.RequireOthersIdleAsync(CancellationToken.None);
         Release release = given.Complete(new Release($"{Guid.NewGuid()}", "", [], [], timeout), last);
         MachineFacts facts = await FindHealthAsync(release);
-        await Console.Out.WriteLineAsync(new RolloutPreview(facts, release).Describe());
+        await Console.Out.WriteLineAsync(
+            string.Join('\n', given.Describe().Append(new RolloutPreview(facts, release).Describe())));
         await confirmation.AskAsync(release.IsProgram ? "Upgrade?" : "Change it?", CancellationToken.None);
 
         release = release with { Servers = [.. facts.Servers.Select(static server => server.Address)] };

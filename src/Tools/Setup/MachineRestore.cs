@@ -23,6 +23,9 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
           others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
         """;
 
+    /// <inheritdoc cref="ClusterRestore.IsDrill"/>
+    public bool IsDrill { get; init; }
+
     /// <inheritdoc cref="ClusterRestore.Record"/>
     public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
 
@@ -72,6 +75,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         (string? name, FlagSet kept) = FindOwnFlags(former);
         var restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
         {
+            IsDrill = IsDrill,
             Record = Record,
             Stage = (manifest, folder) =>
             {

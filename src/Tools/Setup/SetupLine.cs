@@ -21,19 +21,13 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
     {
         // The file's keys are checked against the role of the machine in the directory, so the directory comes first.
         (FormerMachine former, typed) = FindMachine(typed);
-        IReadOnlyList<string> stored = MachineLife.In(former.Directory).Read().SettingsInForce;
-        if (StoredSettings.FindConflicts(typed, stored).FirstOrDefault() is { Name: var name })
-        {
-            throw new FormatException(
-                $"{name} would have no effect, because the cluster has stored another value: change that with "
-                + $"`keelson config set {name[2..]}=VALUE` on a master");
-        }
+        FlagSet earlier = former.FindKeptFlags().Without(typed);
 
-        FlagSet earlier = former.FindKeptFlags().Without(typed).Without(FlagSet.Parse(stored));
         // A kept --config names the file whose keys replace the other kept flags.
         FlagSet config = earlier.Named(ConfigFile.Flag);
         FlagSet ofFile = readFile(role, [.. typed, .. config]);
-        FlagSet kept = [.. config, .. earlier.Without(config).Without(ofFile)];
+        FlagSet stored = FindStored(former, typed, typed.WithDefaults(ofFile).WithDefaults(earlier));
+        FlagSet kept = [.. config, .. earlier.Without(config).Without(ofFile).Without(stored)];
         FlagSet flags = [.. typed, .. kept];
         if (typed.Has(FlagNames.Arbiter) || MachineFile.Find(former.Directory) is { IsArbiter: true })
         {
@@ -91,6 +85,18 @@ internal sealed record SetupLine(FlagSet Flags, FlagSet Kept, FormerMachine Form
         await Console.Out.WriteLineAsync(
             $"keeping the earlier flags: {ShellLine.Of(Kept.ToWords())}\n"
             + $"to drop one, delete its line in {HintFile.KeptFlags.PathIn(Former.Directory)}");
+    }
+
+    /// <summary>The settings that the machine takes from its cluster.</summary>
+    /// <exception cref="FormatException">A typed flag would have no effect.</exception>
+    private static FlagSet FindStored(FormerMachine former, FlagSet typed, FlagSet all)
+    {
+        string[] stored = StoredSettings.WithoutOwn(all, MachineLife.In(former.Directory).Read().SettingsInForce);
+        return StoredSettings.FindConflicts(typed, stored).FirstOrDefault()?.Name[2..] is { } name
+            ? throw new FormatException(
+                $"the cluster has stored another {name}: change that with `keelson config set {name}=VALUE` on a "
+                + $"master. To give only this machine another value, add {FlagNames.OwnSettings} {name}")
+            : FlagSet.Parse(stored);
     }
 
     /// <summary>A machine that has been a node keeps its runtime, which has its pods and images.</summary>

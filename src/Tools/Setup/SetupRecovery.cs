@@ -19,7 +19,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     public const string RejoinFlag = "--rejoin";
 
     private const string DrillNote =
-        "\nThis is a drill: the cluster of the backup goes on as before, and its machines are NotReady here. "
+        "\nThis is a drill: the cluster of the backup goes on as before. The copy has none of its nodes or pods. "
         + "`keelson uninstall --delete-data` ends the drill.";
 
     private readonly string _directory = former.Directory;

@@ -182,7 +182,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     {
         var restore = new MachineRestore(former, shared)
         {
-            Record = record => record with { Stage = MachineStage.Restored, IsDrill = IsDrill },
+            IsDrill = IsDrill,
+            Record = static record => record with { Stage = MachineStage.Restored },
         };
         await restore.RestoreAsync(source, Stage, stop);
         if (masters.Length == 0)
@@ -200,7 +201,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             FlagSet flags = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
                 .Where(flag => RestorePlan.Keeps(shared, flag.Name));
             FlagSet kept = FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]);
-            staged.Keep(kept.Where(flag => !(IsDrill && ClaimsAddress(flag))));
+            FlagSet ownRange = [new(FlagNames.OwnSettings, FlagNames.BalancerRange[2..])];
+            staged.Keep(IsDrill ? kept.Where(static flag => !ClaimsAddress(flag)).WithDefaults(ownRange) : kept);
             if (IsDrill)
             {
                 Succession.Copy.Write(new FolderNotes(Path.Combine(staged.Directory, "store")));

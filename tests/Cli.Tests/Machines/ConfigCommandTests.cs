@@ -19,6 +19,8 @@ internal sealed class ConfigCommandTests
     [TestCase("max-pods=10", true, "a setting of one machine")]
     [TestCase("cluster-cidr=10.1.0.0/16", true, "keep their addresses")]
     [TestCase("encryption-provider-config", false, "unreadable")]
+    [TestCase("authorization-mode=Node", true, "lock out")]
+    [TestCase("quota-backend-bytes=1Gi", true, "a full store")]
     [TestCase("event-ttl=", true, "expected NAME=VALUE")]
     [TestCase("event-ttl=1h", false, "expected a name")]
     public void Words_ThatWouldNotWork_AreRefused(string words, bool sets, string reason) =>
@@ -38,9 +40,14 @@ internal sealed class ConfigCommandTests
         await machines.ExpectAsync(1, audit, 1, "m1: it does not start", "their previous settings");
         Assert.That((await machines.RunAsync(1, "config")).Text, Does.Not.Contain("audit"));
 
-        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 0, "is done");
+        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 0, "2h, in place of 3h", "is done");
         await machines.ExpectAsync(1, ["config"], 0, "the cluster, in place of 3h from the command line");
         await machines.ExpectStatusAsync(1, 1, "event-ttl: 3h from the command line has no effect");
+
+        await machines[1].KillAsync();
+        await machines.UpAsync(1, "--simulated-nodes=0", "--event-ttl=4h", "--own-settings=event-ttl");
+        await machines.UntilAsync("the machine's own value", async () => Regex.IsMatch(
+            (await machines.RunAsync(1, "config")).Text, "4h +the command line, although the cluster has 2h"));
     }
 
     [Test]

@@ -79,7 +79,7 @@ public sealed class ConnectionTests
         var client = new ApiClient(ServerConnector.Connect(access, "tests", TimeProvider.System));
         Exception? error = await VirtualThread.CatchAsync(client.GetAsync<Namespace>("", "default"));
         Assert.That(error, Is.TypeOf<HttpRequestException>());
-        Assert.That(error!.InnerException?.Message, Does.Contain("certificate"));
+        Assert.That(error!.Message, Does.Contain("certificate"));
     }
 
     /// <summary>Whoever follows the server goes on then, instead of reading everything again.</summary>

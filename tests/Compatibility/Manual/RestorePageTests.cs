@@ -116,6 +116,25 @@ internal sealed class RestorePageTests : PageFixture
     }
 
     [Test]
+    public void Drill_KnowsNoRealNode_AndIgnoresAStoredRangeOfBalancers()
+    {
+        (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
+        real.Run(
+            "keelson config set load-balancer-range=10.0.0.200/29",
+            "kubectl run db --image localhost/shell:1",
+            "kubectl create service loadbalancer db --tcp 80",
+            "kubectl wait pod/db --for condition=Ready --timeout 100s",
+            "keelson backup cluster.tar");
+        File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
+
+        other.Run("keelson setup --restore cluster.tar --drill");
+
+        Assert.That(other.Run("kubectl get nodes,pods -o name"), Is.EqualTo("node/m2\n"));
+        other.Await("keelson config | grep own-settings");
+        Assert.That(other.Run("sleep 10; keelson config; ip address"), Does.Not.Contain("10.0.0.20"));
+    }
+
+    [Test]
     public void Master_ThatWaitsForAMachineThatIsGone_ServesAgainOnCommand()
     {
         (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
@@ -140,7 +159,7 @@ internal sealed class RestorePageTests : PageFixture
         File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
         Assert.That(real.Try("keelson setup --restore cluster.tar --drill").Errors, Does.Contain("without a cluster"));
         other.Run(ManualPage.Read("docs/operations/backups.md").Section("Try a backup").Commands);
-        Assert.That(other.Run("systemctl cat keelson"), Does.Not.Contain(flag.Split(' ')[0]));
+        Assert.That(other.Run("systemctl cat keelson"), Does.Not.Contain(flag.Split(' ')[1]));
         real.Run(IsUntouched, "keelson status");
 
         if (flag.Contains(VirtualIP))

@@ -1,5 +1,6 @@
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Backups;
 using Keelson.Objects.CoreV1;
 using Microsoft.Extensions.Time.Testing;
@@ -78,6 +79,8 @@ internal sealed class ScheduledBackupsTests : HostFixture
         DateTimeOffset[] precious = Saved;
         // It even has the lost cluster's keys.
         Directory.Delete(Path.Combine(Root, "store"), recursive: true);
+        Assert.That(() => StartAsync(Options), Throws.InstanceOf<IOException>().With.Message.Contains("no store"));
+        File.Delete(Path.Combine(Root, RecordFile.Name));
         await using ControlPlaneHost rebuilt = await StartAsync(Options);
         await RunUntilAsync(freeBytesMin: 0, () => Saved.Length == 3);
         DateTimeOffset first = Saved[0];

@@ -36,6 +36,18 @@ internal sealed class StateExchangeTests : HostFixture
         Assert.That(Life.Read(), Is.EqualTo(new MachineRecord { LastName = "m1", Stage = MachineStage.Restored }));
     }
 
+    /// <summary>Otherwise the master would keep WireGuard, which its nodes give up after the restore.</summary>
+    [Test]
+    public void Exchange_ForgetsTheValuesOfStoredSettings()
+    {
+        string[] stored = ["--pod-network=wireguard"];
+        Life.Change(record => record with { Settings = stored, LastFlags = ["--api-port=1", .. stored] });
+
+        Exchange();
+
+        Assert.That(Life.Read().LastFlags, Is.EqualTo(["--api-port=1"]));
+    }
+
     [Test]
     public void Exchange_ThatFails_PutsTheFormerStateBack()
     {

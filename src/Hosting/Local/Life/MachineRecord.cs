@@ -70,8 +70,13 @@ internal sealed record MachineRecord
     public bool IsInEarlierFiles { get; init; }
 
     /// <summary>What belongs to the machine and not to its cluster, and so outlasts an exchange.</summary>
-    public MachineRecord WithoutCluster() =>
-        new() { IsSetUp = IsSetUp, LastName = LastName, LastFlags = LastFlags, UsedTokens = UsedTokens };
+    public MachineRecord WithoutCluster() => new()
+    {
+        IsSetUp = IsSetUp,
+        LastName = LastName,
+        LastFlags = LastFlags?.Where(flag => !FlagSet.Parse(SettingsInForce).Has(GivenFlag.NameOf(flag))).ToArray(),
+        UsedTokens = UsedTokens,
+    };
 
     public MachineRecord WithHold(string hold) => this with { Holds = [.. (Holds ?? []).Except([hold]), hold] };
 

@@ -30,6 +30,7 @@ internal static class MachineRules
         return command switch
         {
             MachineCommand.Inspect when record.Stage == MachineStage.Joining => RefuseUnjoined(signs),
+            MachineCommand.Inspect when HasLostOnlyStore(record, signs) => RefuseEmpty(record, signs),
             MachineCommand.Up up => DecideUp(record, signs, up),
             MachineCommand.Join join => DecideJoin(record, signs, join),
             MachineCommand.Force => DecideForce(record, signs),
@@ -79,11 +80,7 @@ internal static class MachineRules
                 $"{signs.Directory} has joined a cluster, whose flags it needs: `{Line("join", signs)}` starts it, "
                 + "and `keelson setup join` does so as a service"),
             { Holds: not null, Membership: not null } => new(MachineAction.WaitForRestore),
-            { HasHadStore: true } when command.HasOwnStore && !signs.HasStore && !signs.KnowsPeers => Refuse(
-                $"expected this cluster's objects in {Path.Combine(signs.Directory, "store")}, found no store, and "
-                + "there is no other master to get them from. Mount its disk, or restore a backup with "
-                + $"`{(record.IsSetUp ? "keelson setup --restore BACKUP" : Line("restore BACKUP", signs))}`. To begin "
-                + $"an empty cluster here instead, run `{Line("leave --force", signs)}` first"),
+            _ when command.HasOwnStore && HasLostOnlyStore(record, signs) => RefuseEmpty(record, signs),
             _ => new(MachineAction.Proceed),
         };
 
@@ -126,6 +123,15 @@ internal static class MachineRules
         { HasHadStore: true } when !signs.HasStore => new(MachineAction.Proceed),
         _ => Refuse($"{signs.Directory} does not belong to a machine in a cluster: name it with --data-dir"),
     };
+
+    private static bool HasLostOnlyStore(MachineRecord record, MachineSigns signs) =>
+        record is { HasHadStore: true, Membership: not { HasJoined: true } } && !signs.HasStore && !signs.KnowsPeers;
+
+    private static MachineStep RefuseEmpty(MachineRecord record, MachineSigns signs) => Refuse(
+        $"expected this cluster's objects in {Path.Combine(signs.Directory, "store")}, found no store, and there is no "
+        + "other master to get them from. Mount its disk, or restore a backup with "
+        + $"`{(record.IsSetUp ? "keelson setup --restore BACKUP" : Line("restore BACKUP", signs))}`. To begin an empty "
+        + $"cluster here instead, run `{Line("leave --force", signs)}` first");
 
     /// <summary>A directory between two clusters looks like a new one, in which a master would found a third.</summary>
     private static MachineStep RefuseUnjoined(MachineSigns signs) => Refuse(
