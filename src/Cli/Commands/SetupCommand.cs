@@ -148,7 +148,6 @@ internal static class SetupCommand
         var restore = new SetupRestore(former, UpFlags.Shared, new Confirmation(flags.GetValue(Agrees)))
         {
             IsDrill = flags.GetValue(IsDrill),
-            SharedPlace = MasterTaskFlags.FindPlaceOf(backup, Find),
             IsGiven = name => typed.Has(name) || ConfigFile.Find(typed, name, path: null) is not null,
         };
         interruption.State = null;

@@ -52,6 +52,12 @@ internal static class UpCommand
                 return ExitCode.Usage;
             }
 
+            if (MachineLife.In(options.DataDirectory).Read().IsDrill)
+            {
+                // They would pass for the real cluster's latest backups, and its configuration says where those are.
+                options = options with { Backups = null, ContinuousBackup = null, KeyedBackups = null };
+            }
+
             var peer = new IPEndPoint(options.Listen.Address, options.PeerPort);
             return await HeldMachine.TryRunAsync(options.DataDirectory, peer)
                 ?? await MasterRunner.RunAsync(ForcedStart.ApplyTo(options));

@@ -116,19 +116,6 @@ internal static class MasterTaskFlags
         };
     }
 
-    /// <summary>The flag that sends backups to the folder or bucket in which one lies; null if none does.</summary>
-    /// <param name="find">Returns the value of an option; null for none.</param>
-    public static string? FindPlaceOf(string backup, Func<Option, string?> find)
-    {
-        static string Complete(string place) =>
-            $"{(S3Location.IsUrl(place) ? place : Path.GetFullPath(place)).TrimEnd('/')}/";
-
-        bool Holds(Option option) => find(option) is [_, ..] place
-            && Complete(backup).StartsWith(Complete(place), StringComparison.Ordinal);
-
-        return Array.Find<Option>([Backups, Bucket], Holds)?.Name;
-    }
-
     /// <summary>Null unless flags contradict each other.</summary>
     public static string? FindError(ParseResult flags, ControlPlaneOptions options)
     {

@@ -23,7 +23,8 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
     private readonly FormerCluster _former = new(master.Directory);
 
     /// <param name="line">Joins a master.</param>
-    public async Task RunAsync(string line)
+    /// <returns>The masters and arbiters that the restore has stopped, and that have failed to rejoin.</returns>
+    public async Task<string[]> RunAsync(string line)
     {
         var masters = new OldMasters(_former.AskAsync);
         OldMaster[] all = await masters.FindAsync(_former.ListMembers(master.Time.GetUtcNow()));
@@ -75,6 +76,7 @@ internal sealed class RestoreFollowers(LocalMaster master, SharedFlags shared, T
             On an arbiter, add {SetupRecovery.RejoinFlag} to the line of `keelson token create --arbiter`.
             """);
         await TellNodesAsync([.. others.Where(static node => !HasLabel(node, NodeFacts.MasterLabel))]);
+        return [.. from old in left where old.IsHeld select $"{old}"];
     }
 
     private static bool HasLabel(Node node, string label) => node.Metadata.Labels?.ContainsKey(label) == true;

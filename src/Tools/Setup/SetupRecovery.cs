@@ -19,8 +19,8 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     public const string RejoinFlag = "--rejoin";
 
     private const string DrillNote =
-        "\nThis is a drill: the cluster of the backup goes on as before. The copy has none of its nodes or pods. "
-        + "`keelson uninstall --delete-data` ends the drill.";
+        "\nThis is a drill: the cluster of the backup goes on as before. The copy has none of its nodes or pods, "
+        + "and makes no backups. `keelson uninstall --delete-data` ends the drill.";
 
     private readonly string _directory = former.Directory;
     private readonly MachineLife _life = MachineLife.In(former.Directory);
@@ -31,13 +31,25 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     {
         if (_life.Read() is { Stage: MachineStage.Restored } restored)
         {
-            await (restored.IsDrill ? Console.Out.WriteLineAsync(DrillNote) : GatherOthersAsync(timeout));
+            string[] stopped = await GatherOthersAsync(restored.IsDrill, timeout);
             _life.Change(static record => record with { Stage = MachineStage.Settled });
+            if (stopped.Length > 0)
+            {
+                throw new IOException(
+                    $"the cluster is restored, but has to do without {string.Join(", ", stopped)}: see above");
+            }
         }
     }
 
-    private async Task GatherOthersAsync(TimeSpan timeout)
+    /// <inheritdoc cref="RestoreFollowers.RunAsync" path="/returns"/>
+    private async Task<string[]> GatherOthersAsync(bool isDrill, TimeSpan timeout)
     {
+        if (isDrill)
+        {
+            await Console.Out.WriteLineAsync(DrillNote);
+            return [];
+        }
+
         if (HintFile.ContinuousBackup.Read(_directory).Contains(Path.Combine(_directory, "backups")))
         {
             await Console.Out.WriteLineAsync(
@@ -47,14 +59,14 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
 
         if (MachineFile.Find(_directory) is null or { LacksAddress: true })
         {
-            return;
+            return [];
         }
 
         LocalMaster master = LocalMaster.Open(_directory, TimeProvider.System) with { NamesOwnAddress = true };
         string join = await master.CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
         // The line must not set the restored state aside if it is pasted here.
         _life.Change(record => record.WithToken(IdOf(FlagSet.Parse(join.Split(' ')).Find("--token")!)));
-        await new RestoreFollowers(master, shared, timeout).RunAsync(join);
+        return await new RestoreFollowers(master, shared, timeout).RunAsync(join);
     }
 
     /// <summary>Without the flag, an old master would start in its former cluster, and wait there.</summary>

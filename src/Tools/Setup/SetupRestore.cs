@@ -34,9 +34,6 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     /// <summary>Whether the backup is only tried, in a copy beside its cluster.</summary>
     public bool IsDrill { get; init; }
 
-    /// <summary>The flag by which new backups would go to where the restored one is; null for none.</summary>
-    public string? SharedPlace { get; init; }
-
     /// <summary>Whether the command or its configuration file has a flag.</summary>
     public required Predicate<string> IsGiven { get; init; }
 
@@ -99,18 +96,12 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         });
     }
 
-    /// <exception cref="IOException">The drill would touch a real cluster's service or backups.</exception>
+    /// <exception cref="IOException">The drill would touch a real cluster's service.</exception>
     private void RequireRoomForDrill()
     {
         foreach (string directory in new[] { _directory, DataDirectories.FindInstalled() }.OfType<string>())
         {
             MachineLife.In(directory).Settle(new MachineCommand.Drill());
-        }
-
-        if (SharedPlace is not null)
-        {
-            throw new IOException(
-                $"a drill must not write into the backups that it restores: give it another {SharedPlace}");
         }
     }
 

@@ -116,7 +116,7 @@ internal sealed class RestorePageTests : PageFixture
     }
 
     [Test]
-    public void Drill_KnowsNoRealNode_AndIgnoresAStoredRangeOfBalancers()
+    public void Drill_KnowsNoRealNode_MakesNoBackup_AndIgnoresAStoredRangeOfBalancers()
     {
         (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
         real.Run(
@@ -127,11 +127,13 @@ internal sealed class RestorePageTests : PageFixture
             "keelson backup cluster.tar");
         File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
 
-        other.Run("keelson setup --restore cluster.tar --drill");
+        other.Run("keelson setup --restore cluster.tar --drill --backup-dir /srv/real");
 
         Assert.That(other.Run("kubectl get nodes,pods -o name"), Is.EqualTo("node/m2\n"));
         other.Await("keelson config | grep own-settings");
-        Assert.That(other.Run("sleep 10; keelson config; ip address"), Does.Not.Contain("10.0.0.20"));
+        Assert.That(
+            other.Run("sleep 10; ip address; keelson config"), Does.Not.Match("inet 10.0.0.20|200/29 +the cluster"));
+        other.Run("test ! -e /srv/real");
     }
 
     [Test]
@@ -253,7 +255,6 @@ internal sealed class RestorePageTests : PageFixture
         File.Copy(old.PathOf("cluster.tar"), restored.PathOf("cluster.tar"));
         const string Command = "keelson setup --restore cluster.tar";
         Assert.That(restored.Try(Command).Errors, Does.Contain("Add --yes to stop and replace it, or --drill"));
-        Assert.That(restored.Try($"{Command} --drill --backup-dir .").Errors, Does.Contain("another --backup-dir"));
         for (int drill = 1; drill <= 2; drill++)
         {
             Assert.That(restored.Run($"{Command} --drill"), Does.Contain("no other machine is contacted"));
