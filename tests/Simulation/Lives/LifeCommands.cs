@@ -142,8 +142,8 @@ internal sealed class LifeCommands(LifeRun run, LifeProcess process) : IMachineS
 
         // The command gives up the store that the directory has now, and no store that was set aside.
         Machine.Stores.Remove(Machine.Entries.GetValueOrDefault(LifeMachine.Objects) ?? "");
-        Machine.MayFound = false;
         Life.Clear();
+        Machine.MayFound = false;
     }
 
     /// <summary><c>keelson setup --force-new-cluster</c>. The request ends with this process.</summary>
@@ -171,8 +171,8 @@ internal sealed class LifeCommands(LifeRun run, LifeProcess process) : IMachineS
         {
             using IDisposable held = Life.Hold();
             Machine.Stores.Clear();
-            Machine.MayFound = false;
             Life.Erase();
+            Machine.MayFound = false;
         }
 
         process.Call();
