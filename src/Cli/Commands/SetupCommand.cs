@@ -84,11 +84,11 @@ internal static class SetupCommand
         SetupLine line = await SetupLine.OfAsync(role, given, new MachineFlags(root).ReadFile);
         await line.TellKeptAsync();
         UnitPlan plan = new UnitPlanner(root).Read(role, line.Flags);
+        var recovery = new SetupRecovery(line.Former, UpFlags.Shared);
+        await recovery.RequireNoRejoinAsync(plan.Machine!);
         life.Settle(role == "up"
             ? new MachineCommand.Up(HasOwnStore: plan.Machine!.Cluster.StoreUrls is null)
             : new MachineCommand.Join(plan.Machine!.Role, NamesMaster: plan.Machine.Join?.Masters is not null));
-        var recovery = new SetupRecovery(line.Former, UpFlags.Shared);
-        await recovery.RequireNoRejoinAsync(plan.Machine!);
         naming.RequireTokenForNewName(plan.Machine!);
         await naming.CheckAsync(MachineNaming.Of(plan.Machine!));
         var setup = new MachineSetup(plan, line.Former, UpFlags.Shared) { Interruption = interruption };

@@ -166,7 +166,7 @@ internal sealed class RestorePageTests : PageFixture
 
         if (flag.Contains(VirtualIP))
         {
-            other.Run($"keelson setup {flag}");
+            other.Run("keelson uninstall --delete-data", $"keelson setup {flag}");
             Assert.That(other.Try("keelson status").Output, Does.Contain("a cluster with other keys responds"));
         }
     }
