@@ -60,7 +60,7 @@ internal sealed class BackupCommandTests
         await WriteAsync(machines, 1, "precious");
         await machines[1].KillAsync();
         var life = MachineLife.In(machines.DirectoryOf(1));
-        var plan = new ExchangePlan("replaced-1", ["store"], [], life.Files.Read(RecordFile.Name));
+        var plan = new ExchangePlan("replaced-1", ["store", "pki"], [], life.Files.Read(RecordFile.Name));
         life.Change(record => record with { Exchange = plan });
         life.Files.Move("store", "replaced-1/store");
 
