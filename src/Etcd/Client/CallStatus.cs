@@ -88,6 +88,7 @@ public static class CallStatus
     /// </summary>
     private static bool WasClosed(Exception exception) =>
         exception.GetBaseException() is ObjectDisposedException
+            or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }
             or SocketException { SocketErrorCode: SocketError.Shutdown or SocketError.ConnectionReset }
         || exception.Message.Contains("did not complete the HTTP/2 handshake", StringComparison.Ordinal);
 
