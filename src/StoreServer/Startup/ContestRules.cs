@@ -42,13 +42,24 @@ internal static class ContestRules
         if (FindRivals(facts, survey, home.Report) is [_, ..] rivals)
         {
             string advice = StartAdvice.Contested(facts, [home, .. rivals]);
-            return new StartDecision(StartCase.Contested, advice) { Witness = home, Postponed = joining };
+            return new StartDecision(StartCase.Contested, advice)
+            {
+                Witness = home,
+                Postponed = joining,
+                NeedsChoice = !rivals.Append(home).Any(each => MayBeFalseStart(facts, each.Report)),
+            };
         }
 
         return survey.SinceFirstCluster < ListeningTime
             ? new StartDecision(StartCase.Listening) { Witness = home, Postponed = joining }
             : null;
     }
+
+    /// <summary>Such a cluster lists this process only by its founders' flags, and may give itself up.</summary>
+    private static bool MayBeFalseStart(MemberFacts facts, MemberReport cluster) =>
+        cluster is { IsYoung: true, Generation.Kind: GenerationKind.Founded }
+        && cluster.FindAt(facts.AdvertisedUrls) is { } place
+        && cluster.Founders.Contains(new MemberId(place.ID)) && !cluster.HasRun(place.ID);
 
     /// <summary>
     /// Whether a person has named a cluster, or has added this machine to one. The flags of a restore add nothing, as

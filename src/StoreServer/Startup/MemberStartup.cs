@@ -144,8 +144,7 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
         }
 
         // A loss is found again at the next start, unless somebody has mounted the missing disk by then.
-        bool isNewContest =
-            latest.Case == StartCase.Contested && _facts.Origin is null && _facts.Verdict?.Case != latest.Case;
+        bool isNewContest = latest.NeedsChoice && _facts.Origin is null && _facts.Verdict?.Case != latest.Case;
         if (isNewContest || (decision.IsVerdict && _facts is { Verdict: null, Loss: null }))
         {
             _facts = _facts with { Verdict = StartVerdict.Of(isNewContest ? latest : decision) };

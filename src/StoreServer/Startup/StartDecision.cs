@@ -28,6 +28,9 @@ internal sealed record StartDecision(StartCase Case, string Reason = "")
     /// </summary>
     public StartDecision? Postponed { get; init; }
 
+    /// <summary>Whether this is a contest that only a person can end.</summary>
+    public bool NeedsChoice { get; init; }
+
     public StartStep Step => Case switch
     {
         StartCase.Intact or StartCase.Rivalled => StartStep.Resume,

@@ -353,6 +353,19 @@ internal sealed class StartRulesTests
     }
 
     [Test]
+    public void Start_ListedTwice_NeedsAChoice_UnlessOneMayBeAFalseStart([Values] bool isYoung)
+    {
+        MemberReport founded = Neighbour with
+        {
+            Members = Expecting.Members,
+            Founders = [.. Expecting.Members.Select(static member => new MemberId(member.ID))],
+            IsYoung = isYoung,
+        };
+        StartDecision decision = StartRules.Decide(Empty, Called(founded));
+        Assert.That((decision.Case, decision.NeedsChoice), Is.EqualTo((StartCase.Contested, !isYoung)));
+    }
+
+    [Test]
     public void Start_WithoutItsLogAndListedTwice_ReturnsToItsOwnGeneration([Values(3ul, 99ul)] ulong other)
     {
         Survey survey = Hears(Leader, Neighbour with { Generation = Refounded with { Id = other } });
