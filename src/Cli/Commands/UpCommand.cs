@@ -54,7 +54,7 @@ internal static class UpCommand
 
             if (MachineLife.In(options.DataDirectory).Read().IsDrill)
             {
-                // They would pass for the real cluster's latest backups, and its configuration says where those are.
+                // A drill may share the real cluster's backup folder, where a restore would pick the drill's backups.
                 options = options with { Backups = null, ContinuousBackup = null, KeyedBackups = null };
             }
 

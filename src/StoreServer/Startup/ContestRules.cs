@@ -55,15 +55,15 @@ internal static class ContestRules
             : null;
     }
 
-    /// <summary>Such a cluster lists this process only by its founders' flags, and may give itself up.</summary>
+    /// <summary>A young cluster that lists this process only as a founder may still give itself up.</summary>
     private static bool MayBeFalseStart(MemberFacts facts, MemberReport cluster) =>
         cluster is { IsYoung: true, Generation.Kind: GenerationKind.Founded }
         && cluster.FindAt(facts.AdvertisedUrls) is { } place
         && cluster.Founders.Contains(new MemberId(place.ID)) && !cluster.HasRun(place.ID);
 
     /// <summary>
-    /// Whether a person has named a cluster, or has added this machine to one. The flags of a restore add nothing, as
-    /// they may be old.
+    /// Whether a person has named a cluster, or has added this machine to one. A place that only the flags of a
+    /// founding or a restore have made does not count, because those flags may be old.
     /// </summary>
     private static bool IsChosen(MemberFacts facts, Survey survey, PeerReply? home) => facts.RejoinsAt is not null
         || (home is not null && facts.FindPlace(home.Report, survey) is { } place && !home.Report.HasRun(place.ID)
