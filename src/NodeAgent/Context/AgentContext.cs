@@ -74,8 +74,8 @@ internal sealed record AgentContext
 
     public required NodeDevices Devices { get; init; }
 
-    /// <summary>The UIDs of the pods that the agent found at its start and that the API server did not know.</summary>
-    public ConcurrentBag<string> Orphans { get; } = [];
+    /// <summary>The UIDs of pods that are still here, and that the API server has lost without ending them.</summary>
+    public ConcurrentDictionary<string, bool> Orphans { get; } = [];
 
     /// <summary>The directory volumes that must exist, by the file that marks a pod's use of one.</summary>
     public ConcurrentDictionary<string, (string Claim, string Path)> Directories { get; } = [];

@@ -46,6 +46,24 @@ internal static class FirstSeenValues
         AppliedSpec? applied = now.Runtime.Latest(container.Name) is { } last && last.Id != known.Applied?.ContainerId
             ? new AppliedSpec(last.Id, last.SpecImage.Length > 0 ? last.SpecImage : container.Image, allocated)
             : known.Applied;
-        return known with { Allocated = allocated, Applied = applied };
+        return known with { Allocated = allocated, Applied = applied, Probes = VerdictsOf(known, container, now) };
+    }
+
+    /// <summary>
+    /// Until its probes have decided, a container keeps the verdicts that an earlier agent reported for the same
+    /// attempt, so that a restart of the agent takes no pod out of its Services (kubernetes, KEP-4781).
+    /// </summary>
+    private static ProbeResults? VerdictsOf(ContainerWorkerState known, Container container, PodSituation now)
+    {
+        if (container is { StartupProbe: null, ReadinessProbe: null }
+            || now.Runtime.Latest(container.Name) is not { IsRunning: true } last
+            || ContainerRules.StatusOf(now.Pod.Status, container.Name) is not { Started: true } reported
+            || reported.ContainerID != $"{now.RuntimeName}://{last.Id}")
+        {
+            return known.Probes;
+        }
+
+        ProbeResults found = ContainerRules.Of(last, known.Probes) ?? new ProbeResults(last.Id, null, null, null);
+        return found with { Startup = found.Startup ?? true, Readiness = found.Readiness ?? reported.Ready };
     }
 }

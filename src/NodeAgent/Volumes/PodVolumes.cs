@@ -127,7 +127,7 @@ internal sealed class PodVolumes(
         }
 
         // A restore brings back pods whose successors still run, and two databases must not share their files.
-        if (agent.Orphans.Any(uid => File.Exists(new PodFolder(volume.Folder.Data, uid).MarkOf(volume.Name))))
+        if (agent.Orphans.Keys.Any(uid => File.Exists(new PodFolder(volume.Folder.Data, uid).MarkOf(volume.Name))))
         {
             throw new ConfigException("volume is still in use by a deleted pod, which is being stopped");
         }

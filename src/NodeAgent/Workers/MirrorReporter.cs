@@ -18,8 +18,14 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
     /// <summary>The static pod runs on whatever happens to its mirror.</summary>
     public async Task<Pod?> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
-        agent.Events.RecordChanges(pod, status);
         Pod? mirror = await FindAsync(pod, cancellation);
+        if (pod.Status.StartTime is null && mirror is not null && IsGood(mirror, pod) && GoesOn(mirror.Status, status))
+        {
+            // The mirror has what an earlier agent found, such as the verdicts of probes. The next plan begins there.
+            return new Pod { Metadata = pod.Metadata, Spec = pod.Spec, Status = mirror.Status };
+        }
+
+        agent.Events.RecordChanges(pod, status);
         if (mirror is not null && !IsGood(mirror, pod))
         {
             await DeleteAsync(agent.Client, mirror, cancellation);
@@ -83,6 +89,11 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
 
     private static bool IsGood(Pod mirror, Pod pod) =>
         mirror.Metadata.DeletionTimestamp is null && StaticPodAnnotations.MirrorOf(mirror) == pod.Metadata.Uid;
+
+    /// <summary>Whether a container that an earlier agent has reported still runs.</summary>
+    private static bool GoesOn(PodStatus earlier, PodStatus status) => earlier.StartTime is not null
+        && ContainerRules.StatusesIn(status).Any(container => container.State.Running is not null
+            && ContainerRules.StatusOf(earlier, container.Name)?.ContainerID == container.ContainerID);
 
     private async Task<Pod> CreateAsync(Pod pod, CancellationToken cancellation)
     {

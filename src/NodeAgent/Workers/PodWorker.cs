@@ -17,6 +17,9 @@ namespace Keelson.NodeAgent.Workers;
 /// </summary>
 internal sealed class PodWorker
 {
+    /// <summary>The cache normally shows the worker's own write within milliseconds.</summary>
+    private static readonly TimeSpan EchoTimeout = TimeSpan.FromSeconds(30);
+
     private readonly AgentContext _agent;
     private readonly IPodReporter _reporter;
     private readonly PodAdmission _admission;
@@ -25,6 +28,11 @@ internal sealed class PodWorker
     private readonly DateTimeOffset _seenAt;
     private readonly Lock _gate = new();
     private Pod _pod;
+
+    /// <summary>The version that the cache has delivered last. The worker's own writes may be ahead of it.</summary>
+    private long _cachedVersion;
+
+    private DateTimeOffset _writtenAt;
     private bool _isDeleted;
     private PodWorkerState _state = PodWorkerState.Empty;
     private volatile bool _isAdmitted;
@@ -38,6 +46,7 @@ internal sealed class PodWorker
         _reporter = reporter;
         _admission = admission;
         _pod = pod;
+        _cachedVersion = VersionOf(pod);
         _isDeleted = isDeleted;
         _wake = new WakeSignal(agent.Time, agent.Clock);
         _seenAt = agent.Time.GetUtcNow();
@@ -104,12 +113,14 @@ internal sealed class PodWorker
         }
     }
 
-    /// <summary>The API server has a newer version of the pod, or no longer has it.</summary>
+    /// <summary>The API server has another version of the pod, or no longer has it.</summary>
     public void Update(Pod pod, bool isDeleted)
     {
         lock (_gate)
         {
-            bool isNewer = VersionOf(pod) > VersionOf(_pod);
+            // The cache goes back only when the cluster was restored, which also undoes the worker's writes.
+            bool isNewer = VersionOf(pod) > VersionOf(_pod) || VersionOf(pod) < _cachedVersion;
+            _cachedVersion = VersionOf(pod);
             bool isUrgent = (isDeleted && !_isDeleted) || (isNewer && EndsSooner(_pod, pod));
             if (isNewer)
             {
@@ -216,10 +227,42 @@ internal sealed class PodWorker
 
         if (plan.Steps.Count == 0)
         {
-            await _wake.WaitAsync(isReported ? plan.ResyncAt : now.Now + RetryDelays.AfterFailure, cancellation);
+            await RestAsync(isReported ? plan.ResyncAt : now.Now + RetryDelays.AfterFailure, cancellation);
         }
 
         return false;
+    }
+
+    /// <summary>
+    /// Waits for a change. A restore that undoes a write before the cache has shown it causes no event, so the worker
+    /// reads the pod if its last write does not come back.
+    /// </summary>
+    private async Task RestAsync(DateTimeOffset? until, CancellationToken cancellation)
+    {
+        Pod written;
+        DateTimeOffset? due;
+        lock (_gate)
+        {
+            written = _pod;
+            due = !_isDeleted && VersionOf(_pod) > _cachedVersion ? _writtenAt + EchoTimeout : null;
+        }
+
+        if (!(due <= _agent.Clock.Now))
+        {
+            await _wake.WaitAsync(due is null || until < due ? until : due, cancellation);
+            return;
+        }
+
+        _writtenAt = _agent.Clock.Now;
+        (string ns, string name) = ObjectKey.Of(written);
+        Pod? stored = await _agent.Client.FindAsync<Pod>(ns, name, cancellation);
+        lock (_gate)
+        {
+            if (ReferenceEquals(_pod, written) && stored?.Metadata.Uid == written.Metadata.Uid)
+            {
+                _pod = stored;
+            }
+        }
     }
 
     /// <summary>Runs the node's admission, unless the pod is already admitted.</summary>
@@ -389,13 +432,19 @@ internal sealed class PodWorker
 
         lock (_gate)
         {
-            // A static pod has no version.
-            if (reported is not null && VersionOf(reported) >= VersionOf(_pod))
+            // A static pod has no version. If nothing was written, a restored pod may have arrived meanwhile.
+            if (reported is not null && !ReferenceEquals(reported, pod) && VersionOf(reported) >= VersionOf(_pod))
             {
-                _pod = reported;
+                (_pod, _writtenAt) = (reported, _agent.Clock.Now);
             }
 
             _reporting = null;
+        }
+
+        if (IsStatic && reported is not null && !ReferenceEquals(reported.Status, status))
+        {
+            // The pod has taken over the status of its mirror.
+            Wake();
         }
 
         return reported is not null;

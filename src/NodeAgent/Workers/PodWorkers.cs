@@ -18,6 +18,10 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
     private readonly PodAdmission _admission = new(agent);
     private readonly MissingPods _missing = new(agent);
     private readonly Dictionary<string, (PodWorker Worker, Task Task)> _workers = new(StringComparer.Ordinal);
+
+    /// <summary>Pods that a restore has brought back while their workers were removing them, by UID.</summary>
+    private readonly Dictionary<string, Pod> _returned = new(StringComparer.Ordinal);
+
     private readonly CancellationTokenSource _stop = new();
 
     /// <inheritdoc/>
@@ -187,9 +191,23 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
 
     private void Update(PodWorker worker, Pod pod, bool isDeleted)
     {
+        string uid = pod.Metadata.Uid;
+        _returned.Remove(uid);
+        if (worker.IsDeleted && !isDeleted)
+        {
+            _returned[uid] = pod;
+            return;
+        }
+
+        if (worker.IsMissing && !isDeleted)
+        {
+            agent.Orphans.TryRemove(uid, out _);
+        }
+
         worker.IsMissing = isDeleted;
         if (isDeleted && agent.Settings.KeepsFiles && !worker.IsStatic && pod.Metadata.DeletionTimestamp is null)
         {
+            agent.Orphans[uid] = true;
             _missing.Confirm(PodIdentity.Of(pod), () => worker.Update(pod, isDeleted: true), _stop.Token);
         }
         else
@@ -204,7 +222,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         {
             if (!_workers.ContainsKey(left.Uid) && !_stop.IsCancellationRequested)
             {
-                agent.Orphans.Add(left.Uid);
+                agent.Orphans[left.Uid] = true;
                 Start(PlaceholderOf(left), isDeleted: true, wasStatic ? new MirrorReporter(agent) : _reporter);
             }
         }
@@ -252,7 +270,13 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         _admission.Release(worker);
         lock (_gate)
         {
-            _workers.Remove(worker.Pod.Metadata.Uid);
+            string uid = worker.Pod.Metadata.Uid;
+            _workers.Remove(uid);
+            agent.Orphans.TryRemove(uid, out _);
+            if (_returned.Remove(uid, out Pod? returned) && !_stop.IsCancellationRequested)
+            {
+                Start(returned, isDeleted: false, _reporter);
+            }
         }
     }
 }
