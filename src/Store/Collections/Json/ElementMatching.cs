@@ -94,6 +94,18 @@ internal sealed class ElementMatching(JsonElement[] stored, JsonElement[] writte
         }
     }
 
+    /// <summary>The content of each member that is read, by its place; null if it is absent.</summary>
+    public static string?[] ContentsOfMembers(JsonElement value, KnownMembers known)
+    {
+        var contents = new string?[known.Contract.Properties.Count];
+        foreach ((int place, JsonElement member) in MembersOf(value, known))
+        {
+            contents[place] = known.IsComputed(place) ? null : ContentOf(member, known.At(place));
+        }
+
+        return contents;
+    }
+
     private static string TypeOf(JsonElement value, KnownMembers declared) =>
         value.ValueKind != JsonValueKind.Object ? $"{value.ValueKind}"
         : value.TryGetProperty(declared.Discriminator, out JsonElement name) ? $"'{name}"

@@ -8,6 +8,8 @@ internal readonly record struct JsonPlace(ItemChange Item, JsonElement Json, str
 {
     private const string RootPath = "$";
 
+    public bool Exists => Item is not null;
+
     public bool IsRoot => Path == RootPath;
 
     /// <summary>The elements refer to the given bytes, so the document is left to the garbage collector.</summary>

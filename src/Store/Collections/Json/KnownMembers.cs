@@ -131,6 +131,13 @@ internal sealed class KnownMembers
         return Subclass(name.ValueKind == JsonValueKind.Number ? name.GetInt32() : name.ToString()) ?? this;
     }
 
+    /// <summary>The members of an object that a write has to keep. None for any other value.</summary>
+    public IEnumerable<JsonProperty> UnknownIn(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Object && Kind == JsonTypeInfoKind.Object
+        && For(value) is { KeepsOthers: true } own
+            ? value.EnumerateObject().Where(member => own.PlaceOf(member.Name) < 0 && !IsMetadata(member.Name))
+            : [];
+
     private static string DeclaredName(JsonPropertyInfo member) =>
         (member.AttributeProvider as MemberInfo)?.Name ?? member.Name;
 

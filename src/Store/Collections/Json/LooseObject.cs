@@ -31,7 +31,9 @@ internal sealed class LooseObject
 
         // An item's identifier is often its key, and then changes when the item moves.
         _id = isStored && place.IsRoot ? null : id;
-        string? unknown = isStored ? FindUnknown(place.Json, known) : null;
+        string? unknown = isStored
+            ? known.UnknownIn(place.Json).Select(static each => each.Name).FirstOrDefault()
+            : null;
         for (LooseObject? owner = this; owner is not null; owner = owner._isPart ? owner._outer : null)
         {
             owner._unknownMember ??= unknown;
@@ -42,7 +44,7 @@ internal sealed class LooseObject
 
     public KnownMembers Known { get; }
 
-    private bool IsLoose => !_hasMoved && _outer?.IsLoose != false;
+    public bool IsLoose => !_hasMoved && _outer?.IsLoose != false;
 
     /// <summary>Adds all objects in a value, each before those that it contains.</summary>
     public static void Collect(List<LooseObject> objects, JsonPlace value, KnownMembers declared, bool isStored)
@@ -86,8 +88,14 @@ internal sealed class LooseObject
     /// <exception cref="ArgumentException">An added object has its type, and no other identifier.</exception>
     public static void RequireRemoved(List<LooseObject> removed, List<LooseObject> added)
     {
-        ILookup<Type, LooseObject> byType = added.ToLookup(static each => each._type);
-        ILookup<(Type, string?), LooseObject> byId = added.ToLookup(static each => (each._type, each._id));
+        // One object stands for all that MayBe cannot tell apart, so that the search does not compare all pairs.
+        LooseObject[] loose = [.. added.Where(static each => each.IsLoose)];
+        ILookup<Type, LooseObject> byType = loose
+            .DistinctBy(static each => (each._type, each._isPart, each.Place.Item))
+            .ToLookup(static each => each._type);
+        ILookup<(Type, string?), LooseObject> byId = loose
+            .DistinctBy(static each => (each._type, each._id, each._isPart, each.Place.Item))
+            .ToLookup(static each => (each._type, each._id));
         foreach (LooseObject from in removed.Where(static each => each._unknownMember is not null && each.IsLoose))
         {
             IEnumerable<LooseObject> candidates =
@@ -98,12 +106,6 @@ internal sealed class LooseObject
             }
         }
     }
-
-    private static string? FindUnknown(JsonElement stored, KnownMembers declared) =>
-        declared.For(stored) is { KeepsOthers: true } known
-            ? stored.EnumerateObject().Select(static member => member.Name)
-                .FirstOrDefault(name => known.PlaceOf(name) < 0 && !declared.IsMetadata(name))
-            : null;
 
     private static (KnownMembers, string?) ProofOf(LooseObject each) => (each.Known, each._proof);
 

@@ -6,10 +6,12 @@ namespace Keelson.Store.Collections.Json;
 
 /// <summary>
 /// Adds the members that a program does not know to the JSON that it writes (decision 53). It pairs the stored and the
-/// written objects of each item from the top, and then looks for moves among the objects that are left over.
+/// written objects of each item from the top, looks for moves among the objects that are left over, and then refuses
+/// any result that is in doubt.
 /// </summary>
 internal sealed class UnknownMemberMerge
 {
+    private readonly List<ObjectChange> _pairs = [];
     private readonly List<LooseObject> _removed = [];
     private readonly List<LooseObject> _added = [];
     private readonly List<(ItemChange Item, int Offset, byte[] Text)> _insertions = [];
@@ -23,6 +25,20 @@ internal sealed class UnknownMemberMerge
     /// <exception cref="ArgumentException">An unknown member may or may not belong to a written object.</exception>
     public static Bytes[]? Keep(List<ItemChange> items) =>
         items.Exists(static item => HasUnknown(item.Stored, item.Known)) ? Merge(items) : null;
+
+    /// <returns>Null if the stored JSON that the function examines cannot be read.</returns>
+    public static T? UnlessGarbage<T>(Func<T> examine)
+        where T : class
+    {
+        try
+        {
+            return examine();
+        }
+        catch (Exception failure) when (IsGarbage(failure))
+        {
+            return null;
+        }
+    }
 
     /// <summary>What is not JSON, or not of the collection's type, has no members to keep.</summary>
     private static bool IsGarbage(Exception failure) =>
@@ -51,6 +67,14 @@ internal sealed class UnknownMemberMerge
         }
 
         LooseObject.RequireRemoved(merge._removed, merge._added);
+        RivalSearch.RequireNone(
+        [
+            .. merge._pairs,
+            .. merge._removed.Where(static each => each.IsLoose)
+                .Select(static each => new ObjectChange(each.Place, default, each.Known)),
+            .. merge._added.Where(static each => each.IsLoose)
+                .Select(static each => new ObjectChange(default, each.Place, each.Known)),
+        ]);
         ILookup<ItemChange, (int, byte[])> insertions =
             merge._insertions.ToLookup(static each => each.Item, static each => (each.Offset, each.Text));
         return [.. items.Select(item => Insert(item.Written, insertions[item]))];
@@ -85,7 +109,8 @@ internal sealed class UnknownMemberMerge
 
     private void Pair(ItemChange item)
     {
-        (int removed, int added, int inserted) = (_removed.Count, _added.Count, _insertions.Count);
+        (int paired, int removed, int added, int inserted) =
+            (_pairs.Count, _removed.Count, _added.Count, _insertions.Count);
         JsonPlace written = JsonPlace.Root(item, item.Written);
         try
         {
@@ -93,6 +118,7 @@ internal sealed class UnknownMemberMerge
         }
         catch (Exception failure) when (IsGarbage(failure))
         {
+            CollectionsMarshal.SetCount(_pairs, paired);
             CollectionsMarshal.SetCount(_removed, removed);
             CollectionsMarshal.SetCount(_added, added);
             CollectionsMarshal.SetCount(_insertions, inserted);
@@ -165,6 +191,7 @@ internal sealed class UnknownMemberMerge
 
         if (declared.Kind == JsonTypeInfoKind.Object)
         {
+            _pairs.Add(new ObjectChange(stored, written, declared));
             AddUnknown(stored.Json, written, declared);
         }
     }
