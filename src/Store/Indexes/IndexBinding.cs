@@ -1,4 +1,3 @@
-using Keelson.Base.Identity;
 using Keelson.Store.Collections;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
@@ -44,7 +43,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
             {
                 await index.Set.BeginAsync(state, cancellation);
             }
-            else if (await AdoptAsync(catalog, state.Revision, cancellation) is { } sample)
+            else if (await AdoptAsync(catalog, state, cancellation) is { } sample)
             {
                 await AddAsync(catalog, sample, cancellation);
             }
@@ -52,8 +51,9 @@ internal sealed class IndexBinding(DeclaredIndex index)
     }
 
     /// <summary>Gives up a stored index that has other keys for an item than the selector returns.</summary>
+    /// <param name="isShared">Whether another build may have computed them.</param>
     /// <returns>False if that cannot help, because it has happened before.</returns>
-    public bool TryLeave(IndexId id, Bytes name)
+    public bool TryLeave(IndexId id, Bytes name, bool isShared = false)
     {
         BoundIndex bound = _bound;
         if (bound.Id != id)
@@ -61,7 +61,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
             return true;
         }
 
-        if (bound.IsOwn)
+        if (bound.IsOwn && !isShared)
         {
             return false;
         }
@@ -81,7 +81,7 @@ internal sealed class IndexBinding(DeclaredIndex index)
 
     /// <summary>Looks for a stored index that agrees with the selector. Concurrent callers share that work.</summary>
     /// <returns>If there is none, an item in which one has differed, or an empty name. Otherwise null.</returns>
-    private async ValueTask<Bytes?> AdoptAsync(IndexCatalog catalog, Revision revision, CancellationToken cancellation)
+    private async ValueTask<Bytes?> AdoptAsync(IndexCatalog catalog, CatalogState state, CancellationToken cancellation)
     {
         ListedIndex[] alike = [.. catalog.Indexes.Where(listed => listed.Definition == index.Definition).Reverse()];
         Bytes sample = _differing ?? [];
@@ -98,7 +98,8 @@ internal sealed class IndexBinding(DeclaredIndex index)
             foreach (ListedIndex listed in alike)
             {
                 var id = new IndexId(catalog.Seal, listed.Number);
-                (Bytes? found, QueryRange? rest) = await index.Comparison.BeginAsync(id, known, revision, cancellation);
+                (Bytes? found, QueryRange? rest) =
+                    await index.Comparison.BeginAsync(state.Of(id)!, listed, known, cancellation);
                 if (found is not { } differing)
                 {
                     Bind(id);

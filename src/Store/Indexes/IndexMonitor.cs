@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Base.Tasks;
+using Keelson.Store.Collections;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Indexes.Layout;
 
@@ -38,6 +39,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     private int _writes;
 
     private IndexRepair Repair => index.Repair;
+
+    private bool ComparesChanges => index.Comparison.HasOtherWriters;
 
     /// <summary>The index at a revision that has all completed writes.</summary>
     public ValueTask<IndexCheck> CheckAsync(CancellationToken cancellation) =>
@@ -85,11 +88,11 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         {
             IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, revision, cancellation);
             IAsyncEnumerable<Bytes> suspects = keys?.Select(index.Layout.NameOfItem).ToAsyncEnumerable()
-                ?? Repair.ScanAsync(state, after, cancellation);
+                ?? Repair.ScanAsync(state, after, compared: null, cancellation);
             suspects = suspects.Concat(Repair.ListUnknownAsync(state, cancellation));
             await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
             {
-                (await Repair.ExamineAsync(names, state, cancellation))
+                (await Repair.ExamineAsync(names, state, compares: false, cancellation))
                     .ForEach(item => stale[item.Name] = item with { Before = after });
                 if (stale.Count > UnrepairedMax)
                 {
@@ -175,6 +178,11 @@ internal sealed class IndexMonitor(DeclaredIndex index)
                 // Writes without the index go on during each round of repairs, which would never end.
                 staleMax = UnrepairedMax;
             }
+            catch (StaleReadException) when (index.Binding.Id != state.Id)
+            {
+                // Another build has given an item other keys, so the check begins again with another stored index.
+                staleMax = StaleMax;
+            }
             catch (StoreException exception) when (exception.Error == StoreError.Compacted)
             {
                 // The items that were repaired need no work at the next revision, but all others do again.
@@ -198,7 +206,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         bool hasRepaired = false;
         await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
         {
-            foreach (StaleItem item in await Repair.ExamineAsync(names, state, cancellation))
+            foreach (StaleItem item in await Repair.ExamineAsync(names, state, ComparesChanges, cancellation))
             {
                 stale[item.Name] = item with { Before = beforeOf(item.Name) };
             }
@@ -219,6 +227,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             }
         }
 
+        index.Comparison.NoteCheck(state);
         if (!hasRepaired)
         {
             return new IndexCheck(state, stale);
@@ -253,10 +262,13 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             (_latest, _recent, _past) = (null, [], null);
         }
 
-        if (await _changes.ListAsync(after, state.Revision, cancellation) is not { } keys)
+        Revision since = await index.Comparison.WidenAsync(state.Id, after, cancellation);
+        _hasScanned |= last is null && after - since >= CheckRules.RevisionsUnmarked;
+        if (await _changes.ListAsync(since, state.Revision, cancellation) is not { } keys)
         {
             _hasScanned |= last is null || state.Through.Value == 0;
-            IAsyncEnumerable<Bytes> scanned = Repair.ScanAsync(state, state.Through, cancellation);
+            IAsyncEnumerable<Bytes> scanned =
+                Repair.ScanAsync(state, state.Through, ComparesChanges ? since : default(Revision?), cancellation);
             return (scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
         }
 
@@ -299,6 +311,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     /// <summary>Does nothing if the mark has changed: another program's is as good.</summary>
     private async ValueTask MarkAsync(IndexState state, CancellationToken cancellation)
     {
+        await index.Comparison.RecordChecksAsync(state.Id, cancellation);
         Bytes mark = index.Layout.MarkOf(state.Id.Number);
         for (IndexState? now = state; now is not null && now.Mark == state.Mark;)
         {

@@ -28,8 +28,9 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// and the keys of all items.
     /// </summary>
     /// <param name="through">Items that have not changed since this revision are known to be right.</param>
+    /// <param name="compared">If given, all items that have changed after it are named, stale or not.</param>
     public async IAsyncEnumerable<Bytes> ScanAsync(
-        IndexState state, Revision through, [EnumeratorCancellation] CancellationToken cancellation)
+        IndexState state, Revision through, Revision? compared, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using IAsyncEnumerator<KeyValue> items = Walk(Layout.Items, state, keysOnly: true, cancellation);
         await using IAsyncEnumerator<KeyValue> receipts = Walk(Layout.Receipts, state, keysOnly: false, cancellation);
@@ -44,8 +45,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
             {
                 yield return receipt;
             }
-            else if (items.Current.ModRevision > through
-                && !Receipt.Read(items.Current, takesReceipt ? receipts.Current : null).Of(state.Id.Number).IsCurrent)
+            else if (items.Current.ModRevision > compared || (items.Current.ModRevision > through
+                && !Receipt.Read(items.Current, takesReceipt ? receipts.Current : null).Of(state.Id.Number).IsCurrent))
             {
                 yield return item;
             }
@@ -80,16 +81,27 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// Those of some items that are stale in a state. Only they are read with their values, and those that a program
     /// could not read: it may have been an earlier version than this one.
     /// </summary>
+    /// <param name="compares">Whether to read all values, and compare them with their current entries.</param>
+    /// <exception cref="StaleReadException">One has differed, so the program has left the stored index.</exception>
     public async ValueTask<List<StaleItem>> ExamineAsync(
-        Bytes[] names, IndexState state, CancellationToken cancellation)
+        Bytes[] names, IndexState state, bool compares, CancellationToken cancellation)
     {
         Bytes[] keys = [.. Array.ConvertAll(names, Layout.ItemOf), .. Array.ConvertAll(names, Layout.ReceiptOf)];
-        KeyValue?[] found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation, names.Length)).Found;
+        int keysOnly = compares ? 0 : names.Length;
+        KeyValue?[] found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation, keysOnly)).Found;
         List<(int At, Receipt Receipt)> doubtful = [];
         for (int at = 0; at < names.Length; at++)
         {
             var receipt = Receipt.Read(found[at], found[names.Length + at]);
             ReceiptPart part = receipt.Of(state.Id.Number);
+            if (compares && index.Comparison.Differs(found[at], part))
+            {
+                bool isShared = await index.Comparison.IsSharedAsync(state.Id, cancellation);
+                throw index.Binding.TryLeave(state.Id, names[at], isShared)
+                    ? index.Binding.Outdated()
+                    : index.Binding.Mismatch(names[at]);
+            }
+
             if (found[at] is null ? receipt.Parts.Length > 0 : !part.IsCurrent || IndexKeys.AreUnknown(part.Keys))
             {
                 doubtful.Add((at, receipt));
@@ -103,7 +115,9 @@ internal sealed class IndexRepair(DeclaredIndex index)
         }
 
         keys = [.. doubtful.ConvertAll(each => keys[each.At])];
-        found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation)).Found;
+        found = compares
+            ? [.. doubtful.ConvertAll(each => found[each.At])]
+            : (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation)).Found;
         (DeclaredIndex, int)[] others =
             Array.FindAll(index.Set.ListOpen(state.Catalog).Indexes, open => open.Index != index);
         var open = new OpenIndexes(Layout, state.Catalog, [(index, state.Id.Number), .. others]);
@@ -207,7 +221,7 @@ internal sealed class IndexRepair(DeclaredIndex index)
     private async Task<StaleItem[]> ExamineAgainAsync(StaleItem[] items, IndexState now, CancellationToken cancellation)
     {
         List<StaleItem> again =
-            await ExamineAsync(Array.ConvertAll(items, static item => item.Name), now, cancellation);
+            await ExamineAsync(Array.ConvertAll(items, static item => item.Name), now, compares: false, cancellation);
         HashSet<(Bytes, Revision)> before = [.. items.Select(static item => (item.Name, item.Modified))];
         return [.. again.Where(item => before.Contains((item.Name, item.Modified)))];
     }

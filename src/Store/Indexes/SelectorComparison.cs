@@ -10,7 +10,8 @@ namespace Keelson.Store.Indexes;
 /// <summary>
 /// Compares the results of a selector with a stored index, because a constant or a method that it uses may have
 /// changed. Each start compares samples. Each build of the program compares all items once, and records in the store
-/// how far it has come.
+/// how far it has come. Another build that shares the index may compute other keys for an item that it writes later, so
+/// each check compares the items that have changed.
 /// </summary>
 internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 {
@@ -41,6 +42,14 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     /// <summary>An index that this program has begun or compared in full since its last <c>BuildAsync</c>.</summary>
     private object? _agreeing;
 
+    private volatile Agreement _agreement = new(default, default);
+
+    /// <summary>
+    /// If not, no changed item needs a comparison. Each build then removes the others from the record, so that they
+    /// compare all items if they come back.
+    /// </summary>
+    public bool HasOtherWriters => index.Store is not KeyValueStore { IsReplicated: false };
+
     private IndexLayout Layout => index.Layout;
 
     private QueryRange AllItems => QueryRange.OfPrefix(Layout.Items);
@@ -49,17 +58,64 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     /// <param name="known">The names of items that have differed before.</param>
     /// <returns>The name of an item for which the index has other keys, or else the items that are left.</returns>
     public async ValueTask<(Bytes? Differing, QueryRange? Left)> BeginAsync(
-        IndexId id, Bytes[] known, Revision revision, CancellationToken cancellation)
+        IndexState state, ListedIndex listed, Bytes[] known, CancellationToken cancellation)
     {
-        if (await CompareSamplesAsync(id.Number, known, revision, cancellation) is { } sample)
+        IndexId id = state.Id;
+        if (await CompareSamplesAsync(id.Number, known, state.Revision, cancellation) is { } sample)
         {
             return (sample, null);
         }
 
-        return FindLeft(await ReadBuildsAsync(id, cancellation)) is { } left
+        ComparedBuild[] builds = await ReadBuildsAsync(id, cancellation);
+        ComparedBuild? own = Array.Find(builds, IsOwn);
+        if (own is null && !listed.Sample.IsEmpty && state.Through.Value == 0)
+        {
+            // Another build has begun this index because of a difference, which its entries do not show yet.
+            return (listed.Sample, null);
+        }
+
+        _agreement = new Agreement(id, own?.Through ?? state.Through);
+        return FindLeft(builds) is { } left
             ? await CompareItemsAsync(id, left, AwaitedMax, cancellation)
             : (null, null);
     }
+
+    /// <summary>The revision after which a check must examine the changed items, in order to compare them.</summary>
+    /// <param name="after">That which the check needs for itself. Another build's mark may have moved it on.</param>
+    public async ValueTask<Revision> WidenAsync(IndexId id, Revision after, CancellationToken cancellation)
+    {
+        Revision through = ThroughOf(id);
+        if (!HasOtherWriters || through >= after)
+        {
+            return after;
+        }
+
+        Revision recorded = Array.Find(await ReadBuildsAsync(id, cancellation), IsOwn)?.Through ?? default;
+        return Math.Min(after, Math.Max(through, recorded));
+    }
+
+    /// <summary>A check has compared the items that have changed up to its revision.</summary>
+    public void NoteCheck(IndexState state) => _agreement = new Agreement(state.Id, state.Revision);
+
+    /// <summary>Spares the next start of this build the changes that the checks have compared.</summary>
+    public async ValueTask RecordChecksAsync(IndexId id, CancellationToken cancellation)
+    {
+        ComparedBuild[] builds = HasOtherWriters ? await ReadBuildsAsync(id, cancellation) : [];
+        if (Array.Find(builds, IsOwn) is { } own && ThroughOf(id) is var through && through > own.Through)
+        {
+            await WriteAsync(id, builds, own with { Through = through }, cancellation);
+        }
+    }
+
+    /// <summary>Whether an item has current entries for other keys than the selector returns.</summary>
+    public bool Differs(KeyValue? item, ReceiptPart stored) =>
+        stored.IsCurrent && !IndexKeys.AreUnknown(stored.Keys)
+        && index.FindKeys(new StoredItem(item!)) is var keys
+        && !IndexKeys.AreUnknown(keys) && !new HashSet<Bytes>(keys).SetEquals(stored.Keys);
+
+    /// <summary>Whether another build can have written an entry, so that the selector is not at fault.</summary>
+    public async ValueTask<bool> IsSharedAsync(IndexId id, CancellationToken cancellation) =>
+        !Array.TrueForAll(await ReadBuildsAsync(id, cancellation), IsOwn);
 
     /// <summary>If one of the remaining items differs, the next use of the index builds a new one.</summary>
     public void FinishLater(IndexId id, QueryRange? rest)
@@ -85,17 +141,20 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
     public void NoteAgreement(IndexId id) => _agreeing = id;
 
     /// <summary>The write that records this build as agreeing with an index that it begins.</summary>
-    public Operation RecordOfNew(IndexId id) => Operation.Put(Layout.BuildsOf(id.Number), _build);
+    public Operation RecordOfNew(IndexId id) =>
+        Operation.Put(Layout.BuildsOf(id.Number), ComparedBuild.Encode([new(_build, Through: default)]));
 
     /// <summary>The items that this build has yet to compare; null if there are none.</summary>
-    private QueryRange? FindLeft(string[] builds) => Array.Find(builds, IsOwn)?.Split(':') switch
+    private QueryRange? FindLeft(ComparedBuild[] builds) => Array.Find(builds, IsOwn) switch
     {
         null => AllItems,
-        [_, var next] => AllItems.From(Layout.ItemOf(Convert.FromHexString(next))),
+        { Next: { } next } => AllItems.From(Layout.ItemOf(next)),
         _ => null,
     };
 
-    private bool IsOwn(string build) => build.StartsWith(_build, StringComparison.Ordinal);
+    private bool IsOwn(ComparedBuild compared) => compared.Build == _build;
+
+    private Revision ThroughOf(IndexId id) => _agreement is var known && known.Index == id ? known.Through : default;
 
     private async Task FinishAsync(IndexId id, QueryRange? rest)
     {
@@ -152,29 +211,37 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         return (null, range);
     }
 
-    private async ValueTask<string[]> ReadBuildsAsync(IndexId id, CancellationToken cancellation)
+    private async ValueTask<ComparedBuild[]> ReadBuildsAsync(IndexId id, CancellationToken cancellation)
     {
         Bytes[] key = [Layout.BuildsOf(id.Number)];
         KeyValue?[] found = (await PointReads.ReadAsync(index.Store, key, revision: null, cancellation)).Found;
-        return found[0]?.Value.ToString().Split(' ') ?? [];
+        ComparedBuild[] builds = ComparedBuild.Read(found[0]);
+        return HasOtherWriters || Array.TrueForAll(builds, IsOwn) ? builds : [];
     }
 
-    /// <summary>If the record is lost or refused, the next start only compares again.</summary>
     /// <param name="left">The items that are not compared yet; null for none.</param>
     private async ValueTask RecordAsync(IndexId id, QueryRange? left, CancellationToken cancellation)
     {
-        string[] builds = await ReadBuildsAsync(id, cancellation);
+        ComparedBuild[] builds = await ReadBuildsAsync(id, cancellation);
 
         // Another instance of this build may have come further.
-        if (FindLeft(builds) is not { } recorded || (left is { } own && !recorded.Contains(own.Start))
-            || index.Set.Catalog is not { } catalog || !catalog.Has(id))
+        if (FindLeft(builds) is { } recorded && (left is not { } own || recorded.Contains(own.Start)))
+        {
+            Bytes? next = left is { Start: var start } ? Layout.NameOfItem(start) : default(Bytes?);
+            await WriteAsync(id, builds, new ComparedBuild(_build, ThroughOf(id), next), cancellation);
+        }
+    }
+
+    /// <summary>If the record is lost or refused, the next start only compares again.</summary>
+    private async ValueTask WriteAsync(
+        IndexId id, ComparedBuild[] builds, ComparedBuild own, CancellationToken cancellation)
+    {
+        if (index.Set.Catalog is not { } catalog || !catalog.Has(id))
         {
             return;
         }
 
-        string entry =
-            left is { Start: var next } ? $"{_build}:{Convert.ToHexString(Layout.NameOfItem(next).Span)}" : _build;
-        string value = string.Join(' ', builds.Where(build => !IsOwn(build)).Prepend(entry).Take(BuildsMax));
+        Bytes value = ComparedBuild.Encode(builds.Where(build => !IsOwn(build)).Prepend(own).Take(BuildsMax));
         var write = new Transaction
         {
             When = [Condition.Unchanged(Layout.Catalog, catalog.Modified)],
@@ -229,10 +296,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
         for (int at = 0; at < samples.Length; at++)
         {
-            if (Receipt.Read(found[at], found[samples.Length + at]).Of(number) is { IsCurrent: true, Keys: var stored }
-                && index.FindKeys(new StoredItem(found[at]!)) is var keys
-                && !IndexKeys.AreUnknown(keys) && !IndexKeys.AreUnknown(stored)
-                && !new HashSet<Bytes>(keys).SetEquals(stored))
+            if (Differs(found[at], Receipt.Read(found[at], found[samples.Length + at]).Of(number)))
             {
                 return samples[at];
             }
@@ -240,4 +304,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
         return null;
     }
+
+    /// <param name="Through">The items that have changed after it are still to be compared.</param>
+    private sealed record Agreement(IndexId Index, Revision Through);
 }

@@ -46,6 +46,13 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
         GuardedWrite write, bool reads, CancellationToken cancellation)
     {
         IndexCheck settled = await index.Monitor.SettleAsync(progress: null, cancellation);
+        if (settled.State.Id.Number != number)
+        {
+            // The check has left the stored index for which the write was composed. The catalog exists, so it fails.
+            write.RequireUnchanged(index.Layout.Catalog, default);
+            return null;
+        }
+
         // Such an item may have a claimed key. But it must be possible to correct those items one by one.
         if (!_mends && await index.Audit.FindUnplacedAsync(settled, cancellation) is { } unplaced)
         {

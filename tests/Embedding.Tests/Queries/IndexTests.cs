@@ -181,7 +181,7 @@ public sealed class IndexTests : StoreFixture
         reads = 0;
 
         Assert.That((await book.ByNumber.FindAsync(-1))?.Key, Is.EqualTo((Bytes)"new"));
-        Assert.That(reads, Is.EqualTo(7), "the state, the changed item twice, its receipt, the entries, the item");
+        Assert.That(reads, Is.EqualTo(6), "the state, the changed item, its receipt, the entries, the item");
     }
 
     [Test]
