@@ -90,7 +90,7 @@ internal sealed class BackplaneWriter(
 
     private async Task WriteAllAsync()
     {
-        while (Take(keepsWriting: false) is { } batch)
+        while (Take() is { } batch)
         {
             using var timeout = new CancellationTokenSource(BackplaneContext.Patience, context.Time);
             using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.Stopping);
@@ -102,11 +102,12 @@ internal sealed class BackplaneWriter(
             }
             catch (Exception) when (ending.IsCancellationRequested)
             {
-                // The batches behind it fail too. Otherwise each would wait as long again.
+                // The batches behind it fail too. Otherwise each would wait as long again. They are all taken before
+                // the first one fails, so that a message that is sent in reaction to the failure gets its own attempt.
                 StoreError error = timeout.IsCancellationRequested ? StoreError.TimedOut : StoreError.Stopped;
-                for (WaitingBatch? next = batch; next is not null; next = Take(keepsWriting: true))
+                foreach (WaitingBatch failed in TakeAll().Prepend(batch))
                 {
-                    Finish(next, new StoreException(error));
+                    Finish(failed, new StoreException(error));
                 }
             }
             catch (Exception exception)
@@ -179,18 +180,29 @@ internal sealed class BackplaneWriter(
         }
     }
 
-    /// <param name="keepsWriting">Whether the loop goes on even if nothing waits.</param>
-    private WaitingBatch? Take(bool keepsWriting)
+    /// <summary>Null if nothing waits. The next message then starts the loop again.</summary>
+    private WaitingBatch? Take()
     {
         lock (_gate)
         {
-            _isWriting = _waiting.TryDequeue(out WaitingBatch? batch) || keepsWriting;
+            _isWriting = _waiting.TryDequeue(out WaitingBatch? batch);
             if (batch == _open)
             {
                 _open = null;
             }
 
             return batch;
+        }
+    }
+
+    private WaitingBatch[] TakeAll()
+    {
+        lock (_gate)
+        {
+            WaitingBatch[] all = [.. _waiting];
+            _waiting.Clear();
+            _open = null;
+            return all;
         }
     }
 

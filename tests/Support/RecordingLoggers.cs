@@ -11,6 +11,9 @@ public sealed class RecordingLoggers : ILoggerProvider
     /// <summary>Of each line, the values with their names: messages need not have them in their text.</summary>
     public ConcurrentQueue<string> Values { get; } = [];
 
+    /// <summary>Called after each line, on the thread that logs it.</summary>
+    public Action? Logged { get; set; }
+
     public ILogger CreateLogger(string categoryName) => new Recorder(categoryName, this);
 
     public void Dispose()
@@ -33,6 +36,7 @@ public sealed class RecordingLoggers : ILoggerProvider
         {
             all.Lines.Enqueue($"{category}: {formatter(state, exception)}");
             all.Values.Enqueue(string.Join(' ', state as IEnumerable<KeyValuePair<string, object?>> ?? []));
+            all.Logged?.Invoke();
         }
     }
 }

@@ -133,6 +133,32 @@ public sealed class BackplaneTroubleTests : IDisposable
     }
 
     [Test]
+    public async Task Send_WhileEarlierOnesAreFailing_GetsItsOwnAttempt()
+    {
+        var time = new FakeTimeProvider();
+        await using HubInstance sender = await HubInstance.StartAsync(_store, time: time);
+        HubListener listener = await sender.ConnectAsync();
+        sender.Link.IsCut = true;
+        Task first = sender.Clients.All.SendAsync("Hear", "lost");
+        await Patience.UntilAsync(() => sender.Link.Refused > 0);
+        Task? last = null;
+        sender.Logged = () =>
+        {
+            if (last is null && sender.Log.Contains("has not confirmed"))
+            {
+                sender.Link.IsCut = false;
+                last = sender.Clients.All.SendAsync("Hear", "last");
+            }
+        };
+
+        time.Advance(TimeSpan.FromSeconds(30));
+
+        Assert.That(await Patience.ErrorOfAsync(() => first), Is.EqualTo(StoreError.TimedOut));
+        await last!.WaitAsync(Patience.Limit);
+        Assert.That(await listener.HearUntilAsync("last"), Is.Empty);
+    }
+
+    [Test]
     public async Task Send_WhoseResponseAndKeyAreBothLost_FailsAndIsNotRepeated()
     {
         var time = new FakeTimeProvider();

@@ -41,6 +41,9 @@ internal sealed class HubInstance : IAsyncDisposable
 
     public string Log => string.Join('\n', _loggers.Lines);
 
+    /// <inheritdoc cref="RecordingLoggers.Logged"/>
+    public Action? Logged { get => _loggers.Logged; set => _loggers.Logged = value; }
+
     public static async Task<HubInstance> StartAsync(
         IKeelsonStore store, Action<KeelsonBackplaneOptions>? configure = null, TimeProvider? time = null)
     {
