@@ -42,11 +42,12 @@ internal sealed class ApiServerCore : IAsyncDisposable
         _authorization = new AuthorizationStage(_context, _storage);
         _admission = new AdmissionStage(_context, _storage, _authorization);
         _filters = new FilterStage(_context, _storage, _authorization, _admission.Writer);
-        _handlers = new HandlerStage(_context, _storage, _admission, _filters);
+        _handlers = new HandlerStage(_context, _storage, _authorization, _admission, _filters);
         Application = new ApiApplication(_handlers.Dispatcher, _filters.Access, _filters.Limits, server, logger)
         {
             Metrics = _filters.Metrics,
             Gate = _filters.Gate,
+            Machines = _authorization.Guard,
             Heartbeats = new(time),
             Features = _context.Features,
             Audit = _filters.Audit,
@@ -148,6 +149,7 @@ internal sealed class ApiServerCore : IAsyncDisposable
             _admission.Topologies,
             _filters.Flows.Listener,
             _authorization.Nodes,
+            _authorization.Machines,
             _authorization.Rbac,
             _handlers.Aggregator,
             _admission.Definitions.Catalog);

@@ -85,6 +85,11 @@ public sealed record ApiServerOptions
     /// <summary>Responds to the other paths below /keelson, with null for an unknown one.</summary>
     internal Func<string, CancellationToken, Task<byte[]?>>? RespondAsMachine { get; init; }
 
+    /// <summary>
+    /// Gets the records of all machines at the start, and whenever one has lost its name. The watch cache waits for it.
+    /// </summary>
+    internal Action<IEnumerable<Client.Machines.KnownMachine>>? RevocationsChanged { get; init; }
+
     /// <summary>The space of a store in this process; null if the store enforces its quota itself.</summary>
     public Etcd.IStoreSpace? StoreSpace { get; init; }
 

@@ -57,6 +57,9 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
         {
             RespondAsMachine = _service is null ? null : _service.RespondToClientAsync,
             AreWritesPaused = _service is null ? null : _service.AreWritesPaused,
+            RevocationsChanged = _service is null
+                ? null
+                : machines => RevokedMachine.Save(Directory, machines, context.Warnings.WriteLine),
         };
         if (_member is not { } member)
         {

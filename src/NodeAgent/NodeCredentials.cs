@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.NodeAgent.Credentials;
 using Keelson.NodeAgent.Logging;
 using Keelson.Rpc.Server;
@@ -41,9 +42,15 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     /// <summary>Returns when the kubeconfig is usable. Waits while no API server responds.</summary>
     /// <exception cref="IOException">No certificate is to be had; the message says what to do.</exception>
     /// <exception cref="FormatException">A kubeconfig has a mistake.</exception>
+    /// <exception cref="ApiException">The certificate has expired, and this machine was removed.</exception>
     public async Task PrepareAsync(CancellationToken cancellation)
     {
         if (FindError() is not { } error)
+        {
+            return;
+        }
+
+        if (await TryRenewExpiredAsync(cancellation))
         {
             return;
         }
@@ -58,6 +65,10 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         {
             ApiClient client = ApiClient.Connect(options with { Kubeconfig = bootstrap });
             _files.Create(await OrderAsync(client, cancellation), bootstrap);
+        }
+        catch (ApiException exception) when (MachineRegister.IsNameInUse(exception))
+        {
+            throw new IOException(exception.Message, exception);
         }
         catch (ApiException exception) when (exception.Code is 401 or 403)
         {
@@ -128,6 +139,39 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
 
         options.Logger.CertificateRenewed(node);
         return CheckPeriod;
+    }
+
+    /// <summary>The masters renew the expired certificate of an autonomous node, and refuse every other.</summary>
+    private async Task<bool> TryRenewExpiredAsync(CancellationToken cancellation)
+    {
+        if (!IsOwnExpired())
+        {
+            return false;
+        }
+
+        try
+        {
+            _files.Replace(await OrderAsync(ApiClient.Connect(options), cancellation));
+            return true;
+        }
+        catch (ApiException refusal)
+            when (refusal.Code == 401 && (File.Exists(bootstrap) || !MachineRegister.ProvesRemoval(refusal)))
+        {
+            return false;
+        }
+    }
+
+    private bool IsOwnExpired()
+    {
+        try
+        {
+            return _files.Read() is { IsOwn: true } present && present.User == User && present.End <= Now;
+        }
+        catch (Exception exception) when (exception is IOException or FormatException)
+        {
+            // FindError has reported it.
+            return false;
+        }
     }
 
     private Task<string> OrderAsync(ApiClient client, CancellationToken cancellation) =>

@@ -26,6 +26,7 @@ internal static class WellKnown
     public const string DefaultIngressClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
     public const string RollbackToAnnotation = "deprecated.deployment.rollback.to";
     public const string MasterLabel = "node-role.kubernetes.io/control-plane";
+    public const string AutonomousAnnotation = "node.keelson/autonomous";
     public const string WireGuardKeysAnnotation = "node.keelson/wireguard-keys";
     public const string WireGuardRotationAnnotation = "node.keelson/wanted-wireguard-keys";
     public const string ClusterRangesAnnotation = "node.keelson/cluster-cidrs";

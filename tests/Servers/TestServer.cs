@@ -88,9 +88,7 @@ internal sealed class TestServer : IAsyncDisposable
     {
         SslClientAuthenticationOptions tls = CreateTls();
         tls.ClientCertificates = certificate is null ? null : [certificate];
-        var client = new HttpClient(new SocketsHttpHandler { SslOptions = tls });
-        client.DefaultRequestHeaders.Authorization = token is null ? null : new("Bearer", token);
-        return new ApiClient(new HttpConnection(client, new Uri(_node.Address), "keelson-tests"));
+        return ClientOf(new BearerHandler(token) { InnerHandler = new SocketsHttpHandler { SslOptions = tls } });
     }
 
     private SslClientAuthenticationOptions CreateTls()
@@ -121,4 +119,14 @@ internal sealed class TestServer : IAsyncDisposable
 
     private ApiClient ClientOf(HttpMessageHandler handler) =>
         new(new HttpConnection(new HttpMessageInvoker(handler), new Uri(_node.Address), "keelson-tests"));
+
+    private sealed class BearerHandler(string? token) : DelegatingHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(
+            HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            request.Headers.Authorization = token is null ? null : new("Bearer", token);
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 }

@@ -4,6 +4,7 @@ using Keelson.Simulation.ControlPlane;
 using Keelson.Simulation.Histories;
 using Keelson.Simulation.Indexes;
 using Keelson.Simulation.Lives;
+using Keelson.Simulation.NodeNames;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.Users;
 using Keelson.Simulation.Watches;
@@ -30,6 +31,7 @@ internal static class Program
         ["histories"] = static seed => new HistoryRun(seed).Run(),
         ["indexes"] = static seed => new IndexRun(seed).Run(),
         ["lives"] = static seed => new LifeRun(seed).Run(),
+        ["names"] = static seed => new NameRun(seed).Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
         ["watches"] = static seed => new WatchRun(seed).Run(),

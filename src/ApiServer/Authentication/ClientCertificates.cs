@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Formats.Asn1;
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport.Certificates;
@@ -16,11 +15,6 @@ namespace Keelson.ApiServer.Authentication;
 /// </summary>
 internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, Meter meter)
 {
-    /// <summary>
-    /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
-    /// </summary>
-    public const string CredentialId = "authentication.kubernetes.io/credential-id";
-
     private readonly ConditionalWeakTable<X509Certificate2, Verification> _known = [];
 
     private readonly Histogram<double> _lifetimes = meter.CreateBucketed(
@@ -46,6 +40,13 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     public UserInfo? Find(X509Certificate2 certificate) =>
         VerdictOn(certificate) is var verdict && verdict.Expiry > time.GetUtcNow() ? verdict.User : null;
 
+    /// <summary>The node whose certificate this was until it expired; null for every other certificate.</summary>
+    public UserInfo? FindExpiredNode(X509Certificate2 certificate) =>
+        VerdictOn(certificate) is { User: { } user } verdict && verdict.Expiry <= time.GetUtcNow()
+        && NodeUser.TryRead(user, out _)
+            ? user
+            : null;
+
     private Verification VerdictOn(X509Certificate2 certificate)
     {
         int version = trust.Version();
@@ -57,12 +58,14 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
         return verdict;
     }
 
+    /// <summary>An expired certificate is verified as of its last second. The callers check the expiry.</summary>
     private Verification Verify(X509Certificate2 certificate)
     {
         try
         {
-            return trust.Accepts(certificate, time.GetUtcNow())
-                ? new Verification(ToUser(certificate), new DateTimeOffset(certificate.NotAfter))
+            DateTimeOffset now = time.GetUtcNow(), expiry = new(certificate.NotAfter);
+            return trust.Accepts(certificate, now < expiry ? now : expiry.AddSeconds(-1))
+                ? new Verification(ToUser(certificate), expiry)
                 : Verification.Rejected;
         }
         catch (AsnContentException)
@@ -74,10 +77,10 @@ internal sealed class ClientCertificates(ClientTrust trust, TimeProvider time, M
     private static UserInfo? ToUser(X509Certificate2 certificate)
     {
         (string name, IReadOnlyList<string> groups) = CertificateSubject.Read(certificate.SubjectName.RawData);
-        string id = $"X509SHA256={Convert.ToHexStringLower(SHA256.HashData(certificate.RawData))}";
+        string id = UserInfo.CertificatePrefix + UserInfo.HashOf(certificate);
         return name.Length == 0 ? null : new UserInfo(name, groups)
         {
-            Extra = new Dictionary<string, List<string>> { [CredentialId] = [id] },
+            Extra = new Dictionary<string, List<string>> { [UserInfo.CredentialKey] = [id] },
         }.AsAuthenticated();
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Diagnostics;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Keelson.ApiServer.Machines;
 using Keelson.ApiServer.Requests;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
@@ -25,6 +26,9 @@ internal sealed class RequestAuthenticator(
     /// </summary>
     private const string TokenProtocol = "base64url.bearer.authorization.k8s.io.";
 
+    /// <summary>All that a node needs to get a certificate: it creates a request there, and watches it.</summary>
+    private const string RenewalPath = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
+
     /// <summary>Not 401, which makes clients discard their credentials or give up.</summary>
     private static readonly StatusError Undecided =
         StatusErrors.Unavailable("the token cannot be checked, because the store does not respond");
@@ -33,6 +37,8 @@ internal sealed class RequestAuthenticator(
     public required IReadOnlyList<string> Audiences { get; init; }
 
     public required AuthenticationAttempts Attempts { get; init; }
+
+    public required MachineGuard Machines { get; init; }
 
     public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
     {
@@ -51,7 +57,7 @@ internal sealed class RequestAuthenticator(
 
         if (certificate is not null && certificates.Identify(certificate) is { } holder)
         {
-            return Attempts.Accept(holder, started);
+            return Decide(holder, await Machines.CheckAsync(holder, certificate, cancellation), started);
         }
 
         string token = offered ?? TokenOf(http.Request.Headers.Authorization.ToString());
@@ -62,6 +68,16 @@ internal sealed class RequestAuthenticator(
             return result is { IsOK: true, Value.User: { } user }
                 ? Attempts.Accept(user, started)
                 : Attempts.Refuse(result.Error ?? StatusErrors.Unauthorized, hasCredentials: true, started);
+        }
+
+        if (certificate is not null && certificates.FindExpiredNode(certificate) is { } expired)
+        {
+            string path = http.Request.Path.Value ?? "";
+            StatusError? refusal = await Machines.CheckAsync(expired, certificate, cancellation)
+                ?? (path == RenewalPath || HealthPaths.IsProbe(path)
+                    ? await Machines.CheckRenewalAsync(expired, cancellation)
+                    : StatusErrors.Unauthorized);
+            return Decide(expired, refusal, started);
         }
 
         bool hasCredentials = offered is not null || certificate is not null;
@@ -82,9 +98,14 @@ internal sealed class RequestAuthenticator(
         foreach (IAuthenticator authenticator in token.Length <= TokenLengthMax ? authenticators : [])
         {
             TokenResult? result = await authenticator.FindAsync(token, audiences, cancellation);
-            if (result?.User is not null)
+            if (result?.User is { } user)
             {
-                return result;
+                return await Machines.CheckAsync(user, certificate: null, cancellation) switch
+                {
+                    null => result,
+                    { Code: StatusCodes.Status401Unauthorized } => TokenResult.Refuse("the token's node was removed"),
+                    _ => Undecided,
+                };
             }
 
             notes ??= result?.Notes;
@@ -94,6 +115,9 @@ internal sealed class RequestAuthenticator(
 
         return isUndecided ? Undecided : TokenResult.Refuse(errors) with { Notes = notes };
     }
+
+    private ApiResult<UserInfo> Decide(UserInfo user, StatusError? refusal, long started) =>
+        refusal is null ? Attempts.Accept(user, started) : Attempts.Refuse(refusal, hasCredentials: true, started);
 
     /// <summary>
     /// Removes the token from the request, which may go on to a node. Null if there is none, empty if it is malformed

@@ -137,7 +137,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
     private static UserInfo UserOf(VerifiedToken token)
     {
         TokenClaims claims = token.Claims;
-        Dictionary<string, List<string>> extra = new() { [$"{Extra}credential-id"] = [$"JTI={token.Id}"] };
+        Dictionary<string, List<string>> extra = new() { [UserInfo.CredentialKey] = [$"JTI={token.Id}"] };
         if (claims.Bound is { Kind: "Pod" } pod)
         {
             extra[$"{Extra}pod-name"] = [pod.Name];
@@ -146,7 +146,7 @@ internal sealed class ServiceAccountAuthenticator(ObjectStorage storage, TokenSi
 
         if ((claims.Bound is { Kind: "Node" } bound ? new NamedUid(bound.Name, bound.Uid) : claims.Node) is { } node)
         {
-            extra[$"{Extra}node-name"] = [node.Name];
+            extra[UserInfo.NodeNameKey] = [node.Name];
             extra[$"{Extra}node-uid"] = [node.Uid];
         }
 

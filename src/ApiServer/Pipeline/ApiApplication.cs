@@ -3,6 +3,7 @@ using Keelson.ApiServer.Authorization.Nodes;
 using Keelson.ApiServer.FlowControl;
 using Keelson.ApiServer.Handlers;
 using Keelson.ApiServer.Handlers.Reviews;
+using Keelson.ApiServer.Machines;
 using Keelson.ApiServer.Pipeline.Audit;
 using Keelson.ApiServer.Pipeline.Metrics;
 using Keelson.ApiServer.Requests;
@@ -37,6 +38,8 @@ internal sealed class ApiApplication(
     public required ServerMetrics Metrics { get; init; }
 
     public required RequestGate Gate { get; init; }
+
+    public required MachineGuard Machines { get; init; }
 
     public required HeartbeatBatches Heartbeats { get; init; }
 
@@ -172,6 +175,7 @@ internal sealed class ApiApplication(
         }
 
         audited?.Impersonated = ReferenceEquals(user.Value, client.Value) ? null : user.Value;
+        using IDisposable? revocable = isLongRunning ? Machines.EndWhenRevoked(client.Value!, ending) : null;
         // Simulated nodes, in this process, do not wait: a test's clock would stop for each batch.
         if (context.Connection.RemotePort > 0)
         {

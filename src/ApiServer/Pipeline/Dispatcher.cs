@@ -63,6 +63,8 @@ internal sealed class Dispatcher
 
     public required MachinePages Machine { get; init; }
 
+    public required MachineRecordPages Records { get; init; }
+
     public required TunnelHandler Tunnels { get; init; }
 
     public required DefinitionCatalog Definitions { get; init; }
@@ -183,6 +185,11 @@ internal sealed class Dispatcher
         if (await Health.HandleAsync(call) is { } health)
         {
             return health;
+        }
+
+        if (MachineRecordPages.IsPath(call.Info.Path))
+        {
+            return await Records.HandleAsync(call);
         }
 
         if (call.Info.Verb != "get")

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
 namespace Keelson.ApiServer.Requests;
 
 /// <summary>The user that sent a request.</summary>
@@ -16,6 +19,17 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 
     public const string AnonymousName = "system:anonymous";
 
+    /// <summary>
+    /// An attribute that names the credential, because users can have several (apiserver, pkg/authentication/user).
+    /// </summary>
+    public const string CredentialKey = "authentication.kubernetes.io/credential-id";
+
+    /// <summary>An attribute of a service account: the node of the pod that its token is bound to.</summary>
+    public const string NodeNameKey = "authentication.kubernetes.io/node-name";
+
+    /// <summary>What precedes a certificate's hash in <see cref="CredentialKey"/>.</summary>
+    public const string CertificatePrefix = "X509SHA256=";
+
     public static readonly UserInfo Anonymous = new(AnonymousName, [Unauthenticated]);
 
     /// <summary>This server, for the objects that it writes by itself.</summary>
@@ -29,6 +43,15 @@ internal sealed record UserInfo(string Name, IReadOnlyList<string> Groups)
 
     /// <summary>The verb by which a client acts as this user, if that impersonation is constrained.</summary>
     public string? ImpersonationConstraint { get; init; }
+
+    /// <summary>Null unless the user has shown a client certificate.</summary>
+    public string? CertificateHash => Extra.GetValueOrDefault(CredentialKey) is [var id]
+        && id.StartsWith(CertificatePrefix, StringComparison.Ordinal)
+            ? id[CertificatePrefix.Length..]
+            : null;
+
+    public static string HashOf(X509Certificate2 certificate) =>
+        Convert.ToHexStringLower(certificate.GetCertHash(HashAlgorithmName.SHA256));
 
     public bool IsMember(string group) => Groups.Contains(group);
 

@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.Etcd;
 
 namespace Keelson.ApiServer.WatchCache;
 
@@ -23,6 +24,14 @@ internal sealed class CacheListeners(params ICacheListener[] all) : ICacheListen
         foreach (ICacheListener listener in all)
         {
             listener.Apply(kind, storeEvent);
+        }
+    }
+
+    public void ApplyOther(string key, WatchEvent change)
+    {
+        foreach (ICacheListener listener in all)
+        {
+            listener.ApplyOther(key, change);
         }
     }
 }

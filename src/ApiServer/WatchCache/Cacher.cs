@@ -283,6 +283,10 @@ internal sealed class Cacher : IAsyncDisposable
 
                 events.Add(storeEvent);
             }
+            else
+            {
+                _listeners.ApplyOther(key, change);
+            }
         }
 
         foreach ((KindCache cache, List<StoreEvent> events) in byCache)

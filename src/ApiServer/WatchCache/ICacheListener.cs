@@ -1,4 +1,5 @@
 using Keelson.ApiServer.Registry.Resources;
+using Keelson.Etcd;
 
 namespace Keelson.ApiServer.WatchCache;
 
@@ -16,4 +17,9 @@ internal interface ICacheListener
     /// changes of other objects (<see cref="LateObjects"/>).
     /// </summary>
     void Apply(ServedKind kind, StoreEvent storeEvent);
+
+    /// <summary>Applies the next change of a key that is no object's. Its memory is valid during the call.</summary>
+    void ApplyOther(string key, WatchEvent change)
+    {
+    }
 }

@@ -19,9 +19,10 @@ internal static class LeaveCommand
             Define.Switch("--force", "Only delete this machine's keys and store data. The machine must be stopped.");
         var abandons = Define.Switch(
             StrandedVolumes.Flag, "Leave even if claims have their data on the node. The data stays on its disk.");
+        var now = Define.Switch("--now", "Revoke the node's certificates at once, without a drain, as after a theft.");
         var command = new Command("leave", "Drain a machine and remove it from the cluster (run on a master)")
         {
-            name, directory, timeout, abandons, force,
+            name, directory, timeout, abandons, now, force,
         };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
         {
@@ -32,8 +33,7 @@ internal static class LeaveCommand
                 : removal.LeaveAsync(
                     LocalMaster.Open(own, TimeProvider.System),
                     flags.GetValue(name),
-                    flags.ReadDuration(timeout),
-                    flags.GetValue(abandons));
+                    new LeaveOptions(flags.ReadDuration(timeout), flags.GetValue(abandons), flags.GetValue(now)));
         }));
         return command.WithExamples("""
             # Drain and remove the node worker-1
@@ -41,6 +41,9 @@ internal static class LeaveCommand
 
             # Remove a lost node, although claims have their data on it
             keelson leave worker-2 --abandon-volumes
+
+            # Shut out a stolen node, which may still be running
+            keelson leave shop-7 --now --abandon-volumes
 
             # Reset this stopped machine, so that it can join again
             keelson leave --force

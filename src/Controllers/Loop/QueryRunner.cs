@@ -1,3 +1,4 @@
+using Keelson.Client.Machines;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.AuthorizationV1;
 using Keelson.Objects.AutoscalingV1;
@@ -22,6 +23,7 @@ internal sealed class QueryRunner(ApiClient client)
                     ServerQuery.ObjectsOf objects => objects.Then(await ListAsync(objects, cancellation)),
                     ServerQuery.Current current => current.Then(await GetAsync(current, cancellation)),
                     ServerQuery.Access access => access.Then(await ReviewAsync(access.Review, cancellation)),
+                    ServerQuery.Machines machines => machines.Then(await ListMachinesAsync(cancellation)),
                     ServerQuery.Features served => served.Then(await VersionDiscovery.ReadAsync(client, cancellation)),
                     _ => throw new NotSupportedException(query.GetType().Name),
                 };
@@ -62,6 +64,18 @@ internal sealed class QueryRunner(ApiClient client)
     private async Task<IReadOnlyList<KubernetesObject>> ListAsync(
         ServerQuery.ObjectsOf query, CancellationToken cancellation) => (await client.Connection.ListAsync(
         new ListRequest(query.Kind) { Namespace = query.Namespace }, cancellation)).Items;
+
+    private async Task<KnownMachine[]> ListMachinesAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            return await new MachineRegister(client).ListAsync(cancellation);
+        }
+        catch (ApiException refusal) when (MachineRegister.IsUnknownTo(refusal))
+        {
+            return [];
+        }
+    }
 
     private async Task<bool> ReviewAsync(SubjectAccessReviewSpec review, CancellationToken cancellation)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Client.Caches;
+using Keelson.Client.Machines;
 using Keelson.Controllers.Loop;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
@@ -17,5 +18,15 @@ internal sealed class PodRangeController(Watches watches, IPNetwork? cluster, IP
 
     public string EventSource => "cidrAllocator";
 
-    public Plan PlanFor(ObjectKey key, Moment now) => PodRangePlan.Of(cluster!.Value, _nodes.List(), secondary);
+    /// <summary>The records are read after the nodes, so a deletion in between hides no range.</summary>
+    public Plan PlanFor(ObjectKey key, Moment now)
+    {
+        IReadOnlyList<Node> nodes = _nodes.List();
+        Plan PlanWith(IReadOnlyList<KnownMachine> machines) =>
+            PodRangePlan.Of(cluster!.Value, nodes, secondary, machines);
+
+        return nodes.Any(PodRangePlan.NeedsRange)
+            ? new Plan { Query = new ServerQuery.Machines(PlanWith) }
+            : PlanWith([]);
+    }
 }

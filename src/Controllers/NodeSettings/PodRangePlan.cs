@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base;
 using Keelson.Base.Codec;
+using Keelson.Client.Machines;
 using Keelson.Controllers.Plans;
 using Keelson.Objects.CoreV1;
 
@@ -33,36 +34,70 @@ internal static class PodRangePlan
 
     /// <param name="cluster">The addresses of all pods.</param>
     /// <param name="secondary">The pods' addresses in the other family. A node gets both ranges or none.</param>
-    public static Plan Of(IPNetwork cluster, IReadOnlyList<Node> nodes, IPNetwork? secondary = null)
+    /// <param name="machines">The records of deleted Nodes; null for none.</param>
+    public static Plan Of(
+        IPNetwork cluster,
+        IReadOnlyList<Node> nodes,
+        IPNetwork? secondary = null,
+        IReadOnlyList<KnownMachine>? machines = null)
     {
+        IPNetwork[] families = secondary is { } second ? [cluster, second] : [cluster];
         Node[] waiting = [.. nodes.Where(NeedsRange).OrderBy(static node => node.Metadata.CreationTimestamp)];
-        IPNetwork[] taken = [.. nodes.SelectMany(RangesOf)];
-        IEnumerable<IPNetwork[]> free = secondary is { } second
-            ? Free(cluster, taken).Zip(Free(second, taken), static (one, other) => new[] { one, other })
-            : Free(cluster, taken).Select(static network => new[] { network });
-        Write[] writes = [.. waiting.Zip(free, Assign)];
+        HashSet<string> served = [.. from node in nodes where node.Spec.PodCIDR.Length > 0 select node.Metadata.Name];
+        KnownMachine[] absent = [.. (machines ?? []).Where(machine => !served.Contains(machine.Name))];
+        IPNetwork[] used = [.. nodes.SelectMany(static node => Parse(node.Spec.PodCIDRs ?? [node.Spec.PodCIDR]))];
+        Dictionary<string, IPNetwork[]> held = absent.Where(static machine => machine.HoldsRanges)
+            .ToDictionary(static machine => machine.Name, static machine => Parse(machine.PodRanges));
+
+        // A machine that comes back gets the ranges in which its pods may still have their addresses.
+        ILookup<bool, Node> returns = waiting.ToLookup(node => held.GetValueOrDefault(node.Metadata.Name) is { } own
+            && own.Length == families.Length && own.Zip(families).All(static pair => Overlap(pair.First, pair.Second))
+            && !own.Any(range => used.Any(other => Overlap(range, other))));
+        IPNetwork[] taken = [.. used, .. held.Values.SelectMany(static ranges => ranges)];
+        IPNetwork[] former = [.. absent.SelectMany(static machine => Parse(machine.PodRanges))];
+        Write[] fresh = [.. returns[false].Zip(FreeInAll(families, taken, former), Assign)];
+        Node[] unserved = [.. returns[false].Skip(fresh.Length)];
         return new Plan
         {
             Writes =
             [
-                .. writes,
+                .. returns[true].Select(node => Assign(node, held[node.Metadata.Name])),
+                .. fresh,
                 .. from node in nodes
                    where !NeedsRange(node) && NeedsClusterRanges(node, cluster, secondary)
                    select Annotate(node, TextOf(cluster, secondary)),
             ],
             Size = nodes.Count,
-            Events =
-            [
-                .. waiting.Skip(writes.Length).TakeLast(EventsMax).Select(static node => PlannedEvent.Normal(
-                    node, "CIDRNotAvailable", $"Node {node.Metadata.Name} status is now: CIDRNotAvailable")),
-            ],
-            RequeueAfter = writes.Length < waiting.Length ? RetryDelays.WithoutEvent : null,
+            Events = [.. unserved.TakeLast(EventsMax).Select(node => ReportNoRange(node, held.Keys))],
+            RequeueAfter = unserved.Length > 0 ? RetryDelays.WithoutEvent : null,
         };
     }
 
-    private static IEnumerable<IPNetwork> RangesOf(Node node) => (node.Spec.PodCIDRs ?? [node.Spec.PodCIDR])
-        .Select(static text => IPText.TryParseNetwork(text, out IPNetwork range) ? range : (IPNetwork?)null)
-        .OfType<IPNetwork>();
+    private static PlannedEvent ReportNoRange(Node node, IReadOnlyCollection<string> holders) => PlannedEvent.Normal(
+        node,
+        "CIDRNotAvailable",
+        $"Node {node.Metadata.Name} status is now: CIDRNotAvailable" + (holders.Count == 0
+            ? ""
+            : $". The machines of {holders.Count} deleted nodes still hold ranges, such as "
+                + $"{holders.Min(StringComparer.Ordinal)}: `keelson leave NAME` frees one"));
+
+    private static IPNetwork[] Parse(IEnumerable<string> ranges) =>
+    [
+        .. ranges.Select(static text => IPText.TryParseNetwork(text, out IPNetwork range) ? range : (IPNetwork?)null)
+            .OfType<IPNetwork>(),
+    ];
+
+    /// <summary>A free range of each family for each node.</summary>
+    /// <param name="former">Given out last, because a removed machine's pods may not all be deleted yet.</param>
+    private static IEnumerable<IPNetwork[]> FreeInAll(IPNetwork[] families, IPNetwork[] taken, IPNetwork[] former)
+    {
+        IEnumerable<IPNetwork> FreeIn(IPNetwork family) =>
+            Free(family, [.. taken, .. former]).Union(Free(family, taken));
+
+        return families is [var first, var second]
+            ? FreeIn(first).Zip(FreeIn(second), static (one, other) => new[] { one, other })
+            : FreeIn(families[0]).Select(static range => new[] { range });
+    }
 
     private static bool Overlap(IPNetwork one, IPNetwork other) =>
         one.BaseAddress.AddressFamily == other.BaseAddress.AddressFamily

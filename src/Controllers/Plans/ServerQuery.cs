@@ -1,3 +1,4 @@
+using Keelson.Client.Machines;
 using Keelson.Objects.AuthorizationV1;
 using Keelson.Objects.AutoscalingV1;
 
@@ -18,6 +19,9 @@ internal abstract record ServerQuery
 
     /// <summary>Whether a user may do something.</summary>
     public sealed record Access(SubjectAccessReviewSpec Review, Func<bool, Plan> Then) : ServerQuery;
+
+    /// <summary>See <see cref="MachineRegister.ListAsync"/>. A server that keeps no records has none.</summary>
+    public sealed record Machines(Func<IReadOnlyList<KnownMachine>, Plan> Then) : ServerQuery;
 
     /// <summary>The features of the version that is served now; null if the server names no version.</summary>
     public sealed record Features(Func<FeatureSet?, Plan> Then) : ServerQuery;

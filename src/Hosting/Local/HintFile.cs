@@ -43,6 +43,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The time and revision of each backup that may have writes which the cluster has lost.</summary>
     public static HintFile LaterBackups { get; } = new("later-backups");
 
+    /// <summary>See <see cref="RevokedMachine"/>.</summary>
+    public static HintFile Revoked { get; } = new("revoked");
+
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
     public static HintFile ImageErrors { get; } = new("image-errors");
 
@@ -62,7 +65,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Contacts, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, KeptFlags, UnitFlags,
-            ContinuousBackup, Generation, BackupKey, StaleSecrets,
+            ContinuousBackup, Generation, BackupKey, StaleSecrets, Revoked,
         ],
         static file => file.Name);
 

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Text;
+using System.Text.Json.Nodes;
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -12,13 +14,20 @@ namespace Keelson.Hosting.Nodes;
 
 /// <summary>
 /// How a node leaves: it is drained, marked and deleted, and its agent ends when it sees that. The mark alone does
-/// nothing, as many may change a node and few may delete one.
+/// nothing, as many may change a node and few may delete one. An agent that has missed the deletion learns of it when
+/// the masters refuse its certificate.
 /// </summary>
 /// <param name="client">An administrator's.</param>
 /// <param name="progress">Receives a report of the pods that are waited for.</param>
 internal sealed class NodeDrain(ApiClient client, string name, TextWriter progress, TimeProvider time)
 {
     private const string LeavingKey = "keelson/leaving";
+
+    /// <summary>
+    /// A node that replaces its own certificate through a join token is refused as the former machine for a moment, so
+    /// only a refusal that lasts is believed.
+    /// </summary>
+    private static readonly TimeSpan RefusalMin = TimeSpan.FromSeconds(3);
 
     public static bool IsReady(Node node) =>
         node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
@@ -29,6 +38,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
         ApiClient own, string name, TimeProvider time, CancellationToken cancellation, Action<Node>? seen = null)
     {
         var selection = new ListOptions { FieldSelector = FieldSelectorText.OfName(name) };
+        long? refusedAt = null;
         while (true)
         {
             try
@@ -41,6 +51,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
                         return;
                     }
 
+                    refusedAt = null;
                     seen?.Invoke(change.Object);
                     selection.ResourceVersion = metadata.ResourceVersion;
                 }
@@ -50,6 +61,12 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
                 if (exception is ApiException { IsExpired: true })
                 {
                     selection.ResourceVersion = "";
+                }
+
+                refusedAt = MachineRegister.ProvesRemoval(exception) ? refusedAt ?? time.GetTimestamp() : null;
+                if (refusedAt is { } since && time.GetElapsedTime(since) >= RefusalMin)
+                {
+                    return;
                 }
             }
 
@@ -73,7 +90,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
             {
                 throw new IOException(
                     $"{name} still has {left}. It takes no new pods: try again with a longer --timeout, or keep it "
-                    + $"with `kubectl uncordon {name}`");
+                    + $"with `kubectl uncordon {name}`. If the machine is not to be trusted, add --now");
             }
 
             if (left != printed)
@@ -85,8 +102,29 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
             await Task.Delay(RetryDelays.UntilOthersAct, time);
         }
 
-        await PatchAsync(node, $$$$"""{"metadata":{"annotations":{"{{{{LeavingKey}}}}":"true"}}}""");
-        await client.DeleteAsync(node);
+        await DeleteAsync(dropsFinalizers: false);
+    }
+
+    /// <summary>Deletes the Node, if there is one, so that its agent ends.</summary>
+    /// <param name="dropsFinalizers">For a node that is not trusted, since it can give itself finalizers.</param>
+    public async Task DeleteAsync(bool dropsFinalizers)
+    {
+        var node = new Node { Metadata = { Name = name } };
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { [LeavingKey] = "true" } };
+        if (dropsFinalizers)
+        {
+            metadata["finalizers"] = null;
+        }
+
+        try
+        {
+            await PatchAsync(node, new JsonObject { ["metadata"] = metadata }.ToJsonString());
+            await client.DeleteAsync(node);
+        }
+        catch (ApiException exception) when (exception.IsNotFound)
+        {
+            // It is gone already.
+        }
     }
 
     /// <summary>DaemonSet pods and static pods are not evicted; they end with the node.</summary>

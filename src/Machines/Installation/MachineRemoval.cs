@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Flags;
@@ -19,7 +20,7 @@ internal sealed class MachineRemoval(HostContext context)
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(10);
 
-    public async Task LeaveAsync(LocalMaster master, string? name, TimeSpan timeout, bool abandonsVolumes)
+    public async Task LeaveAsync(LocalMaster master, string? name, LeaveOptions options)
     {
         name ??= master.Machine.Name;
         bool isOwn = name == master.Machine.Name;
@@ -48,17 +49,16 @@ internal sealed class MachineRemoval(HostContext context)
         }
 
         await RequireOthersAsync(master, name, member);
-        if (node is not null)
-        {
-            await VolumeCheck.RunAsync(master.Admin, node, abandonsVolumes, context.Output);
-            await new NodeDrain(master.Admin, name, context.Output, context.Time).RunAsync(node, timeout);
-        }
-
+        var revocation = new MachineRevocation(master, name, context.Output);
+        bool isNode = node is not null || await revocation.IsKnownAsync()
+            || (options.IsImmediate && member is null && revocation.IsNodeName);
+        string[] lenient = isNode ? await RemoveNodeAsync(master.Admin, name, node, revocation, options) : [];
         bool wasInStore = await RemoveFromStoreAsync(master, name, member);
-        if (!wasInStore && node is null && !isOwn)
+        if (!wasInStore && !isNode && !isOwn)
         {
             throw new IOException(
-                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones");
+                $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones. To "
+                + "revoke the certificates of a node that the cluster has forgotten, add --now");
         }
 
         await context.Output.WriteLineAsync($"{name} has left the cluster");
@@ -67,21 +67,16 @@ internal sealed class MachineRemoval(HostContext context)
             await WaitForEndAsync(master.Directory);
             await ClearAsync(master.Directory, name: null);
         }
-        else if (member?.IsArbiter() == true)
-        {
-            await context.Output.WriteLineAsync(
-                "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.");
-        }
-        else if (!master.HasMember && (isOwn || wasInStore))
-        {
-            await context.Output.WriteLineAsync(
-                "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
-                + "`keelson leave --force` there removes the cluster's keys.");
-        }
         else if (isOwn || wasInStore)
         {
-            await context.Output.WriteLineAsync(
-                "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them.");
+            await context.Output.WriteLineAsync(DescribeKeys(master, member));
+        }
+
+        if (lenient.Length > 0)
+        {
+            throw new IOException(
+                $"the certificates of {name} still work at {string.Join(", ", lenient)}, where an earlier release "
+                + $"runs: finish the upgrade, and then run `keelson leave {name} --now`");
         }
     }
 
@@ -101,6 +96,44 @@ internal sealed class MachineRemoval(HostContext context)
             await context.Output.WriteLineAsync(
                 $"The backups in {place} stay, and have the cluster's keys: delete those you do not need.");
         }
+    }
+
+    /// <summary>What a former master or arbiter can still do, and how to end that.</summary>
+    private static string DescribeKeys(LocalMaster master, Member? member)
+    {
+        const string RotateCAs = "`keelson rotate cas --restart-pods`";
+        const string IfLost = "If it was lost or stolen, run";
+        return member?.IsArbiter() == true
+            ? "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that. "
+                + $"{IfLost} {RotateCAs}, because its certificate can add a member to the store."
+            : (master.HasMember
+                ? "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them. "
+                : "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
+                    + "`keelson leave --force` there removes the cluster's keys. ")
+                + $"{IfLost} {RotateCAs} and `keelson rotate secrets-key`, and change your Secrets: until then "
+                + "its keys control the cluster.";
+    }
+
+    /// <param name="node">Null if it was deleted before.</param>
+    /// <inheritdoc cref="MachineRevocation.RunAsync" path="/returns"/>
+    private async Task<string[]> RemoveNodeAsync(
+        ApiClient admin, string name, Node? node, MachineRevocation revocation, LeaveOptions options)
+    {
+        var drain = new NodeDrain(admin, name, context.Output, context.Time);
+        if (node is not null)
+        {
+            await VolumeCheck.RunAsync(admin, node, options.AbandonsVolumes, context.Output);
+            if (!options.IsImmediate)
+            {
+                await drain.RunAsync(node, options.Timeout);
+            }
+        }
+
+        string[] lenient = await revocation.RunAsync();
+        // Until now, the node could register again.
+        await drain.DeleteAsync(dropsFinalizers: options.IsImmediate);
+        await revocation.DeletePodsAsync();
+        return lenient;
     }
 
     /// <returns>Whether the store knew the machine as a master or an arbiter.</returns>
@@ -178,3 +211,8 @@ internal sealed class MachineRemoval(HostContext context)
         }
     }
 }
+
+/// <param name="Timeout">How long the drain may take.</param>
+/// <param name="AbandonsVolumes">Whether the user has accepted that claims lose their volumes.</param>
+/// <param name="IsImmediate">The node is shut out without a drain, for which it would have to cooperate.</param>
+internal sealed record LeaveOptions(TimeSpan Timeout, bool AbandonsVolumes, bool IsImmediate);

@@ -41,6 +41,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>The nodes that have a tunnel to this master, and its own; null on other machines.</summary>
     public IReadOnlyList<string>? Tunnels { get; init; }
 
+    /// <summary>Null unless it is a master that knows of a machine which has lost its name.</summary>
+    public IReadOnlyList<RevokedMachine>? Revoked { get; init; }
+
     /// <summary>Whether this master wants Secrets encrypted, and has no key for that yet.</summary>
     public bool AwaitsEncryption { get; init; }
 

@@ -30,6 +30,7 @@ internal static class OwnReport
             DiskFreeBytes = facts.DiskFreeBytes,
             Repairs = facts.Disk.RecentRepairs.Count,
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,
+            Revoked = RevokedMachine.ReadAll(directory) is [_, ..] revoked ? revoked : null,
             Volumes = facts.VolumeFolder,
             WireGuard = facts.WireGuard,
             Vxlan = facts.Vxlan,

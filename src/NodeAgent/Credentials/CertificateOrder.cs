@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Keelson.Base;
 using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CertificatesV1;
 using Keelson.Objects.MetaV1;
@@ -23,6 +24,9 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
 
     private static readonly TimeSpan ApprovalLogDelay = TimeSpan.FromSeconds(3);
 
+    /// <summary>A node that has just stopped counts as running until its Lease ends.</summary>
+    private static readonly TimeSpan NameInUseMax = TimeSpan.FromMinutes(1);
+
     /// <summary>Waits while no API server responds.</summary>
     /// <returns>Certificate and key, as PEM.</returns>
     /// <exception cref="ApiException">The user may not request a certificate.</exception>
@@ -31,6 +35,7 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         CertificateSigningRequest request = RequestOf(key);
+        long? refusedAt = null;
         while (true)
         {
             try
@@ -45,6 +50,15 @@ internal sealed class CertificateOrder(ApiClient client, string user, TimeProvid
             catch (Exception exception) when (ApiException.IsTransient(exception))
             {
                 // The connection already logs that it is waiting.
+            }
+            catch (ApiException exception) when (MachineRegister.IsNameInUse(exception)
+                && time.GetElapsedTime(refusedAt ?? time.GetTimestamp()) < NameInUseMax)
+            {
+                if (refusedAt is null)
+                {
+                    refusedAt = time.GetTimestamp();
+                    logger.NameAwaited(user);
+                }
             }
 
             await Task.Delay(RetryDelays.UntilOthersAct, time, cancellation);

@@ -92,6 +92,17 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4040, LogLevel.Warning, "the request for the node's certificate waits to be approved and signed")]
     public static partial void CertificateAwaited(this ILogger logger, string command);
 
+    [LoggerMessage(4090, LogLevel.Warning, "a node of this name runs; waiting up to a minute to see whether it stops")]
+    public static partial void NameAwaited(this ILogger logger, string user);
+
+    [LoggerMessage(
+        4091, LogLevel.Warning, "the node was deleted, so its pods stop; it registers again when it is restarted")]
+    public static partial void NodeDeleted(this ILogger logger, string node);
+
+    [LoggerMessage(
+        4092, LogLevel.Information, "the node was last seen on another machine; waiting to see whether it still runs")]
+    public static partial void OtherMachineAwaited(this ILogger logger, string node);
+
     [LoggerMessage(4041, LogLevel.Error, "the node's certificate could not be renewed; retrying")]
     public static partial void CertificateNotRenewed(this ILogger logger, string reason);
 

@@ -1,5 +1,6 @@
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
@@ -36,6 +37,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private DateTimeOffset _reportedAt;
     private DateTimeOffset _beatAt;
     private bool _awaitsRuntime;
+    private string? _deletedUid;
     private (string Error, DateTimeOffset At)? _lastResponse;
 
     /// <summary>Called with the node as read at each heartbeat.</summary>
@@ -178,7 +180,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         if (await watch.RefreshAsync(agent.Node.Latest, cancellation) is not { } node)
         {
-            await RegisterAsync(cancellation);
+            if (!await IsDeletedAsync(agent.Node.Latest, cancellation))
+            {
+                await RegisterAsync(cancellation);
+            }
+
             return;
         }
 
@@ -197,6 +203,37 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         {
             await ReportAsync(node, status, cancellation);
         }
+    }
+
+    /// <summary>
+    /// A Node that somebody has deleted stays deleted until the agent restarts, as with a kubelet. The agent registers
+    /// again only if the cluster has no record of the deletion, which means that it was restored from before the Node.
+    /// </summary>
+    private async Task<bool> IsDeletedAsync(Node missing, CancellationToken cancellation)
+    {
+        string uid = missing.Metadata.Uid;
+        if (_deletedUid == uid)
+        {
+            return true;
+        }
+
+        try
+        {
+            var register = new MachineRegister(agent.Client);
+            if (KnownMachine.IsRecorded(missing)
+                && (await register.FindAsync(agent.NodeName, cancellation))?.DeletedNode != uid)
+            {
+                return false;
+            }
+        }
+        catch (ApiException refusal) when (MachineRegister.IsUnknownTo(refusal))
+        {
+            // Nothing suggests a restore.
+        }
+
+        _deletedUid = uid;
+        agent.Logger.NodeDeleted(agent.NodeName);
+        return true;
     }
 
     private async Task<NodeStatus> StatusOfAsync(Node node, CancellationToken cancellation)

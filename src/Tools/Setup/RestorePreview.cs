@@ -23,6 +23,9 @@ internal sealed record RestorePreview(
     /// <summary>See <see cref="RestoredFlags.DescribeChanges"/>. Null if the present flags are unknown.</summary>
     public string? FlagChanges { get; init; }
 
+    /// <summary>What this machine knows of removed machines, if it is a master of that cluster.</summary>
+    public IReadOnlyList<RevokedMachine> Revoked { get; init; } = [];
+
     public string Describe(DateTimeOffset now)
     {
         string revision = Manifest.Revision > 0 ? $", revision {Manifest.Revision}" : "";
@@ -36,11 +39,32 @@ internal sealed record RestorePreview(
             $"CAs      {DescribeAuthorities()}",
             $"Secrets  {DescribeSecretsKey()}",
             $"flags    {DescribeFlags()}",
+            .. IsDrill ? [] : DescribeRemovals(),
             .. EndsUpgrade ? ["upgrade  the one under way ends where it is: repeat it afterwards"] : (string[])[],
             .. Masters.Select(master => $"{master.Report?.Role.Noun() ?? "machine",-9}{DescribeFate(master)}"),
             .. DescribeUnknownMasters(),
         ];
         return $"The restore:\n{string.Join('\n', lines.Select(static line => $"  {line}"))}\n";
+    }
+
+    private IEnumerable<string> DescribeRemovals()
+    {
+        const string Repeat = "run `keelson leave NAME --now` for each afterwards";
+        string[] undone =
+        [
+            .. Revoked.Concat(Masters.SelectMany(static master => master.Report?.Revoked ?? []))
+                .Where(machine => machine.After >= Manifest.Revision)
+                .Select(static machine => Finding.Printable(machine.Name)).Distinct().Order(StringComparer.Ordinal),
+        ];
+        if (undone.Length > 0)
+        {
+            yield return "removed  the certificates of these removed or replaced machines work again: "
+                + $"{string.Join(", ", undone)}. Unless you trust them, {Repeat}";
+        }
+        else if (Manifest.AcceptsMachines && Present is null && Masters.All(static master => master.Report is null))
+        {
+            yield return $"removed  the certificates of machines that were removed since then work again: {Repeat}";
+        }
     }
 
     private string DescribeFlags()

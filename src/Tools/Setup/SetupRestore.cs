@@ -70,6 +70,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         var preview = new RestorePreview(backup.Manifest, keys, present, all)
         {
             Grows = grows,
+            Revoked = present is null ? [] : RevokedMachine.ReadAll(_directory),
             IsDrill = IsDrill,
             FlagChanges = present is null ? null : FindFlagChanges(flags),
             EndsUpgrade = Troubles.Find(_directory, PlanKind.Upgrade.Path) is not null,

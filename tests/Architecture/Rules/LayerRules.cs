@@ -28,7 +28,7 @@ internal static class LayerRules
                 "Transport/Webhooks"],
             ["Admission/Plugins", "Admission/PodSecurity", "Handlers/Discovery", "Pipeline/Audit",
                 "Storage/Encryption", "WatchCache"],
-            ["Admission/Quotas", "Handlers/OpenApi", "Registry"],
+            ["Admission/Quotas", "Handlers/OpenApi", "Machines", "Registry"],
             ["Extensions/Aggregation", "Extensions/CustomResources", "FlowControl", "Handlers", "Registry/Services"],
             ["Authentication", "Extensions/ResourceMetrics"], ["Authorization"],
             ["Admission/Matching", "Admission/Permissions"], ["Handlers/Reviews"],

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Keelson.Client.Machines;
 using Keelson.Controllers.NodeSettings;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Tests.World;
@@ -27,6 +28,33 @@ public sealed class PodRangePlanTests
                 .Select(static write => $"{JsonNode.Parse(write.Json)!["spec"]!["podCIDR"]}"),
             Is.EqualTo(expected.Split(' ', StringSplitOptions.RemoveEmptyEntries)));
         Assert.That(plan.Events, Has.Count.EqualTo(left));
+    }
+
+    [TestCase("other", true, "10.244.0.0/22", "10.244.2.0/24", TestName = "HeldRange_GoesToNoOtherNode")]
+    [TestCase("other", true, "10.244.0.0/23", "", TestName = "HeldRange_GoesToNoOtherNode_EvenAsTheLast")]
+    [TestCase("new", true, "10.244.0.0/22", "10.244.1.0/24", TestName = "HeldRange_ReturnsToItsNode")]
+    [TestCase("new", true, "10.245.0.0/22", "10.245.0.0/24", TestName = "HeldRange_OutsideTheCluster_IsNotReturned")]
+    [TestCase("old", true, "10.244.0.0/22", "10.244.1.0/24", TestName = "HeldRange_OfANodeWithAnother_IsFree")]
+    [TestCase("other", false, "10.244.0.0/22", "10.244.2.0/24", TestName = "RemovedMachinesRange_IsGivenLast")]
+    [TestCase("other", false, "10.244.0.0/23", "10.244.1.0/24", TestName = "RemovedMachinesRange_IsGivenAgain")]
+    public void RecordedRange(string machine, bool isHeld, string cluster, string expected)
+    {
+        Node[] nodes =
+        [
+            new() { Metadata = Samples.Meta("old"), Spec = { PodCIDR = "10.244.0.0/24" } },
+            new() { Metadata = Samples.Meta("new") },
+        ];
+        KnownMachine[] records = [new(machine) { PodRanges = ["10.244.1.0/24"], HoldsRanges = isHeld }];
+
+        Plan plan = PodRangePlan.Of(IPNetwork.Parse(cluster), nodes, secondary: null, records);
+
+        Assert.That(
+            string.Concat(plan.Writes.Cast<Write.Patch>()
+                .Select(static write => JsonNode.Parse(write.Json)!["spec"]!["podCIDR"])),
+            Is.EqualTo(expected));
+        Assert.That(
+            plan.Events.Count(static each => each.Message.Contains("such as other: `keelson leave NAME`")),
+            Is.EqualTo(expected.Length == 0 ? 1 : 0));
     }
 
     [Test]

@@ -89,9 +89,8 @@ internal sealed class NodeCredentialsTests
     [TestCase("the node has another name")]
     public async Task Token_IsUsedAgain_If(string what)
     {
-        await JoinAsync();
+        await JoinAsync(age: what.Contains("ran out") ? Life : TimeSpan.Zero);
         File.Delete(what.Contains("kubeconfig") ? Options.Kubeconfig! : what.Contains("key") ? Pair : $"{Pair}.none");
-        _time.Ahead = what.Contains("ran out") ? Life : TimeSpan.Zero;
         string name = what.Contains("name") ? "shed" : "annex";
         Assert.That(await JoinAsync(name), Is.EqualTo("system:bootstrap:abcdef"));
         Assert.That((await WhoAsync(ApiClient.Connect(Options))).Username, Is.EqualTo($"system:node:{name}"));
@@ -147,11 +146,24 @@ internal sealed class NodeCredentialsTests
     [Test]
     public async Task CertificateThatRanOut_WithoutAToken_SaysToJoinAgain()
     {
-        await JoinAsync();
-        _time.Ahead = Life;
+        await JoinAsync(age: Life);
         Assert.That(
             () => new NodeCredentials("annex", Options, null).PrepareAsync(_timeout.Token),
             Says("certificate expired at").And.Message.Contains("join again with a new token"));
+    }
+
+    [Test]
+    public async Task CertificateThatRanOut_OnAnAutonomousNode_IsRenewedWithoutAToken()
+    {
+        await JoinAsync(age: Life);
+        File.Delete(Bootstrap);
+        await _admin.CreateAsync(new Node
+        {
+            Metadata = { Name = "annex", Annotations = new() { [WellKnown.AutonomousAnnotation] = "true" } },
+        });
+
+        Assert.That(await JoinAsync(), Is.EqualTo("system:node:annex"));
+        Assert.That((await WhoAsync(ApiClient.Connect(Options))).Username, Is.EqualTo("system:node:annex"));
     }
 
     private static Constraint Says(string text) => Throws.TypeOf<IOException>().With.Message.Contains(text);
@@ -162,15 +174,15 @@ internal sealed class NodeCredentialsTests
     private Task PrepareAsync(string name = "annex") =>
         new NodeCredentials(name, Options, Bootstrap).PrepareAsync(_timeout.Token);
 
-    private async Task<string> JoinAsync(string name = "annex")
+    private async Task<string> JoinAsync(string name = "annex", TimeSpan age = default)
     {
-        Task<string> decision = DecideAsync("Approved");
+        Task<string> decision = DecideAsync("Approved", age);
         await PrepareAsync(name);
         return await decision;
     }
 
     /// <returns>Who has made the next request.</returns>
-    private async Task<string> DecideAsync(string decision)
+    private async Task<string> DecideAsync(string decision, TimeSpan age = default)
     {
         CertificateSigningRequest request = await _admin
             .WatchAsync<CertificateSigningRequest>(cancellation: _timeout.Token)
@@ -182,10 +194,12 @@ internal sealed class NodeCredentialsTests
             _timeout.Token);
         if (decision == "Approved")
         {
-            DateTimeOffset start = DateTimeOffset.UtcNow.AddMinutes(-1);
+            DateTimeOffset start = DateTimeOffset.UtcNow.AddMinutes(-1) - age;
+            X509Certificate2 authority = _server.Certificates.Clients.Certificate;
+            using ECDsa signer = authority.GetECDsaPrivateKey()!;
             using X509Certificate2 signed = CertificateRequest
                 .LoadSigningRequestPem(Encoding.ASCII.GetString(request.Spec.Request!), HashAlgorithmName.SHA256)
-                .Create(_server.Certificates.Clients.Certificate, start, start + Life, [1]);
+                .Create(authority.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), start, start + Life, [1]);
             request.Status.Certificate = Encoding.ASCII.GetBytes(signed.ExportCertificatePem());
             await _admin.UpdateStatusAsync(request);
         }

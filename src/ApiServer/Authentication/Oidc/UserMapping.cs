@@ -103,7 +103,7 @@ internal sealed class UserMapping(
         Dictionary<string, List<string>> extra = [];
         if (claims.FindText("jti") is { Length: > 0 } id)
         {
-            extra[ClientCertificates.CredentialId] = [$"JTI={id}"];
+            extra[UserInfo.CredentialKey] = [$"JTI={id}"];
         }
 
         foreach (ExtraMapping mapping in mappings)

@@ -2,6 +2,7 @@ using Keelson.ApiServer.Authorization.Bootstrap;
 using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
+using Keelson.Client.Machines;
 using Keelson.Objects.RbacV1;
 using Keelson.Rpc.Tunnels;
 
@@ -41,6 +42,7 @@ internal sealed class NodeAuthorizer(NodeGraph graph, ObjectStorage storage, Cac
     public NodeVerdict Decide(string node, AccessRequest request) =>
         node.Length == 0 ? $"unknown node for user \"{request.User.Name}\""
         : request is { IsResource: false, Verb: "get", Path: TunnelHandshake.NodePath } ? Allowed
+        : request is { IsResource: false, Verb: "get" } && request.Path == $"{MachineRegister.Path}/{node}" ? Allowed
         : !request.IsResource ? DecideByRules(request)
         : (request.Group, request.Resource) switch
         {

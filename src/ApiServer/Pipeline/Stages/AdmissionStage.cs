@@ -9,6 +9,7 @@ using Keelson.ApiServer.Admission.Quotas;
 using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.ChangeLog;
 using Keelson.ApiServer.Extensions.CustomResources;
+using Keelson.ApiServer.Machines;
 using Keelson.ApiServer.Registry;
 using Keelson.ApiServer.Registry.Services;
 using Keelson.ApiServer.Requests;
@@ -140,6 +141,7 @@ internal sealed class AdmissionStage : IDisposable
             new VolumeRecovery(authorizer),
             new DeviceAdminAccess(objects),
             new CertificateAdmission(authorizer, options.Admission),
+            new MachineAdmission(authorization.Machines, objects),
             .. Named("DefaultIngressClass", () => new DefaultIngressClass(objects)),
             .. Named("DenyServiceExternalIPs", static () => new DenyServiceExternalIPs()),
             .. Named("PodTopologyLabels", () => Topologies),

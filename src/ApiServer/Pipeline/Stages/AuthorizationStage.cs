@@ -3,6 +3,7 @@ using Keelson.ApiServer.Authorization;
 using Keelson.ApiServer.Authorization.Nodes;
 using Keelson.ApiServer.Authorization.Rbac;
 using Keelson.ApiServer.Authorization.Webhooks;
+using Keelson.ApiServer.Machines;
 using Keelson.Rpc.Server;
 using Microsoft.Extensions.Logging;
 
@@ -24,6 +25,13 @@ internal sealed class AuthorizationStage
         _time = time;
         Rbac = new RbacCache(storage.Objects, storage.BuiltIn, time, logger);
         Nodes = new NodeGraph(storage.Objects, storage.BuiltIn, logger);
+        Machines = new MachineRecords(storage.Objects);
+        Guard = new MachineGuard(Machines, storage.Objects);
+        if (options.RevocationsChanged is { } notify)
+        {
+            Machines.RevocationsChanged += () => notify(Machines.Cached);
+        }
+
         var nodeAuthorizer = new NodeAuthorizer(Nodes, storage.Objects, storage.Cacher);
         Authorizer = new Authorizer(Rbac, nodeAuthorizer, _chain, context.Meter);
     }
@@ -33,6 +41,10 @@ internal sealed class AuthorizationStage
     public RbacCache Rbac { get; }
 
     public NodeGraph Nodes { get; }
+
+    public MachineRecords Machines { get; }
+
+    public MachineGuard Guard { get; }
 
     public Authorizer Authorizer { get; }
 

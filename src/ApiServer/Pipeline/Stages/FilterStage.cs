@@ -26,7 +26,7 @@ internal sealed class FilterStage : IAsyncDisposable
         Signer = new TokenSigner(keys[0], time, options.Access.ServiceAccounts);
         Signer.Use(keys);
         Certificates = new ClientCertificates(context.Keys.Users, time, context.Meter);
-        RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization.Sources, writer);
+        RequestAuthenticator authentication = CreateAuthentication(context, storage, authorization, writer);
         Access = new AccessControl(authorization.Rbac, authorization.Authorizer, authentication, context.Features, time)
         {
             DefaultRoles = () => new(writer, storage.BuiltIn, time, logger),
@@ -90,8 +90,9 @@ internal sealed class FilterStage : IAsyncDisposable
         : new(options.ReadsInFlightMax, options.WritesInFlightMax) { Unsent = options.UnsentAnswers };
 
     private RequestAuthenticator CreateAuthentication(
-        ServerContext context, StorageStage storage, AuthenticationSources sources, ObjectWriter writer)
+        ServerContext context, StorageStage storage, AuthorizationStage authorization, ObjectWriter writer)
     {
+        AuthenticationSources sources = authorization.Sources;
         (ApiServerOptions options, TimeProvider time, _) = context;
         var reader = new ObjectReader(storage.Objects);
         IAuthenticator[] tokens =
@@ -109,6 +110,7 @@ internal sealed class FilterStage : IAsyncDisposable
         {
             Audiences = Signer.Options.Audiences,
             Attempts = new(context.Meter),
+            Machines = authorization.Guard,
         };
     }
 }

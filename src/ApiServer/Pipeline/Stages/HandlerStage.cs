@@ -15,7 +15,12 @@ internal sealed class HandlerStage : IAsyncDisposable
     private readonly ProxyHandler _proxy;
     private readonly NodeScraper _readings;
 
-    public HandlerStage(ServerContext context, StorageStage storage, AdmissionStage admission, FilterStage filters)
+    public HandlerStage(
+        ServerContext context,
+        StorageStage storage,
+        AuthorizationStage authorization,
+        AdmissionStage admission,
+        FilterStage filters)
     {
         (ApiServerOptions options, TimeProvider time, ILogger logger) = context;
         var aggregation = new AggregationServices(storage.Objects, admission.Writer, storage.BuiltIn, time, logger)
@@ -59,6 +64,7 @@ internal sealed class HandlerStage : IAsyncDisposable
             Dumps = filters.Flows.Control is { } flows ? new(flows) : null,
             Store = new StoreReports(options.DescribeStore, time),
             Machine = new MachinePages(options.RespondAsMachine),
+            Records = new MachineRecordPages(authorization.Machines, services),
             Tunnels = new TunnelHandler(context.Nodes, filters.Certificates.Find),
             Usage = new ResourceMetricsApi(services, storage.BuiltIn, _readings),
         };

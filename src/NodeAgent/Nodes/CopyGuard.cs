@@ -1,0 +1,57 @@
+using Keelson.Base;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Logging;
+using Keelson.Objects.CoordinationV1;
+
+namespace Keelson.NodeAgent.Nodes;
+
+/// <summary>Follows <see cref="CopyRules"/>. Each method throws <see cref="NodeCopyException"/> to yield.</summary>
+internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
+{
+    /// <summary>The boot that has stayed silent. A registration that is repeated does not wait for it again.</summary>
+    private string? _silentBoot;
+
+    /// <summary>Returns when a starting agent may report as the node.</summary>
+    public async Task AwaitNameAsync(Node registered, CancellationToken cancellation)
+    {
+        string boot = registered.Status.NodeInfo.BootID;
+        NameClaim claim = CopyRules.OnStart(registered, own.System, own.Addresses);
+        if (claim == NameClaim.Yield
+            || (claim == NameClaim.Listen && boot != _silentBoot && await HearsHeartbeatAsync(cancellation)))
+        {
+            throw new NodeCopyException(agent.NodeName);
+        }
+
+        _silentBoot = boot;
+    }
+
+    /// <returns>The Node, over which a running agent may write its status.</returns>
+    public async Task<Node> KeepNameAsync(Node registered, CancellationToken cancellation) =>
+        CopyRules.OnHeartbeat(registered, own.System) switch
+        {
+            NameClaim.Yield => throw new NodeCopyException(agent.NodeName),
+            // The update fails if the other machine has marked this one first.
+            NameClaim.Defend => await agent.Client.UpdateAsync(CopyRules.MarkCopy(registered), cancellation),
+            _ => registered,
+        };
+
+    private async Task<bool> HearsHeartbeatAsync(CancellationToken cancellation)
+    {
+        agent.Logger.OtherMachineAwaited(agent.NodeName);
+        DateTimeOffset? first = await ReadRenewalAsync(cancellation);
+        for (DateTimeOffset end = agent.Clock.Now + CopyRules.ListeningTime; agent.Clock.Now < end;)
+        {
+            await Task.Delay(RetryDelays.UntilOthersAct, agent.Time, cancellation);
+            if (await ReadRenewalAsync(cancellation) is { } latest && latest != first)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<DateTimeOffset?> ReadRenewalAsync(CancellationToken cancellation) =>
+        (await agent.Client.FindAsync<Lease>(WellKnown.NodeLeaseNamespace, agent.NodeName, cancellation))
+        ?.Spec.RenewTime;
+}
