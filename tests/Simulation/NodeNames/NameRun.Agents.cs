@@ -89,11 +89,12 @@ internal sealed partial class NameRun
 
         if (NameRules.ProvesRemoval(record, host.Certificate.IssuedAt) || fault == NameFault.EveryRefusalProvesRemoval)
         {
-            // A machine is outdated once a copy of it has renewed twice, and so has replaced all that it could know.
+            // Copies can renew too. Two of their renewals outdate a certificate, and one does after a restore.
             int later =
                 _issued.Count(each => each.Join == host.Join && each.Certificate.IssuedAt > host.Certificate.IssuedAt);
             Require(
-                _lost.Contains(host.Join) || _forgotten.Contains(host.Join) || later >= 2,
+                _lost.Contains(host.Join) || _forgotten.Contains(host.Join)
+                    || later >= (_unrecorded.Contains(host.Certificate) ? 1 : 2),
                 $"{host} is told that it was removed");
             Stop(host, "learns that it was removed");
         }

@@ -33,8 +33,11 @@ internal sealed partial class NameRun(ulong seed, NameFault fault = NameFault.No
     /// <summary>The joins that a restore has undone. Their machines may be told that they were removed.</summary>
     private readonly HashSet<int> _forgotten = [];
 
+    /// <summary>The certificates whose issue a restore has undone.</summary>
+    private readonly HashSet<NodeCertificate> _unrecorded = [];
+
     private NameCluster _cluster = new();
-    private (NameCluster State, int Step)? _backup;
+    private (NameCluster State, int Step, int Issued)? _backup;
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
     private int _step;
 
@@ -91,7 +94,7 @@ internal sealed partial class NameRun(ulong seed, NameFault fault = NameFault.No
             10 or 11 => () => BootAndRenew(host),
             12 => () => Leave(name),
             13 => () => DeleteNode(name),
-            14 => () => _backup = (_cluster, _step),
+            14 => () => _backup = (_cluster, _step, _issued.Count),
             15 => Restore,
             _ => Tick,
         };
@@ -161,7 +164,7 @@ internal sealed partial class NameRun(ulong seed, NameFault fault = NameFault.No
     /// <summary>The operator repeats the removals that the restore names.</summary>
     private void Restore()
     {
-        if (_backup is not var (state, step))
+        if (_backup is not var (state, step, issued))
         {
             return;
         }
@@ -175,6 +178,7 @@ internal sealed partial class NameRun(ulong seed, NameFault fault = NameFault.No
         ];
         _cluster = state with { Revision = _cluster.Revision + 1 };
         _forgotten.UnionWith(_hosts.Select(static host => host.Join).Where(join => join > step));
+        _unrecorded.UnionWith(_issued.Skip(issued).Select(static each => each.Certificate));
         // The pods of the restored state replace those that ran.
         _hosts.ForEach(static host => (host.IsFirst, host.PodRange) = (false, ""));
         Array.ForEach(named, Leave);
