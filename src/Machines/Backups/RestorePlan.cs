@@ -61,6 +61,13 @@ internal static class RestorePlan
     public static bool Keeps(SharedFlags shared, string flag) =>
         GivenFlag.NameOf(flag) != FlagNames.StoreUrls && !shared.CopiedFiles.Contains(GivenFlag.NameOf(flag));
 
+    /// <summary>
+    /// Whether a flag gives the cluster an address that a drill must not take. The other values of the balancers' flag
+    /// are words.
+    /// </summary>
+    public static bool ClaimsAddress(GivenFlag flag) => flag.Name == FlagNames.VirtualIP
+        || (flag.Name == FlagNames.BalancerRange && flag.Value?.Any(char.IsAsciiDigit) == true);
+
     /// <summary>The command line that starts the restored cluster.</summary>
     /// <param name="runtime">The socket of this machine's container runtime; null for none.</param>
     public static IReadOnlyList<string> LineOf(

@@ -13,6 +13,8 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
 
     public string Flag => $"--{Key}";
 
+    public string Place => $"{File}:{Line}";
+
     /// <param name="path">An absolute path.</param>
     /// <exception cref="FormatException">The file cannot be read, or is no mapping of simple values.</exception>
     public static ConfigSetting[] ReadAll(string path)
@@ -40,7 +42,7 @@ internal sealed record ConfigSetting(string File, int Line, string Key, IReadOnl
             : entries;
     }
 
-    public FormatException Error(string message) => new($"{File}:{Line}: {message}");
+    public FormatException Error(string message) => new($"{Place}: {message}");
 
     /// <summary>A relative path begins at the file's directory.</summary>
     /// <param name="path">Null if the flag takes no path.</param>

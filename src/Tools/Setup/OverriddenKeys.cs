@@ -26,8 +26,7 @@ internal static class OverriddenKeys
                    where given is not null && given != ValueIn(wanted, setting.Flag)
                    select Finding.Warn(
                        Topic,
-                       $"{setting.File}:{setting.Line}: {setting.Key} has no effect, as the service has "
-                           + $"{setting.Flag}={given}",
+                       $"{setting.Place}: {setting.Key} has no effect, as the service has {setting.Flag}={given}",
                        $"`{again}` lets the file decide"),
             ];
         }

@@ -155,13 +155,6 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         }
     }
 
-    /// <summary>
-    /// Whether a flag gives the cluster an address that a copy of it must not take. The other values of the balancers'
-    /// flag are words.
-    /// </summary>
-    private static bool ClaimsAddress(GivenFlag flag) => flag.Name == FlagNames.VirtualIP
-        || (flag.Name == FlagNames.BalancerRange && flag.Value?.Any(char.IsAsciiDigit) == true);
-
     /// <param name="replacesOthers">Whether the cluster works without this machine, which may only mean to try.</param>
     private Task ConfirmAsync(bool replacesOthers, CancellationToken stop) => replacesOthers && !confirmation.IsGiven
         ? throw new IOException(
@@ -193,8 +186,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             FlagSet flags = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
                 .Where(flag => RestorePlan.Keeps(shared, flag.Name));
             FlagSet kept = FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]);
-            FlagSet ownRange = [new(FlagNames.OwnSettings, FlagNames.BalancerRange[2..])];
-            staged.Keep(IsDrill ? kept.Where(static flag => !ClaimsAddress(flag)).WithDefaults(ownRange) : kept);
+            staged.Keep(IsDrill ? kept.Where(static flag => !RestorePlan.ClaimsAddress(flag)) : kept);
             if (IsDrill)
             {
                 Succession.Copy.Write(new FolderNotes(Path.Combine(staged.Directory, "store")));

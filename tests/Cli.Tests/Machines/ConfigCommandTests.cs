@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Keelson.Cli.Commands;
 using Keelson.Cli.Flags;
+using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 
 namespace Keelson.Cli.Tests.Machines;
 
@@ -25,6 +27,28 @@ internal sealed class ConfigCommandTests
     [TestCase("event-ttl=1h", false, "expected a name")]
     public void Words_ThatWouldNotWork_AreRefused(string words, bool sets, string reason) =>
         Assert.That(() => Read(words, sets), Throws.TypeOf<FormatException>().With.Message.Contains(reason));
+
+    [TestCase("--load-balancer-range=10.0.0.200/29", "--own-settings=event-ttl")]
+    [TestCase("--load-balancer-range=10.0.0.200/29", "--load-balancer-range=10.0.0.200/29")]
+    [TestCase("", "--load-balancer-range=10.0.0.200/29")]
+    [TestCase("", "--api-virtual-ip=10.0.0.200")]
+    public void Drill_TakesNoAddressOfItsCluster_WhereverTheFlagComesFrom(string stored, string own)
+    {
+        string directory = Directory.CreateTempSubdirectory("keelson-drill-").FullName;
+        string ReadFlags(bool isDrill)
+        {
+            string[] settings = stored.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            MachineLife.In(directory).Change(record => record with { IsDrill = isDrill, Settings = settings });
+            var flags = new SettingsFlags(Program.CreateCommands().Parse(["up", own]), directory, MachineRole.Master);
+            return string.Join(' ', flags.Effective.ReadGiven().ToWords());
+        }
+
+        (string real, string drill) = (ReadFlags(isDrill: false), ReadFlags(isDrill: true));
+        Directory.Delete(directory, recursive: true);
+
+        Assert.That(real, Does.Contain("10.0.0.200"));
+        Assert.That(drill, Does.Not.Contain("10.0.0.200"));
+    }
 
     [Test]
     [Category("Long")]
