@@ -127,13 +127,44 @@ internal sealed class RestorePageTests : PageFixture
             "keelson backup cluster.tar");
         File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
 
-        other.Run("keelson setup --restore cluster.tar --drill --backup-dir /srv/real");
+        other.Run("keelson setup --restore cluster.tar --drill --backup-dir /srv/real --own-settings event-ttl");
 
         Assert.That(other.Run("kubectl get nodes,pods -o name"), Is.EqualTo("node/m2\n"));
         other.Await("keelson config | grep own-settings");
         Assert.That(
             other.Run("sleep 10; ip address; keelson config"), Does.Not.Match("inet 10.0.0.20|200/29 +the cluster"));
         other.Run("test ! -e /srv/real");
+    }
+
+    [Test]
+    public void Restore_WhoseStoppedMasterFailsToRejoin_Fails_AndPrintsTheLineThatBringsItIn()
+    {
+        PageMachine[] all = SetUp("", "--master");
+        (PageMachine first, PageMachine second) = (all[0], all[1]);
+        second.Run("ln -s /bin/false /usr/local/bin/systemd-run");
+
+        ProcessResult result = first.Try("keelson backup cluster.tar", "keelson setup --restore cluster.tar --yes");
+
+        Assert.That(result.ExitCode, Is.EqualTo(1));
+        Assert.That(result.Errors, Does.Contain("the cluster is restored, but has to do without m2"));
+        second.Run(RejoinLineIn(result.Output));
+        first.Await("(keelson status || true) | grep '2 of 2 members running'");
+    }
+
+    [Test]
+    public void Uninstall_ThatLostPowerAfterDeletingTheRuntimesFiles_CanBeRepeated()
+    {
+        PageMachine machine = SetUp("")[0];
+        // This folder is deleted right after those files, and a mount point stops the command there.
+        machine.Run($"mkdir {Data}/unpacked.keelson-new", $"mount -t tmpfs none {Data}/unpacked.keelson-new");
+        Assert.That(machine.Try("keelson uninstall --delete-data").ExitCode, Is.EqualTo(1));
+        machine.Run($"test ! -e {Data}/containerd/config.toml", $"test -e {Data}/runtime");
+        machine.CutPower();
+
+        machine.Run("keelson uninstall --delete-data");
+
+        Assert.That(machine.Run($"ls {Data}"), Is.EqualTo("images\n"));
+        Assert.That(machine.Run("ls /etc/systemd/system"), Does.Not.Contain("keelson"));
     }
 
     [Test]
