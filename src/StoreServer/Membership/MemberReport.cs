@@ -82,6 +82,9 @@ internal sealed record MemberReport
     /// <summary>Whether the cluster has a member at one of these URLs that may have voted or acknowledged.</summary>
     public bool HasRunAt(IEnumerable<string> urls) => FindAt(urls) is { } member && HasRun(member.ID);
 
+    /// <summary>Whether only the flags of the cluster's founding have put a member into its list.</summary>
+    public bool IsUnusedFounder(ulong member) => Founders.Contains(new MemberId(member)) && !HasRun(member);
+
     /// <summary>Whether this cluster's members have run with flags that found a cluster with this ID.</summary>
     public bool HasFlagsOf(ClusterId founded) => founded == Cluster || Foundable.Contains(founded);
 

@@ -58,8 +58,7 @@ internal static class ContestRules
     /// <summary>A young cluster that lists this process only as a founder may still give itself up.</summary>
     private static bool MayBeFalseStart(MemberFacts facts, MemberReport cluster) =>
         cluster is { IsYoung: true, Generation.Kind: GenerationKind.Founded }
-        && cluster.FindAt(facts.AdvertisedUrls) is { } place
-        && cluster.Founders.Contains(new MemberId(place.ID)) && !cluster.HasRun(place.ID);
+        && cluster.FindAt(facts.AdvertisedUrls) is { } place && cluster.IsUnusedFounder(place.ID);
 
     /// <summary>
     /// Whether a person has named a cluster, or has added this machine to one. A place that only the flags of a

@@ -84,7 +84,7 @@ internal static class ResumeRules
 
         PeerReply? winner = Array.Find(strangers, reply => reply.Report is { HasLeader: true } other
             && (own.Cluster, own.Generation.Backup) == (other.Cluster, other.Generation.Backup)
-            && other.Founders.Contains(own.Self) && !other.HasRun(own.Self.Value));
+            && other.IsUnusedFounder(own.Self.Value));
         return winner is null
             ? null
             : new StartDecision(StartCase.FalseStart, StartAdvice.FalseStart(facts, winner)) { Witness = winner };
