@@ -30,8 +30,7 @@ internal sealed class RolloutDriver(RolloutStore store, string directory, HostCo
             return "no machine is left";
         }
 
-        string forward = plan.Release.IsProgram ? "upgrading" : "restarting";
-        string verb = plan.Stage == RolloutStage.Upgrading ? forward : "taking back";
+        string verb = plan.Stage == RolloutStage.Upgrading ? plan.Release.Words.Turn : "taking back";
         string step = plan switch
         {
             { Turn.Count: > 0 } => $"{verb} {Finding.List(plan.Turn)}",
@@ -119,7 +118,7 @@ internal sealed class RolloutDriver(RolloutStore store, string directory, HostCo
         string state = plan.Stage == RolloutStage.Upgrading ? "is under way" : $"is being undone ({plan.Failure})";
         _troubles.Report(Topic, new Trouble(
             Topic,
-            $"the {plan.Release.Title} {state}: {Describe(plan)}",
+            $"the {plan.Release.Words.Title} {state}: {Describe(plan)}",
             "it goes on by itself; start a machine that it waits for, or let that leave"));
     }
 }

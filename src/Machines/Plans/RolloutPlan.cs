@@ -92,7 +92,7 @@ internal sealed record Release(
     public bool ChangesNetwork => !IsProgram && Version.Split(", ").Contains(FlagNames.PodNetwork[2..]);
 
     [JsonIgnore]
-    public string Title => IsProgram ? $"upgrade to {Version}" : $"change of {Version}";
+    public RolloutWords Words => new(this);
 
     /// <summary>Why a machine that reports takes no part; null if it does.</summary>
     public string? FindExclusion(MachineReport report) => (IsProgram, report.TakesSettings) switch
@@ -129,4 +129,5 @@ internal enum RolloutStage
 [JsonSerializable(typeof(RolloutPlan))]
 [JsonSerializable(typeof(RolloutOrder))]
 [JsonSerializable(typeof(SettingsOrder))]
+[JsonSerializable(typeof(UpgradeState))]
 internal sealed partial class RolloutJson : JsonSerializerContext;

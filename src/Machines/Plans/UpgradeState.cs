@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization;
 using Keelson.Hosting.Local.Life;
-using Keelson.Machines.Plans;
 
-namespace Keelson.Machines.Upgrades;
+namespace Keelson.Machines.Plans;
 
 /// <summary>A machine's record of its latest upgrade. It has all that the guard needs, which asks no cluster.</summary>
 /// <param name="Program">The file that the service runs.</param>
@@ -39,12 +38,3 @@ internal sealed record UpgradeState(Release Release, RolloutPhase Phase, string 
     /// <summary>The same while the guard changes the program.</summary>
     public UpgradeState End() => IsChanging ? this : this with { IsOver = true };
 }
-
-/// <inheritdoc cref="RolloutJson"/>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UseStringEnumConverter = true,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(UpgradeState))]
-internal sealed partial class UpgradeJson : JsonSerializerContext;

@@ -72,7 +72,7 @@ internal static class UpgradeFolder
         try
         {
             return File.Exists(StatePath)
-                ? JsonSerializer.Deserialize(File.ReadAllBytes(StatePath), UpgradeJson.Default.UpgradeState)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(StatePath), RolloutJson.Default.UpgradeState)
                 : null;
         }
         catch (JsonException)
@@ -96,7 +96,7 @@ internal static class UpgradeFolder
             UpgradeState? next = change(ReadState());
             if (next is not null)
             {
-                PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, UpgradeJson.Default.UpgradeState));
+                PrivateFiles.Write(StatePath, JsonSerializer.Serialize(next, RolloutJson.Default.UpgradeState));
             }
 
             return next;

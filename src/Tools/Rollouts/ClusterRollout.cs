@@ -77,20 +77,18 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
             return;
         }
 
-        string previous = plan.Release.IsProgram ? "previous program" : "previous settings";
+        RolloutWords words = plan.Release.Words;
         string late = plan.Pending.Count == 0 ? "" : $" {Finding.List(plan.Pending)} will follow after coming back.";
         if (plan.Stage is RolloutStage.Returning or RolloutStage.Undone)
         {
             string failure = string.Join('\n', plan.Failure.Split('\n').Select(Finding.Printable));
             throw new IOException(
-                $"the {plan.Release.Title} has failed: {failure}\nThe machines run their {previous}.{late}");
+                $"the {words.Title} has failed: {failure}\nThe machines run their {words.Previous}.{late}");
         }
 
         MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync();
         var outcome = new RolloutOutcome(plan, facts);
-        await Console.Out.WriteLineAsync(plan.Release.IsProgram
-            ? $"The cluster runs {plan.Release.Version}.{late}"
-            : $"The {plan.Release.Title} is done.{late}");
+        await Console.Out.WriteLineAsync(words.Done + late);
         foreach (string omission in outcome.Omissions)
         {
             await Console.Out.WriteLineAsync($"  {Finding.Printable(omission)}");
@@ -108,32 +106,21 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
         ];
         if (failures.Length > 0)
         {
-            throw new IOException($"a machine keeps its {previous}: {string.Join('\n', failures)}");
+            throw new IOException($"a machine keeps its {words.Previous}: {string.Join('\n', failures)}");
         }
     }
 
     /// <returns>Whether there is a rollout to follow.</returns>
     private async Task<bool> BeginAsync(IGivenRelease given, RolloutStore store, StoredPlan last)
     {
-        if (last.Plan is { IsBusy: true } busy)
+        if (last.Plan is not { IsBusy: true, Release: var busy })
         {
-            if (!given.IsSameAs(busy.Release))
-            {
-                throw new IOException($"another {busy.Release.Title} is under way: `{kind.Command}` shows it");
-            }
-
-            return true;
+            return await new RolloutStart(store, directory, timeout).RunAsync(given, last, confirmation);
         }
 
-        if (!await new RolloutStart(store, directory, timeout).RunAsync(given, last, confirmation))
-        {
-            await Console.Out.WriteLineAsync(given is GivenRelease program
-                ? $"All machines that take part run {program.Version} already."
-                : "The cluster has stored it. No machine needs a restart for that.");
-            return false;
-        }
-
-        return true;
+        return given.IsSameAs(busy)
+            ? true
+            : throw new IOException($"another {busy.Words.Title} is under way: `{kind.Command}` shows it");
     }
 
     /// <summary>This master's store is away during its own turn.</summary>

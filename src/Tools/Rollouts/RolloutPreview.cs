@@ -7,8 +7,6 @@ namespace Keelson.Tools.Rollouts;
 /// <summary>What a rollout would do with each machine, and why it must not begin.</summary>
 internal sealed class RolloutPreview(MachineFacts facts, Release release)
 {
-    private const string ByHand = "as \"Upgrade by hand\" in the manual says";
-
     /// <summary>Those that have answered, and take part.</summary>
     public IEnumerable<ClusterMachine> Present =>
         facts.Machines.Where(machine => machine.Report is not null && FindExclusion(machine) is null);
@@ -38,17 +36,14 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
 
         if (release.IsProgram && own.UpgradeExclusion is { } reason)
         {
-            return $"this master takes no part, because {reason}: use another, or upgrade {ByHand}";
+            return $"this master takes no part, because {reason}: use another, or upgrade {RolloutWords.ByHand}";
         }
 
         ClusterMachine[] members = [.. facts.Machines.Where(static machine => machine.Role != MachineRole.Node)];
         if (members.Where(member => member.Report?.Version != release.Version)
             .FirstOrDefault(member => FindExclusion(member) is not null) is { } manual)
         {
-            return release.IsProgram
-                ? $"{manual.Name} cannot be upgraded from here, because {FindExclusion(manual)}. No node may be newer "
-                    + $"than it, so upgrade it first, {ByHand}"
-                : $"{manual.Name} cannot take settings from its cluster, because {FindExclusion(manual)}";
+            return release.Words.ObstacleOf(manual.Name, FindExclusion(manual)!);
         }
 
         return Present.Select(facts.JudgeStop).FirstOrDefault(static each => each.Awaited.Count > 0) is { } verdict
@@ -67,13 +62,8 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
             ? $" With {(facts.Store?.IsExternal == true ? "one master" : "fewer than three votes in the store")}, the "
                 + "API pauses during each master's restart."
             : "";
-        string effects = release switch
-        {
-            { IsProgram: true } => "Pods keep running, and the Kubernetes version stays.",
-            { ChangesNetwork: true } => "Pods keep running, but cannot talk between changed and unchanged nodes.",
-            _ => "Pods keep running.",
-        };
-        return $"The {release.Title}, in this order:\n{string.Join('\n', lines)}\n{effects}{pause}\n";
+        return $"The {release.Words.Title}, in this order:\n{string.Join('\n', lines)}\n"
+            + $"{release.Words.Effects}{pause}\n";
     }
 
     private string? FindExclusion(ClusterMachine machine) => RolloutOutcome.FindExclusion(machine, release);
@@ -81,8 +71,8 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
     private string DescribeFate(ClusterMachine machine) => (FindExclusion(machine), machine.Report) switch
     {
         ({ } reason, _) => $"left out, because {reason}",
-        (_, null) => $"no response; {(release.IsProgram ? "upgraded" : "changed")} when it is back",
-        (_, var report) => release.IsProgram ? $"from {report.Version}" : "restarts if the change concerns it",
+        (_, null) => $"no response; {release.Words.AbsentFate}",
+        (_, var report) => release.Words.FateOf(report.Version),
     };
 
     private string DescribeRole(ClusterMachine machine) =>

@@ -38,7 +38,7 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         MachineFacts facts = await FindHealthAsync(release);
         await Console.Out.WriteLineAsync(
             string.Join('\n', given.Describe().Append(new RolloutPreview(facts, release).Describe())));
-        await confirmation.AskAsync(release.IsProgram ? "Upgrade?" : "Change it?", CancellationToken.None);
+        await confirmation.AskAsync(release.Words.Question, CancellationToken.None);
 
         release = release with { Servers = [.. facts.Servers.Select(static server => server.Address)] };
         string root = store.Kind.Path;
@@ -74,6 +74,7 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         if (pending.Length == 0)
         {
             await EndAsync(checking, RolloutStage.Done, "");
+            await Console.Out.WriteLineAsync(plan.Release.Words.Needless);
             return false;
         }
 
@@ -109,8 +110,7 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
     private async Task<MachineFacts> AwaitChecksAsync(StoredPlan checking)
     {
         Release release = checking.Plan!.Release;
-        await Console.Out.WriteLineAsync(
-            release.IsProgram ? "the machines fetch the new program, which checks them" : "the machines check it");
+        await Console.Out.WriteLineAsync(release.Words.Checking);
         long started = Time.GetTimestamp();
         for (TimeSpan next = ProgressPeriod; ; await Task.Delay(RetryDelays.AfterFailure))
         {
@@ -124,8 +124,7 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
             string awaited = facts.Unknown?.Text ?? Finding.List(all[RolloutPhase.Checking]);
             if (all.Contains(RolloutPhase.Refused))
             {
-                string what = release.IsProgram ? $"{release.Version} cannot run" : "the change does not work";
-                throw new IOException($"{what} on {Finding.List(all[RolloutPhase.Refused])}");
+                throw new IOException($"{release.Words.Refusal} on {Finding.List(all[RolloutPhase.Refused])}");
             }
 
             if (awaited.Length == 0)
