@@ -82,7 +82,7 @@ internal static class KubeApiServerLine
             }
         }
 
-        if (!FlagLists.Split(given["enable-admission-plugins"]).Contains("NodeRestriction"))
+        if (!FlagSet.Split(given["enable-admission-plugins"]).Contains("NodeRestriction"))
         {
             yield return ("disable-admission-plugins", "NodeRestriction");
         }

@@ -3,10 +3,11 @@ namespace Keelson.Cli.Flags;
 /// <summary>Flags that may be repeated and take lists with commas, and flags that depend on others.</summary>
 internal static class FlagLists
 {
-    public static string[] ReadList(this ParseResult flags, Option<string[]> option) => Split(flags.GetValue(option));
+    public static string[] ReadList(this ParseResult flags, Option<string[]> option) =>
+        FlagSet.Split(flags.GetValue(option));
 
     public static string[] ReadList(this OptionResult? given) =>
-        Split(given?.Tokens.Select(static token => token.Value));
+        FlagSet.Split(given?.Tokens.Select(static token => token.Value));
 
     /// <param name="findFault">Says what is wrong with an item; null if nothing is.</param>
     public static Option<string[]> Checking(this Option<string[]> option, Func<string, string?> findFault)
@@ -23,9 +24,6 @@ internal static class FlagLists
         });
         return option;
     }
-
-    public static string[] Split(IEnumerable<string>? lists) => string.Join(',', lists ?? [])
-        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>The first of the options that the command line has; null if it has none.</summary>
     public static Option? FindGiven(this CommandResult flags, params Option[] options) =>

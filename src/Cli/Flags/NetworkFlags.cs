@@ -92,7 +92,7 @@ internal sealed class NetworkFlags
         name, initial ? $"{description} Disable with {name}=false." : description)
         .WithDefault(initial);
 
-    private static string[] Split(string text) => [.. FlagLists.Split([text]).Select(IPText.Expand)];
+    private static string[] Split(string text) => [.. FlagSet.Split([text]).Select(IPText.Expand)];
 
     private static bool IsAddress(string text) => text.Length == 0 || ParseEndPoint(text) is { Port: > 0 };
 

@@ -30,6 +30,10 @@ internal sealed class FlagSet(GivenFlag[] flags) : IReadOnlyCollection<GivenFlag
         return [.. groups.Select(static group => new GivenFlag([.. group]))];
     }
 
+    /// <summary>The items of values that are lists with commas.</summary>
+    public static string[] Split(IEnumerable<string>? lists) => string.Join(',', lists ?? [])
+        .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
     public string[] ToWords() => [.. flags.SelectMany(static flag => flag.Words)];
 
     public bool Has(string name) => flags.Any(flag => flag.Name == name);
@@ -39,8 +43,10 @@ internal sealed class FlagSet(GivenFlag[] flags) : IReadOnlyCollection<GivenFlag
 
     public string[] FindAll(string name) => [.. Named(name).Select(static flag => flag.Value).OfType<string>()];
 
-    public bool IsOn(string name) => Named(name).LastOrDefault() is { } flag
-        && (flag.Value ?? "true").Equals("true", StringComparison.OrdinalIgnoreCase);
+    /// <summary>Unlike <see cref="FindAll"/>, it counts a switch that stands alone as "true".</summary>
+    public IEnumerable<string> ValuesOf(string name) => Named(name).Select(static flag => flag.Value ?? "true");
+
+    public bool IsOn(string name) => "true".Equals(ValuesOf(name).LastOrDefault(), StringComparison.OrdinalIgnoreCase);
 
     public FlagSet Named(params string[] names) => Where(flag => names.Contains(flag.Name));
 

@@ -15,7 +15,7 @@ internal static class StoredSettings
     /// <summary>Leaves out the settings for which a machine's flags ask for its own values.</summary>
     public static string[] WithoutOwn(FlagSet own, IEnumerable<string> settings)
     {
-        string[] kept = string.Join(',', own.FindAll(FlagNames.OwnSettings)).Split(',', StringSplitOptions.TrimEntries);
+        string[] kept = FlagSet.Split(own.FindAll(FlagNames.OwnSettings));
         return [.. settings.Where(word => !kept.Contains(GivenFlag.NameOf(word)[2..]))];
     }
 
@@ -29,15 +29,12 @@ internal static class StoredSettings
     public static FlagSet FindConflicts(FlagSet own, IEnumerable<string> settings)
     {
         FlagSet effective = Apply(own, settings);
-        return own.Where(flag => !ValuesOf(effective, flag.Name).SequenceEqual(ValuesOf(own, flag.Name)));
+        return own.Where(flag => !effective.ValuesOf(flag.Name).SequenceEqual(own.ValuesOf(flag.Name)));
     }
 
     /// <summary>A setting's values, for people.</summary>
     public static string TextOf(FlagSet flags, string name) =>
         flags.FindAll(name) is [_, ..] values ? string.Join(',', values) : "the default";
-
-    private static IEnumerable<string> ValuesOf(FlagSet flags, string name) =>
-        flags.Named(name).Select(static flag => flag.Value ?? "true");
 }
 
 /// <summary>A flag with which a machine runs.</summary>

@@ -10,6 +10,7 @@ using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
+using Keelson.StoreServer.Startup;
 
 namespace Keelson.Machines.Backups;
 
@@ -30,11 +31,9 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
     /// <summary>Adds files to the folder that it is given. They take effect together with the restored state.</summary>
     public Action<BackupManifest, string>? Stage { get; init; }
 
-    /// <summary>Whether the restored cluster is a copy, which must know nothing of the real machines.</summary>
-    public bool IsDrill { get; init; }
+    public RestoreKind Kind { get; init; }
 
-    /// <summary>Completes the record that the restored machine begins with.</summary>
-    public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
+    private bool IsDrill => Kind == RestoreKind.Drill;
 
     /// <exception cref="IOException">The directory is foreign, or has parts on other disks.</exception>
     public static void RequireUsable(string directory)
@@ -73,8 +72,14 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             Array.ForEach(Parts, part => Directory.Move(Path.Combine(work, part), Path.Combine(stage, part)));
             LaterBackups.Forget(directory, manifest, stage);
             Stage?.Invoke(manifest, stage);
+            if (IsDrill)
+            {
+                Succession.Copy.Write(new FolderNotes(Path.Combine(stage, "store")));
+            }
+
             Array.ForEach(made, DurableFiles.SyncName);
-            MachineRecord Next(MachineRecord own) => Record(own with { HasHadStore = true, IsDrill = IsDrill });
+            MachineStage next = Kind == RestoreKind.Directory ? MachineStage.Settled : MachineStage.Restored;
+            MachineRecord Next(MachineRecord own) => own with { Stage = next, HasHadStore = true, IsDrill = IsDrill };
             return (manifest, store, new StateExchange(life).Run(Next, time.GetUtcNow()));
         }
         catch when (life.TryRead()?.Exchange is null)

@@ -15,7 +15,7 @@ internal sealed class RestoredFlags(SharedFlags shared, FlagSet saved, Predicate
         string[] changed =
         [
             .. present.Concat(saved).Select(static flag => flag.Name).Distinct()
-                .Where(name => IsDecided(name) && !ValuesOf(present, name).SequenceEqual(ValuesOf(saved, name))),
+                .Where(name => IsDecided(name) && !present.ValuesOf(name).SequenceEqual(saved.ValuesOf(name))),
         ];
         (string What, string[] Names)[] groups =
         [
@@ -41,9 +41,6 @@ internal sealed class RestoredFlags(SharedFlags shared, FlagSet saved, Predicate
             }
         }
     }
-
-    private static IEnumerable<string> ValuesOf(FlagSet flags, string name) =>
-        flags.Named(name).Select(static flag => flag.Value ?? "true");
 
     private bool IsDecided(string name) => RestorePlan.Keeps(shared, name) && !isGiven(name);
 }

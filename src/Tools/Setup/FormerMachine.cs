@@ -88,21 +88,6 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
         HintFile.UnitFlags.Write(Directory, Unit?.Flags.ToWords() ?? []);
     }
 
-    /// <summary>
-    /// After a restore, the machine keeps its own flags, and the backup decides those of the cluster.
-    /// </summary>
-    /// <param name="before">The machine's flags before the restore.</param>
-    public void KeepAfterRestore(FlagSet before, BackupManifest manifest, SharedFlags shared)
-    {
-        if (before.Count == 0 && Unit is null)
-        {
-            return;
-        }
-
-        FlagSet flags = [.. before.Where(flag => shared.Find(flag.Name) is null), .. FlagSet.Parse(manifest.Flags)];
-        Keep(flags.Where(flag => RestorePlan.Keeps(shared, flag.Name)));
-    }
-
     private static FlagSet Keepable(FlagSet flags) =>
         [.. from flag in flags where !NotKept.Contains(flag.Name) select flag.InOneWord()];
 

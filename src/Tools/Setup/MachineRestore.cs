@@ -13,7 +13,7 @@ using Keelson.Tools.Settings;
 namespace Keelson.Tools.Setup;
 
 /// <summary>Restores a cluster into a data directory, and says how to start it.</summary>
-internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
+internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, RestoreKind kind)
 {
     private const string OtherMachines = """
 
@@ -22,12 +22,6 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
           nodes    `keelson reconnect ADDRESS:PORT` on each, if this master has a new address
           others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
         """;
-
-    /// <inheritdoc cref="ClusterRestore.IsDrill"/>
-    public bool IsDrill { get; init; }
-
-    /// <inheritdoc cref="ClusterRestore.Record"/>
-    public Func<MachineRecord, MachineRecord> Record { get; init; } = static record => record;
 
     /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>
     public static string? FindSetUp() =>
@@ -42,7 +36,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         MachineLife.In(directory).Settle(new MachineCommand.Prepare(), Console.Error.WriteLine);
         var former = FormerMachine.In(directory);
         (BackupManifest manifest, string? name) =
-            await new MachineRestore(former, shared).RestoreAsync(source, stage: null, stop);
+            await new MachineRestore(former, shared, RestoreKind.Directory).RestoreAsync(source, stage: null, stop);
         await Console.Out.WriteLineAsync(
             $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}",
             CancellationToken.None);
@@ -66,22 +60,24 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         return ExitCode.Success;
     }
 
-    /// <param name="stage">Writes further files for the restored machine, which is given with its name so far.</param>
+    /// <param name="stage">Adds files to the folder that it is given, which take effect with the backup.</param>
     /// <returns>Also the machine's name so far; null if it had none.</returns>
     public async Task<(BackupManifest Manifest, string? Name)> RestoreAsync(
-        ClusterSource source, Action<BackupManifest, FormerMachine, string?>? stage, CancellationToken stop)
+        ClusterSource source, Action<string>? stage, CancellationToken stop)
     {
         string directory = former.Directory;
         (string? name, FlagSet kept) = FindOwnFlags(former);
         var restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
         {
-            IsDrill = IsDrill,
-            Record = Record,
+            Kind = kind,
             Stage = (manifest, folder) =>
             {
-                FormerMachine staged = former with { Directory = folder };
-                staged.KeepAfterRestore(kept, manifest, shared);
-                stage?.Invoke(manifest, staged, name);
+                if (kind != RestoreKind.Directory || kept.Count > 0 || former.Unit is not null)
+                {
+                    (former with { Directory = folder }).Keep(ChooseFlags(manifest, kept, name));
+                }
+
+                stage?.Invoke(folder);
             },
         };
         (BackupManifest manifest, RestoreResult store, string? replaced) =
@@ -104,6 +100,24 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared)
         }
 
         return (manifest, name);
+    }
+
+    /// <summary>The machine keeps its own flags, and the backup decides those of the cluster.</summary>
+    private FlagSet ChooseFlags(BackupManifest manifest, FlagSet before, string? name)
+    {
+        FlagSet all = [.. before.Where(flag => shared.Find(flag.Name) is null), .. FlagSet.Parse(manifest.Flags)];
+        FlagSet flags = all.Where(flag => RestorePlan.Keeps(shared, flag.Name));
+        if (kind == RestoreKind.Directory)
+        {
+            // The rest is in the line that the command prints.
+            return flags;
+        }
+
+        FlagSet simulated =
+            manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
+        return FormerMachine.WithName(flags, name)
+            .WithDefaults([.. FlagSet.Parse(ClusterFamily.KeepRanges(manifest.Flags)), .. simulated])
+            .Where(flag => kind != RestoreKind.Drill || !RestorePlan.ClaimsAddress(flag));
     }
 
     /// <param name="name">The machine's name so far. Under another name, its node would end its pods.</param>

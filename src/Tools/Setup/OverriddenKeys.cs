@@ -37,10 +37,6 @@ internal static class OverriddenKeys
     }
 
     /// <summary>Null if the flag is not there. A switch without a value is on.</summary>
-    private static string? ValueIn(FlagSet flags, string name)
-    {
-        string[] values =
-            [.. flags.Named(name).Select(static flag => Path.TrimEndingDirectorySeparator(flag.Value ?? "true"))];
-        return values.Length == 0 ? null : string.Join(',', values);
-    }
+    private static string? ValueIn(FlagSet flags, string name) =>
+        flags.Has(name) ? string.Join(',', flags.ValuesOf(name).Select(Path.TrimEndingDirectorySeparator)) : null;
 }

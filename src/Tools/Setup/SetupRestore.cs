@@ -165,12 +165,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
     private async Task<int> ReplaceAsync(
         ClusterSource source, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
     {
-        var restore = new MachineRestore(former, shared)
-        {
-            IsDrill = IsDrill,
-            Record = static record => record with { Stage = MachineStage.Restored },
-        };
-        await restore.RestoreAsync(source, Stage, stop);
+        await new MachineRestore(former, shared, IsDrill ? RestoreKind.Drill : RestoreKind.Setup)
+            .RestoreAsync(source, Stage, stop);
         if (masters.Length == 0)
         {
             new FormerCluster(_directory).Delete();
@@ -178,24 +174,13 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
 
         return ExitCode.Success;
 
-        // These records let the next setup go on, also with the old masters, if this one is cut short.
-        void Stage(BackupManifest manifest, FormerMachine staged, string? name)
+        // This lets the next setup go on with the old masters, if this one is cut short.
+        void Stage(string folder)
         {
-            FlagSet simulated =
-                manifest.SimulatedNodes > 0 ? [new(FlagNames.SimulatedNodes, $"{manifest.SimulatedNodes}")] : [];
-            FlagSet flags = FlagSet.Parse([.. manifest.Flags, .. ClusterFamily.KeepRanges(manifest.Flags)])
-                .Where(flag => RestorePlan.Keeps(shared, flag.Name));
-            FlagSet kept = FormerMachine.WithName(staged.FindKeptFlags(), name).WithDefaults([.. flags, .. simulated]);
-            staged.Keep(IsDrill ? kept.Where(static flag => !RestorePlan.ClaimsAddress(flag)) : kept);
-            if (IsDrill)
-            {
-                Succession.Copy.Write(new FolderNotes(Path.Combine(staged.Directory, "store")));
-            }
-
             if (masters.Length > 0)
             {
                 cluster.KeepMembers(masters.Select(static master => master.Url));
-                Directory.Move(cluster.Folder, new FormerCluster(staged.Directory).Folder);
+                Directory.Move(cluster.Folder, new FormerCluster(folder).Folder);
             }
         }
     }

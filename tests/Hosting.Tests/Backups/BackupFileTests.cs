@@ -68,7 +68,7 @@ internal sealed class BackupFileTests : IDisposable
         {
             Stage = (_, folder) =>
                 HintFile.KeptFlags.Write(fails ? throw new IOException("no space left on device") : folder, []),
-            Record = static record => record with { Stage = MachineStage.Restored },
+            Kind = RestoreKind.Setup,
         };
 
         await Assert.ThatAsync(

@@ -74,7 +74,8 @@ internal sealed record MachineRecord
     {
         IsSetUp = IsSetUp,
         LastName = LastName,
-        LastFlags = LastFlags?.Where(flag => !FlagSet.Parse(SettingsInForce).Has(GivenFlag.NameOf(flag))).ToArray(),
+        LastFlags =
+            LastFlags is null ? null : FlagSet.Parse(LastFlags).Without(FlagSet.Parse(SettingsInForce)).ToWords(),
         UsedTokens = UsedTokens,
     };
 
