@@ -29,7 +29,6 @@ internal static class BackupCommand
             await Console.Out.WriteLineAsync(
                 $"saved and checked {path}, {HumanBytes.Format(new FileInfo(path).Length)}\n{advice}",
                 CancellationToken.None);
-            return ExitCode.Success;
         }));
         return command.WithExamples("""
             # Back up the running cluster

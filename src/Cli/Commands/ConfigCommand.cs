@@ -1,5 +1,6 @@
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
+using Keelson.Hosting.Text;
 using Keelson.Machines.Plans;
 using Keelson.Tools.Rollouts;
 using Keelson.Tools.Setup;
@@ -91,7 +92,7 @@ internal static class ConfigCommand
             IGivenRelease? given = changes.Count == 0 ? null : new GivenSettings(changes, data);
             var rollout = new ClusterRollout(
                 PlanKind.Settings, data, flags.ReadDuration(timeout), new Confirmation(flags.GetValue(agrees)));
-            return ToolRunner.RunOnClusterAsync(() => rollout.RunAsync(() => Task.FromResult(given)));
+            return ToolRunner.OnClusterAsync(() => rollout.RunAsync(() => Task.FromResult(given)));
         }));
         return command;
     }
@@ -128,13 +129,10 @@ internal static class ConfigCommand
             where showsDefaults && !option.Hidden && given.All(value => value.Name != option.Name[2..])
             where role != MachineRole.Arbiter || ArbiterFlags.Names.Contains(option.Name)
             select new SettingValue(option.Name[2..], HelpPage.DefaultOf(option) ?? "", "default");
-        SettingValue[] rows =
-        [
-            new("NAME", "VALUE", "SOURCE"),
-            .. given.Concat(defaults).OrderBy(static row => row.Name, StringComparer.Ordinal),
-        ];
-        (int names, int values) = (rows.Max(static row => row.Name.Length), rows.Max(static row => row.Value.Length));
-        return string.Join('\n', rows.Select(row => $"{row.Name.PadRight(names)}  {row.Value.PadRight(values)}  "
-            + row.Source + (row.Replaces is null ? "" : $", in place of {row.Replaces}")));
+        IEnumerable<string[]> rows =
+            from row in given.Concat(defaults).OrderBy(static row => row.Name, StringComparer.Ordinal)
+            let source = row.Replaces is null ? row.Source : $"{row.Source}, in place of {row.Replaces}"
+            select new[] { row.Name, row.Value, source };
+        return string.Join('\n', TextColumns.Align([["NAME", "VALUE", "SOURCE"], .. rows]));
     }
 }

@@ -27,7 +27,6 @@ internal static class EnvtestCommand
                 Path.GetFullPath(flags.GetValue(folder) ?? EnvtestAssets.ChooseFolder($"{program} {serverFlags}"));
             Fill(assets, program, serverFlags);
             await Console.Out.WriteLineAsync(assets);
-            return ExitCode.Success;
         }));
         return command.WithExamples("""
             # Run the tests of a Go operator

@@ -49,7 +49,7 @@ internal static class HistoryCommand
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() =>
         {
             ChangeLogRequest request = Read(flags);
-            return ToolRunner.RunOnClusterAsync(() => RunAsync(request, flags));
+            return ToolRunner.OnClusterAsync(() => RunAsync(request, flags));
         }));
         return command.WithExamples("""
             # List the changes of an object, with their diffs

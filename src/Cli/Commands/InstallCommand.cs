@@ -44,7 +44,7 @@ internal static class InstallCommand
 
     private static UnitFolder FolderOf(ParseResult flags) => new(Path.GetFullPath(flags.GetRequiredValue(Folder)));
 
-    private static async Task<int> RemoveAsync(ParseResult flags)
+    private static async Task RemoveAsync(ParseResult flags)
     {
         if (flags.GetValue(OnlyPrints))
         {
@@ -59,10 +59,9 @@ internal static class InstallCommand
             To stop it:
               systemctl stop {UnitPlan.NameOf(role)}; systemctl daemon-reload
             """);
-        return ExitCode.Success;
     }
 
-    private static async Task<int> InstallAsync(ParseResult flags)
+    private static async Task InstallAsync(ParseResult flags)
     {
         string role = flags.GetRequiredValue(Role);
         var typed = FlagSet.Parse(flags.GetValue(Args) ?? []);
@@ -71,17 +70,12 @@ internal static class InstallCommand
         {
             await Console.Out.WriteAsync(UnitFile.Of(plan));
             await NoteAsync(plan, plan.FindUnusablePath());
-            return ExitCode.Success;
+            return;
         }
 
         UnitFolder folder = FolderOf(flags);
         bool wasThere = File.Exists(folder.PathOf(role));
-        int code = await new UnitInstaller(folder, UpFlags.Shared).InstallAsync(plan);
-        if (code != ExitCode.Success)
-        {
-            return code;
-        }
-
+        await new UnitInstaller(folder, UpFlags.Shared).InstallAsync(plan);
         string name = UnitPlan.NameOf(role);
         await Console.Out.WriteLineAsync($"""
             {(wasThere ? "replaced" : "wrote")} {folder.PathOf(role)}, which
@@ -91,7 +85,6 @@ internal static class InstallCommand
               systemctl daemon-reload && systemctl enable {name} && systemctl {(wasThere ? "restart" : "start")} {name}
             """);
         await NoteAsync(plan, unusable: null);
-        return ExitCode.Success;
     }
 
     private static async Task NoteAsync(UnitPlan plan, string? unusable)

@@ -62,14 +62,10 @@ internal static class KeysCommand
         command.SetAction((flags, _) => KeysRunner.RunAsync(stop =>
         {
             RangeQuery query = QueryOf(flags, prefix, revision) with { KeysOnly = flags.GetValue(keysOnly) };
-            async Task<int> ListAsync(OpenedStore store)
-            {
-                await new KeyPrinter(store, LineOutput.OfProcess(), KeySourceFlags.FormatOf(flags, format))
+            Task ListAsync(OpenedStore store) =>
+                new KeyPrinter(store, LineOutput.OfProcess(), KeySourceFlags.FormatOf(flags, format))
                     .ListAsync(query, stop);
-                return ExitCode.Success;
-            }
-
-            return source.UseAsync(flags, ListAsync, stop);
+            return source.UseAsync(flags, store => ToolRunner.SucceedAsync(ListAsync(store)), stop);
         }));
         return command.WithExamples("""
             # List some keys of a server
@@ -90,14 +86,10 @@ internal static class KeysCommand
         command.SetAction((flags, _) => KeysRunner.RunAsync(stop =>
         {
             RangeQuery query = QueryOf(flags, prefix, from);
-            async Task<int> WatchAsync(OpenedStore store)
-            {
-                await new ChangePrinter(store, LineOutput.OfProcess(), KeySourceFlags.FormatOf(flags, format))
+            Task WatchAsync(OpenedStore store) =>
+                new ChangePrinter(store, LineOutput.OfProcess(), KeySourceFlags.FormatOf(flags, format))
                     .RunAsync(query.Keys, query.Revision, stop);
-                return ExitCode.Success;
-            }
-
-            return source.UseAsync(flags, WatchAsync, stop);
+            return source.UseAsync(flags, store => ToolRunner.SucceedAsync(WatchAsync(store)), stop);
         }));
         return command;
     }

@@ -56,7 +56,7 @@ internal static class MirrorCommand
             """);
     }
 
-    private static async Task<int> RunAsync(
+    private static async Task RunAsync(
         ServerAddress source, ServerAddress target, MirrorOptions options, bool copiesUsers)
     {
         var signals = new StopSignals();
@@ -73,7 +73,5 @@ internal static class MirrorCommand
                 $"to go back later, keep {source} equal from now on: "
                 + $"keelson mirror --endpoints {target} --rev {end.Revision.Next()} {source}");
         }
-
-        return ExitCode.Success;
     }
 }

@@ -46,11 +46,11 @@ internal static class RestoreCommand
             """);
     }
 
-    private static async Task<int> RunAsync(
-        ParseResult flags, string backup, Option<string> directory, MomentFlags moment)
+    private static async Task RunAsync(ParseResult flags, string backup, Option<string> directory, MomentFlags moment)
     {
         CancellationToken stop = new StopSignals().Token;
-        string target = flags.GetResult(directory) is { Implicit: true } && MachineRestore.FindSetUp() is { } own
+        bool isNamed = flags.GetResult(directory) is not { Implicit: true };
+        string target = !isNamed && MachineRestore.FindSetUp() is { } own
             ? own
             : Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.GetRequiredValue(directory)));
         FlagSet typed = flags.ReadGiven();
@@ -59,33 +59,32 @@ internal static class RestoreCommand
         if (flags.GetValue(moment.Lists))
         {
             await input.ListAsync(stop);
-            return ExitCode.Success;
         }
-
-        if (flags.GetValue(moment.Serves) && input.FindStore() is { } store)
+        else if (!flags.GetValue(moment.Serves))
         {
-            string? machine = flags.GetResult(directory) is { Implicit: true }
-                ? StoppedCluster.FindMachine(store)
-                : null;
-            return await BackupView.ServeClusterAsync(StoppedCluster.Read(store, machine ?? target, stop), stop);
+            await RestoreAsync(input, target, isNamed, stop);
         }
-
-        if (flags.GetValue(moment.Serves))
+        else if (input.FindStore() is { } store)
         {
-            return await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
+            string? machine = isNamed ? null : StoppedCluster.FindMachine(store);
+            await BackupView.ServeClusterAsync(StoppedCluster.Read(store, machine ?? target, stop), stop);
         }
+        else
+        {
+            await input.OpenAsync(source => BackupView.ServeClusterAsync(source, stop), stop);
+        }
+    }
 
+    private static async Task RestoreAsync(RestoreInput input, string target, bool isNamed, CancellationToken stop)
+    {
         input.RequireBackup();
-        int code =
-            await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
-        if (flags.GetResult(directory) is { Implicit: true }
-            && DataDirectories.FindInstalled() is { } installed && installed != target)
+        await input.OpenAsync(source => MachineRestore.RunAsync(source, target, UpFlags.Shared, stop), stop);
+        if (!isNamed && DataDirectories.FindInstalled() is { } installed && installed != target)
         {
             await Console.Error.WriteLineAsync(
                 "The installed service is as it was. To restore its cluster, add "
-                + ShellLine.Of("--data-dir", installed));
+                + ShellLine.Of("--data-dir", installed),
+                CancellationToken.None);
         }
-
-        return code;
     }
 }

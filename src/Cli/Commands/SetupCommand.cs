@@ -53,7 +53,7 @@ internal static class SetupCommand
             """);
     }
 
-    private static async Task<int> RunAsync(ParseResult flags)
+    private static async Task RunAsync(ParseResult flags)
     {
         Command root = flags.RootCommandResult.Command;
         string[] typed = flags.GetValue(Args) ?? [];
@@ -66,7 +66,7 @@ internal static class SetupCommand
             && await new SetupRecovery(former, UpFlags.Shared).RunsInClusterOfAsync(given.Find("--token")))
         {
             await Console.Out.WriteLineAsync("This machine already runs in that cluster. `keelson status` checks it.");
-            return ExitCode.Success;
+            return;
         }
 
         RequireOneRecovery(flags, role);
@@ -92,14 +92,12 @@ internal static class SetupCommand
         naming.RequireTokenForNewName(plan.Machine!);
         await naming.CheckAsync(MachineNaming.Of(plan.Machine!));
         var setup = new MachineSetup(plan, line.Former, UpFlags.Shared) { Interruption = interruption };
-        int code = await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
-        if (code != ExitCode.Success || role != "up")
+        await setup.RunAsync(flags.GetValue(IgnoresFaults), flags.ReadDuration(Timeout));
+        if (role == "up")
         {
-            return code;
+            interruption.State = SetupRestore.Continuation;
+            await ToolRunner.OnClusterAsync(() => recovery.FinishAsync(flags.ReadDuration(Timeout)));
         }
-
-        interruption.State = SetupRestore.Continuation;
-        return await ToolRunner.RunOnClusterAsync(() => recovery.FinishAsync(flags.ReadDuration(Timeout)));
     }
 
     private static void RequireOneRecovery(ParseResult flags, string role)

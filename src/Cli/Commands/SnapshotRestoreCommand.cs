@@ -63,18 +63,16 @@ internal static class SnapshotRestoreCommand
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult result, CancellationToken cancellationToken)
+    private static async Task RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
         long bump = result.GetValue(BumpRevision);
         if (bump is < 0 or > RestoreOptions.RevisionBumpMax || bump > 0 != result.GetValue(MarkCompacted))
         {
-            await Console.Error.WriteLineAsync(
+            throw new FormatException(
                 $"--bump-revision takes 1 to {RestoreOptions.RevisionBumpMax} and needs --mark-compacted, "
-                + "which is not allowed without it", CancellationToken.None);
-            return ExitCode.Usage;
+                + "which is not allowed without it");
         }
 
-        string directory = result.GetValue(DataDirectory) ?? result.GetValue(NameOption) + DataDirectorySuffix;
         var options = new RestoreOptions
         {
             SkipChecksum = result.GetValue(SkipHashCheck),
@@ -84,23 +82,28 @@ internal static class SnapshotRestoreCommand
         if (result.GetValue(Moment.Lists))
         {
             await InputOf(result).ListAsync(cancellationToken);
-            return ExitCode.Success;
         }
-
-        if (result.GetValue(Moment.Serves) && InputOf(result).FindStore() is { } store)
+        else if (!result.GetValue(Moment.Serves))
         {
-            return await BackupView.ServeStoppedAsync(store, options, cancellationToken);
+            await FillAsync(result, options, cancellationToken);
         }
-
-        if (result.GetValue(Moment.Serves))
+        else if (InputOf(result).FindStore() is { } store)
         {
-            return await BackupView.ServeStoreAsync(
+            await BackupView.ServeStoppedAsync(store, options, cancellationToken);
+        }
+        else
+        {
+            await BackupView.ServeStoreAsync(
                 (folder, own) => RestoreAsync(result, folder, own, member: null, cancellationToken),
                 options,
                 cancellationToken);
         }
+    }
 
+    private static async Task FillAsync(ParseResult result, RestoreOptions options, CancellationToken cancellationToken)
+    {
         InputOf(result).RequireBackup();
+        string directory = result.GetValue(DataDirectory) ?? result.GetValue(NameOption) + DataDirectorySuffix;
         string wal = LogDirectory.Wanted(directory, result.GetValue(WalDirectory) ?? "");
         SnapshotRestore.RequireEmpty(directory);
         bool isLogApart = LogDirectory.WillBeSeparate(directory, wal);
@@ -118,7 +121,6 @@ internal static class SnapshotRestoreCommand
         }
 
         await RestoreReport.WriteAsync(restored, directory);
-        return ExitCode.Success;
     }
 
     private static RestoreInput InputOf(ParseResult flags) =>

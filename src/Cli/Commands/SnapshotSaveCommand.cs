@@ -34,7 +34,7 @@ internal static class SnapshotSaveCommand
         return command;
     }
 
-    private static async Task<int> SaveStoppedAsync(ParseResult flags, string directory)
+    private static async Task SaveStoppedAsync(ParseResult flags, string directory)
     {
         if (flags.GetResult(Endpoint) is { Implicit: false })
         {
@@ -44,10 +44,9 @@ internal static class SnapshotSaveCommand
         string file = flags.GetRequiredValue(FileArgument);
         await StoppedStore.SaveAsync(StoppedStore.Locate(directory), file, new StopSignals().Token);
         await Console.Out.WriteLineAsync($"Snapshot saved at {file}");
-        return ExitCode.Success;
     }
 
-    private static async Task<int> RunAsync(ServerAddress server, string file, CancellationToken cancellationToken)
+    private static async Task RunAsync(ServerAddress server, string file, CancellationToken cancellationToken)
     {
         using ServerConnection connection = await server.ConnectAsync(cancellationToken);
         string version = await SnapshotDownload.RunAsync(connection, file, new DownloadProgress(), cancellationToken);
@@ -56,7 +55,5 @@ internal static class SnapshotSaveCommand
         {
             await Console.Out.WriteLineAsync($"Server version {version}", CancellationToken.None);
         }
-
-        return ExitCode.Success;
     }
 }

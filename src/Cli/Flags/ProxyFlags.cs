@@ -53,7 +53,6 @@ internal sealed class ProxyFlags
             await using IAsyncDisposable proxy = await start(logger, signals.Token);
             logger.LogWarnings(Systemd.NotifyReady());
             await signals.Received;
-            return ExitCode.Success;
         });
 
     /// <exception cref="IOException">The flag's value is not an address.</exception>

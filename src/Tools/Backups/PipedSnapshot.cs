@@ -1,3 +1,4 @@
+using Keelson.Machines.Backups;
 using Keelson.Store;
 
 namespace Keelson.Tools.Backups;
@@ -16,13 +17,7 @@ internal static class PipedSnapshot
         // A directory that exists may be a volume, beside which nothing can be written.
         string folder = Directory.Exists(target) ? Path.GetTempPath() : Path.GetDirectoryName(target)!;
         string file = Path.Combine(Directory.CreateDirectory(folder).FullName, $"snapshot-{Guid.NewGuid():N}.part");
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew,
-            Access = FileAccess.Write,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        };
-        var copy = new FileStream(file, options);
+        FileStream copy = BackupArchive.Create(file);
         try
         {
             await using (copy)

@@ -1,9 +1,9 @@
-using Keelson.Base.Tasks;
 using Keelson.Hosting.Text;
 using Keelson.Machines.Backups;
 using Keelson.S3;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;
+using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Stores;
 
@@ -98,7 +98,7 @@ internal sealed class RestoreInput(
 
     /// <summary>Calls the function with the backup of a cluster.</summary>
     /// <exception cref="FormatException">A flag is missing.</exception>
-    public Task<int> OpenAsync(Func<ClusterSource, Task<int>> use, CancellationToken stop)
+    public Task OpenAsync(Func<ClusterSource, Task> use, CancellationToken stop)
     {
         if (FindFolder(stop) is not { } folder || !UsesTimelines(folder))
         {
@@ -196,39 +196,24 @@ internal sealed class RestoreInput(
     }
 
     /// <summary>Calls the function with the path of a plain archive, which may be temporary.</summary>
-    private async Task<int> OpenArchiveAsync(Func<string, Task<int>> use, CancellationToken stop)
+    private async Task OpenArchiveAsync(Func<string, Task> use, CancellationToken stop)
     {
         bool isRemote = S3Location.IsUrl(source);
         if (!isRemote && !(File.Exists(source) && BackupCipher.IsEncrypted(source)))
         {
-            return await use(Path.GetFullPath(source));
+            await use(Path.GetFullPath(source));
+            return;
         }
 
         // The archive has the cluster's keys, and only this user can enter the folder.
-        DirectoryInfo folder = TemporaryFolder.Create("keelson-restore-");
-        try
+        using var folder = new ScratchFolder("keelson-restore-");
+        string path = Path.Combine(folder.Path, "backup.tar");
+        await using (FileStream plain = File.Create(path))
         {
-            string path = Path.Combine(folder.FullName, "backup.tar");
-            await using (FileStream plain = File.Create(path))
-            {
-                if (isRemote)
-                {
-                    await DownloadAsync(locate(source), plain, stop);
-                }
-                else
-                {
-                    string keyFile = findKeyFile()
-                        ?? throw new FormatException($"{source} is encrypted, and needs --backup-key-file");
-                    await DecryptAsync(source, new BackupCipher(keyFile), plain, stop);
-                }
-            }
+            await (isRemote ? DownloadAsync(locate(source), plain, stop) : DecryptAsync(plain, stop));
+        }
 
-            return await use(path);
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        await use(path);
     }
 
     private static async Task DownloadAsync(S3Location place, Stream plain, CancellationToken stop)
@@ -238,9 +223,11 @@ internal sealed class RestoreInput(
         await Console.Out.WriteLineAsync($"decrypted {url}", CancellationToken.None);
     }
 
-    private static async Task DecryptAsync(string file, BackupCipher cipher, Stream plain, CancellationToken stop)
+    private async Task DecryptAsync(Stream plain, CancellationToken stop)
     {
-        await using FileStream encrypted = File.OpenRead(file);
+        var cipher = new BackupCipher(
+            findKeyFile() ?? throw new FormatException($"{source} is encrypted, and needs --backup-key-file"));
+        await using FileStream encrypted = File.OpenRead(source);
         await cipher.DecryptAsync(encrypted, plain, stop);
     }
 }

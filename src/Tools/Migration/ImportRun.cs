@@ -5,8 +5,11 @@ using Keelson.Rpc.Certificates;
 using Keelson.Store;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.Mvcc;
+using Keelson.StoreServer;
+using Keelson.StoreServer.Options;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Keelson.Tools.Migration;
 
@@ -27,7 +30,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
     public bool SkipsChecksum { get; init; }
 
     /// <summary>Makes a new data directory with all revisions.</summary>
-    public async Task<int> RestoreAsync(string directory, CancellationToken cancellationToken)
+    public async Task RestoreAsync(string directory, CancellationToken cancellationToken)
     {
         SnapshotRestore.RequireEmpty(directory);
         string download = SnapshotRestore.WorkPath(directory) + DownloadSuffix;
@@ -51,20 +54,17 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
                 + $"keelson mirror --endpoints {server} --rev {restored.Revision.Next()} NEW-SERVER",
                 CancellationToken.None);
         }
-
-        return ExitCode.Success;
     }
 
     /// <summary>Copies keys and leases into a running server.</summary>
-    public async Task<int> CopyAsync(ServerAddress target, MirrorOptions options, CancellationToken cancellationToken)
+    public async Task CopyAsync(ServerAddress target, MirrorOptions options, CancellationToken cancellationToken)
     {
         using ServerConnection to = await target.ConnectAsync(cancellationToken);
         using ServerConnection? from = server is null ? null : await server.ConnectAsync(cancellationToken);
         using EtcdDirectory? etcd = OpenDirectory();
-        await using BackupServer? backup = from is null
-            ? await BackupServer.StartAsync(etcd?.DatabasePath ?? path!, Options(etcd), cancellationToken)
-            : null;
-        var mirror = new KeyMirror(backup?.Store ?? from!.Client, to.Client, options with
+        using ScratchFolder? folder = from is null ? new("keelson-import-") : null;
+        await using StoreNode? backup = folder is null ? null : await ServeAsync(etcd, folder.Path, cancellationToken);
+        var mirror = new KeyMirror(backup?.KeyValues ?? from!.Client, to.Client, options with
         {
             Follows = false,
             Progress = new MirrorProgressWriter(Console.Error, TimeProvider.System),
@@ -75,13 +75,26 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
             await Console.Out.WriteLineAsync(
                 $"imported revision {end.Revision} into {target}: {end.Written} changes were necessary",
                 CancellationToken.None);
-            return ExitCode.Success;
         }
         catch (MirrorException exception) when (exception.IsTransient)
         {
             throw new IOException(
                 $"{exception.Message}. Start the same command again: it resumes where it stopped", exception);
         }
+    }
+
+    /// <summary>Serves the backup to this process alone, so that it can be copied like a running server.</summary>
+    private async Task<StoreNode> ServeAsync(EtcdDirectory? etcd, string folder, CancellationToken cancellationToken)
+    {
+        string file = etcd?.DatabasePath ?? path!;
+        var node = new StoreServerOptions
+        {
+            DataDirectory = Path.Combine(folder, "data"),
+            ListenClientUrls = [EndpointUrl.Unix(Path.Combine(folder, "socket"))],
+        };
+        await KeyValueStore.RestoreAsync(file, node.DataDirectory, Options(etcd), cancellationToken);
+        return await StoreNode.StartAsync(node, NullLogger.Instance, cancellationToken)
+            ?? throw new IOException($"{file} cannot be opened as a store");
     }
 
     /// <summary>Returns the backup's file, which is downloaded if the source is a server.</summary>

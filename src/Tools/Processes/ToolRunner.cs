@@ -28,8 +28,11 @@ internal static class ToolRunner
         }
     }
 
+    /// <summary>Runs a tool that fails only by throwing.</summary>
+    public static Task<int> RunAsync(Func<Task> tool) => RunAsync(() => SucceedAsync(tool()));
+
     /// <summary>Runs a tool that cleans up its partial work when it gets a signal.</summary>
-    public static Task<int> RunAsync(Func<CancellationToken, Task<int>> tool) =>
+    public static Task<int> RunAsync(Func<CancellationToken, Task> tool) =>
         RunAsync(() => tool(new StopSignals().Token));
 
     /// <summary>Runs a tool that checks a command line itself.</summary>
@@ -46,13 +49,18 @@ internal static class ToolRunner
         }
     });
 
+    /// <inheritdoc cref="RunWithUsageAsync(Func{Task{int}})"/>
+    public static Task<int> RunWithUsageAsync(Func<Task> tool) => RunWithUsageAsync(() => SucceedAsync(tool()));
+
     /// <summary>Also reports the errors of an API server.</summary>
-    public static Task<int> RunOnClusterAsync(Func<Task> tool) => RunAsync(async () =>
+    public static Task<int> RunOnClusterAsync(Func<Task> tool) => RunAsync(() => OnClusterAsync(tool));
+
+    /// <summary>Makes the errors of an API server, and of its configuration, expected ones.</summary>
+    public static async Task OnClusterAsync(Func<Task> step)
     {
         try
         {
-            await tool();
-            return ExitCode.Success;
+            await step();
         }
         catch (HttpRequestException exception)
         {
@@ -62,7 +70,7 @@ internal static class ToolRunner
         {
             throw new IOException(exception.Message, exception);
         }
-    });
+    }
 
     /// <summary>A refused certificate or a failed credential plugin is no sign of a server that is down.</summary>
     public static string DescribeFailedCall(HttpRequestException exception)
@@ -72,5 +80,11 @@ internal static class ToolRunner
             || exception.HttpRequestError == HttpRequestError.ConnectionError
             ? $"the API server does not respond: {cause}. Is it running?"
             : $"the call to the API server failed: {cause}";
+    }
+
+    public static async Task<int> SucceedAsync(Task work)
+    {
+        await work;
+        return ExitCode.Success;
     }
 }

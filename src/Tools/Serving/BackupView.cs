@@ -1,6 +1,5 @@
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Encryption;
-using Keelson.Base.Tasks;
 using Keelson.EtcdServer;
 using Keelson.Hosting;
 using Keelson.Hosting.ControlPlane;
@@ -26,11 +25,15 @@ namespace Keelson.Tools.Serving;
 /// </summary>
 internal static class BackupView
 {
+    private const string Prefix = "keelson-view-";
+
     /// <summary>Nobody renews the leases, and their keys must stay.</summary>
     private const long LeaseSeconds = 365L * 24 * 3600;
 
-    public static Task<int> ServeClusterAsync(ClusterSource source, CancellationToken stop) => RunAsync(async folder =>
+    public static async Task ServeClusterAsync(ClusterSource source, CancellationToken stop)
     {
+        using var scratch = new ScratchFolder(Prefix);
+        string folder = scratch.Path;
         (BackupManifest manifest, _, _) =
             await new ClusterRestore(TimeProvider.System, new RestoreProgress()).RunAsync(source, folder, stop);
         // With CAs of its own, the view and the real cluster accept none of each other's credentials.
@@ -56,52 +59,38 @@ internal static class BackupView
         await WaitAsync(
             $"the cluster as of {manifest.Created:u}",
             ShellLine.Of("kubectl", "--kubeconfig", host.Server.KubeconfigPath, "get", "namespaces"), host.Ended, stop);
-    });
+    }
 
     /// <param name="restore">Restores the backup into a directory, with these options.</param>
-    public static Task<int> ServeStoreAsync(
-        Func<string, RestoreOptions, Task<RestoreResult>> restore, RestoreOptions options, CancellationToken stop) =>
-        RunAsync(async folder =>
+    public static async Task ServeStoreAsync(
+        Func<string, RestoreOptions, Task<RestoreResult>> restore, RestoreOptions options, CancellationToken stop)
+    {
+        using var folder = new ScratchFolder(Prefix);
+        RestoreResult restored = await restore(folder.Path, options with { LeaseSecondsMin = LeaseSeconds });
+        var server = new StoreServerOptions
         {
-            RestoreResult restored = await restore(folder, options with { LeaseSecondsMin = LeaseSeconds });
-            var server = new StoreServerOptions
-            {
-                DataDirectory = folder,
-                // A store asks for no credentials, and every user of the machine could reach a port.
-                ListenClientUrls = [EndpointUrl.Unix(StoreMembers.SocketIn(folder))],
-                ListenPeerUrls = [EndpointUrl.Unix(Path.Combine(folder, "peers.sock"))],
-                IsReadOnly = true,
-            };
-            await using StoreNode node = await EtcdInterfaces.OpenNodeAsync(server, NullLogger.Instance, stop);
-            await WaitAsync(
-                $"revision {restored.Revision}",
-                $"{ShellLine.Of("etcdctl", "--endpoints", node.Addresses[0])} get --prefix ''",
-                node.Failed,
-                stop);
-        });
+            DataDirectory = folder.Path,
+            // A store asks for no credentials, and every user of the machine could reach a port.
+            ListenClientUrls = [EndpointUrl.Unix(StoreMembers.SocketIn(folder.Path))],
+            ListenPeerUrls = [EndpointUrl.Unix(Path.Combine(folder.Path, "peers.sock"))],
+            IsReadOnly = true,
+        };
+        await using StoreNode node = await EtcdInterfaces.OpenNodeAsync(server, NullLogger.Instance, stop);
+        await WaitAsync(
+            $"revision {restored.Revision}",
+            $"{ShellLine.Of("etcdctl", "--endpoints", node.Addresses[0])} get --prefix ''",
+            node.Failed,
+            stop);
+    }
 
     /// <summary>Serves a copy of a stopped store, so that its member can start again meanwhile.</summary>
-    public static Task<int> ServeStoppedAsync(string store, RestoreOptions options, CancellationToken stop) =>
-        RunAsync(async work =>
-        {
-            string file = Path.Combine(work, BackupArchive.StoreName);
-            await StoppedStore.SaveAsync(store, file, stop);
-            await ServeStoreAsync(
-                (folder, own) => KeyValueStore.RestoreAsync(file, folder, own, stop).AsTask(), options, stop);
-        });
-
-    private static async Task<int> RunAsync(Func<string, Task> serve)
+    public static async Task ServeStoppedAsync(string store, RestoreOptions options, CancellationToken stop)
     {
-        DirectoryInfo folder = TemporaryFolder.Create("keelson-view-");
-        try
-        {
-            await serve(folder.FullName);
-            return ExitCode.Success;
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+        using var work = new ScratchFolder(Prefix);
+        string file = Path.Combine(work.Path, BackupArchive.StoreName);
+        await StoppedStore.SaveAsync(store, file, stop);
+        await ServeStoreAsync(
+            (folder, own) => KeyValueStore.RestoreAsync(file, folder, own, stop).AsTask(), options, stop);
     }
 
     private static async Task WaitAsync(string subject, string example, Task failed, CancellationToken stop)

@@ -2,7 +2,6 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
-using Keelson.Machines.Backups;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
@@ -64,7 +63,7 @@ internal sealed record FormerMachine(string Directory, InstalledUnit? Unit)
         : flags.WithDefaults([new(FlagNames.NodeName, name)]);
 
     /// <summary>A service over another directory keeps running.</summary>
-    public Task<int> WhileStoppedAsync(Func<Task<int>> work)
+    public Task WhileStoppedAsync(Func<Task> work)
     {
         Systemd.RequireControl();
         return Unit is null ? work() : new InstalledService().PauseAsync(work);

@@ -49,7 +49,6 @@ internal sealed partial class HeldMachine(string directory, MachineFile machine)
             process.NotifyReady();
             _ = RestartWhenReleasedAsync(directory);
             await serving;
-            return ExitCode.Success;
         });
     }
 

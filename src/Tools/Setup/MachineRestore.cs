@@ -6,7 +6,6 @@ using Keelson.Hosting.Text;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Status;
 using Keelson.Store;
-using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Settings;
 
@@ -30,7 +29,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
             ? installed
             : null;
 
-    public static async Task<int> RunAsync(
+    public static async Task RunAsync(
         ClusterSource source, string directory, SharedFlags shared, CancellationToken stop)
     {
         MachineLife.In(directory).Settle(new MachineCommand.Prepare(), Console.Error.WriteLine);
@@ -44,12 +43,10 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
         {
             await Console.Out.WriteLineAsync(OtherMachines, CancellationToken.None);
         }
-
-        return ExitCode.Success;
     }
 
     /// <summary>Lets a master or arbiter serve again that waits for a restore.</summary>
-    public static async Task<int> AbandonAsync(string directory)
+    public static async Task AbandonAsync(string directory)
     {
         MachineDirectory.Read(directory);
         string? restorer = RestoreHold.FindRestorer(directory);
@@ -57,7 +54,6 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
         await Console.Out.WriteLineAsync(restorer is null
             ? "This machine waits for no restore."
             : $"This machine no longer waits for the restore by {restorer}, and serves its own cluster again.");
-        return ExitCode.Success;
     }
 
     /// <param name="stage">Adds files to the folder that it is given, which take effect with the backup.</param>

@@ -35,9 +35,8 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
 
     public required Interruption Interruption { get; init; }
 
-    public async Task<int> RunAsync(bool ignoresFaults, TimeSpan timeout)
+    public async Task RunAsync(bool ignoresFaults, TimeSpan timeout)
     {
-        UnitInstaller.RequireRole(plan, "setup");
         Systemd.RequireControl();
         await CheckAsync(ignoresFaults);
         var folder = new UnitFolder(UnitFolder.Default);
@@ -57,29 +56,24 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
 
         UnitPlan settled = plan with { Program = ProgramFile.Settle(plan.Program, former.Unit?.Program) };
-        int code = await InstallAsync(new UnitInstaller(folder, shared), settled);
-        if (code == ExitCode.Success)
+        await InstallAsync(new UnitInstaller(folder, shared), settled);
+        KeepFlags(folder);
+        MachineLife.In(_directory).Change(static record => record with { IsSetUp = true });
+        DataDirectories.Forget(former.Directory);
+        await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
+        Interruption.State = $"The service may still be starting, as `keelson status` shows. {Continuation}";
+        await new ServiceStart(_directory, ProcessHost.Console) { AwaitsPodNetwork = HasPodNetwork() }
+            .RunAsync(NodeName, timeout);
+        await DropValidationAsync(folder, settled);
+        await WaitForEncryptionAsync();
+        await WaitForVirtualAddressAsync();
+        await CheckPodsAsync(ignoresFaults);
+        if (await new PortCheck(_directory, TimeProvider.System).RunAsync() is [_, ..] ports)
         {
-            KeepFlags(folder);
-            MachineLife.In(_directory).Change(static record => record with { IsSetUp = true });
-            DataDirectories.Forget(former.Directory);
-            await Console.Out.WriteLineAsync($"starting {ServiceStart.Unit}");
-            Interruption.State = $"The service may still be starting, as `keelson status` shows. {Continuation}";
-            await new ServiceStart(_directory, ProcessHost.Console) { AwaitsPodNetwork = HasPodNetwork() }
-                .RunAsync(NodeName, timeout);
-            await DropValidationAsync(folder, settled);
-            await WaitForEncryptionAsync();
-            await WaitForVirtualAddressAsync();
-            await CheckPodsAsync(ignoresFaults);
-            if (await new PortCheck(_directory, TimeProvider.System).RunAsync() is [_, ..] ports)
-            {
-                await Console.Out.WriteLineAsync($"\n{string.Join('\n', ports)}");
-            }
-
-            return await ToolRunner.RunOnClusterAsync(DescribeAsync);
+            await Console.Out.WriteLineAsync($"\n{string.Join('\n', ports)}");
         }
 
-        return code;
+        await ToolRunner.OnClusterAsync(DescribeAsync);
     }
 
     private async Task CheckAsync(bool ignoresFaults)
@@ -203,11 +197,11 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
             .RequireNoOtherAsync(plan.Runtime!);
     }
 
-    private Task<int> InstallAsync(UnitInstaller installer, UnitPlan settled)
+    private Task InstallAsync(UnitInstaller installer, UnitPlan settled)
     {
         bool joinsAgain =
             plan.Role == "join" && MachineFile.Find(_directory) is not null && plan.FindUnusablePath() is null;
-        Task<int> WriteAsync() => installer.InstallAsync(settled);
+        Task WriteAsync() => installer.InstallAsync(settled);
         return joinsAgain ? new InstalledService().PauseAsync(WriteAsync) : WriteAsync();
     }
 

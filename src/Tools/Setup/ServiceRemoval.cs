@@ -12,7 +12,7 @@ namespace Keelson.Tools.Setup;
 internal static class ServiceRemoval
 {
     /// <param name="named">The data directory; null for that of the service.</param>
-    public static async Task<int> RunAsync(string? named, bool deletesData)
+    public static async Task RunAsync(string? named, bool deletesData)
     {
         string directory = Choose(named);
         if (named is not null && DataDirectories.FindInstalled() is null && Directory.Exists(directory)
@@ -22,7 +22,7 @@ internal static class ServiceRemoval
             await Console.Error.WriteLineAsync(
                 $"No service is installed, and no master or node has its data in {directory}, so nothing was "
                 + "changed. If data is left elsewhere, name that directory as --data-dir.");
-            return ExitCode.Success;
+            return;
         }
 
         Systemd.RequireControl();
@@ -55,8 +55,6 @@ internal static class ServiceRemoval
                 $"Other masters, if there are any, expect {machine.Name} back until you run "
                 + $"`keelson leave {machine.Name}` on one.");
         }
-
-        return ExitCode.Success;
     }
 
     /// <exception cref="IOException">The directory is not the service's.</exception>

@@ -5,7 +5,6 @@ using Keelson.Machines.Membership;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;
 using Keelson.Tools.Machines;
-using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Setup;
@@ -144,7 +143,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         }
     }
 
-    private async Task<int> SetStateAsideAsync(string token)
+    private async Task SetStateAsideAsync(string token)
     {
         using IDisposable held = _life.Hold();
         (string? name, FlagSet flags) = MachineRestore.FindOwnFlags(former);
@@ -159,7 +158,5 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
             await Console.Out.WriteLineAsync(
                 $"The former store and keys are in {replaced}: delete that when all is well.");
         }
-
-        return ExitCode.Success;
     }
 }

@@ -7,8 +7,6 @@ using Keelson.Machines.Backups;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Store.Host.Backups;
-using Keelson.StoreServer.Membership;
-using Keelson.StoreServer.Startup;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Settings;
 
@@ -39,7 +37,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
 
     private static TimeProvider Time => TimeProvider.System;
 
-    public async Task<int> RunAsync(ClusterSource source, CancellationToken stop)
+    public async Task RunAsync(ClusterSource source, CancellationToken stop)
     {
         Systemd.RequireControl();
         if (IsDrill)
@@ -81,7 +79,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         await ConfirmAsync(Array.Exists(serving, master => master.Works && (present is null || !master.KnowsUs)), stop);
         string[] urls = [.. serving.Concat(held).Select(static master => master.Url)];
         string newHold = RestoreHold.Create(Finding.Printable(MachineSettings.HostName));
-        return await new StoppedMasters(_life, masters.ReleaseAsync).RunAsync(urls, newHold, async hold =>
+        await new StoppedMasters(_life, masters.ReleaseAsync).RunAsync(urls, newHold, async hold =>
         {
             // Those that wait for another restore must stay stopped if that one releases them.
             await masters.HoldAsync(held, hold, stop);
@@ -92,8 +90,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 backup.DropStore();
             }
 
-            return await former.WhileStoppedAsync(
-                () => ReplaceAsync(grows ? source : backup.Source, cluster, all, stop));
+            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, cluster, all, stop));
         });
     }
 
@@ -162,7 +159,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             + $"{Confirmation.Flag} to stop and replace it, or {DrillFlag} to try the backup beside it")
         : confirmation.AskAsync("Restore it?", stop);
 
-    private async Task<int> ReplaceAsync(
+    private async Task ReplaceAsync(
         ClusterSource source, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
     {
         await new MachineRestore(former, shared, IsDrill ? RestoreKind.Drill : RestoreKind.Setup)
@@ -171,8 +168,6 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         {
             new FormerCluster(_directory).Delete();
         }
-
-        return ExitCode.Success;
 
         // This lets the next setup go on with the old masters, if this one is cut short.
         void Stage(string folder)

@@ -1,17 +1,16 @@
 using System.Globalization;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Keelson.Base.Seams;
 using Keelson.Hosting.Text;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.SnapshotFiles;
-using Keelson.Tools.Processes;
 
 namespace Keelson.Tools.Stores;
 
 /// <summary>Prints the hash, revision and size of a snapshot in the formats of etcdutl.</summary>
 internal static class SnapshotSummary
 {
-    public static async Task<int> PrintAsync(string path, string form)
+    public static async Task PrintAsync(string path, string form)
     {
         using IDiskFile file = SnapshotRestore.OpenSnapshot(path);
         var snapshot = new SnapshotReader(file, path);
@@ -27,7 +26,6 @@ internal static class SnapshotSummary
             "table" => TextTable.Format(Columns(status), Row(status)),
             _ => string.Join(", ", Row(status)) + "\n",
         });
-        return ExitCode.Success;
     }
 
     // etcdutl 3.5 has no version column; it is only shown if the file has a version.
@@ -46,20 +44,12 @@ internal static class SnapshotSummary
         .. status.Version.Length > 0 ? [status.Version] : Array.Empty<string>(),
     ];
 
-    private static string Json(SnapshotStatus status)
+    private static string Json(SnapshotStatus status) => new JsonObject
     {
-        using var bytes = new MemoryStream();
-        using (var json = new Utf8JsonWriter(bytes))
-        {
-            json.WriteStartObject();
-            json.WriteNumber("hash", status.Hash);
-            json.WriteNumber("revision", status.Revision.Value);
-            json.WriteNumber("totalKey", status.TotalKey);
-            json.WriteNumber("totalSize", status.TotalSize);
-            json.WriteString("version", status.Version);
-            json.WriteEndObject();
-        }
-
-        return System.Text.Encoding.UTF8.GetString(bytes.ToArray());
-    }
+        ["hash"] = status.Hash,
+        ["revision"] = status.Revision.Value,
+        ["totalKey"] = status.TotalKey,
+        ["totalSize"] = status.TotalSize,
+        ["version"] = status.Version,
+    }.ToJsonString();
 }

@@ -9,17 +9,8 @@ namespace Keelson.Tools.Units;
 /// <summary>Prepares a machine for a unit, and writes it.</summary>
 internal sealed class UnitInstaller(UnitFolder folder, SharedFlags shared)
 {
-    /// <exception cref="IOException">The directory belongs to a machine that has joined.</exception>
-    public static void RequireRole(UnitPlan plan, string command)
-    {
-        if (plan.Role == "up" && MachineFile.Find(plan.Directory!) is { HasJoined: true })
-        {
-            throw new IOException($"{plan.Directory} has joined a cluster: `keelson {command} join` installs it");
-        }
-    }
-
-    /// <returns>The exit code.</returns>
-    public async Task<int> InstallAsync(UnitPlan plan)
+    /// <exception cref="IOException">The service would not start, or the machine cannot join.</exception>
+    public async Task InstallAsync(UnitPlan plan)
     {
         string text = UnitFile.Of(plan);
         folder.RequireWritable(plan.Role);
@@ -28,16 +19,16 @@ internal sealed class UnitInstaller(UnitFolder folder, SharedFlags shared)
             throw new IOException($"the service would not start: {unusable}");
         }
 
-        RequireRole(plan, "install");
+        if (plan.Role == "up" && MachineFile.Find(plan.Directory!) is { HasJoined: true })
+        {
+            throw new IOException($"{plan.Directory} has joined a cluster: `keelson install join` installs it");
+        }
+
         // A running machine has its directory locked and cannot join again, but still gets a new unit.
         if (plan.Machine is { Join: not null } machine
             && (plan.RenewsJoin || MachineFile.Find(machine.DataDirectory) is not { HasJoined: true }))
         {
-            int code = await ToolRunner.RunOnClusterAsync(new MachineJoin(machine, shared).RunAsync);
-            if (code != ExitCode.Success)
-            {
-                return code;
-            }
+            await ToolRunner.OnClusterAsync(new MachineJoin(machine, shared).RunAsync);
         }
 
         if (plan.Role == "up")
@@ -46,6 +37,5 @@ internal sealed class UnitInstaller(UnitFolder folder, SharedFlags shared)
         }
 
         folder.Write(plan.Role, text);
-        return ExitCode.Success;
     }
 }

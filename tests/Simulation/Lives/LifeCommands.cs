@@ -120,7 +120,7 @@ internal sealed class LifeCommands(LifeRun run, LifeProcess process) : IMachineS
 
                 run.Replaced[restored] = others;
                 Exchange(Stage, static record => record with { Stage = MachineStage.Restored, HasHadStore = true });
-                return Task.FromResult(0);
+                return Task.CompletedTask;
             }).GetAwaiter().GetResult();
         }
 
@@ -194,7 +194,7 @@ internal sealed class LifeCommands(LifeRun run, LifeProcess process) : IMachineS
         process.DeleteTree(StateExchange.Work);
         stage();
         new StateExchange(Life).Run(next, run.NextMoment());
-        return Task.FromResult(0);
+        return Task.CompletedTask;
     }).GetAwaiter().GetResult();
 
     /// <summary>Returns once the service is ready.</summary>

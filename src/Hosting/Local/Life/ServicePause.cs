@@ -15,22 +15,18 @@ internal interface IMachineService
 internal static class ServicePause
 {
     /// <summary>After a success the caller starts the service. A failure leaves it running as before.</summary>
-    /// <param name="work">Returns an exit code.</param>
-    public static async Task<int> PauseAsync(this IMachineService service, Func<Task<int>> work)
+    public static async Task PauseAsync(this IMachineService service, Func<Task> work)
     {
         bool wasRunning = await service.IsRunningAsync();
-        int? code = null;
         try
         {
             await service.StopAsync();
-            return (code = await work()).Value;
+            await work();
         }
-        finally
+        catch when (wasRunning)
         {
-            if (wasRunning && code != 0)
-            {
-                await service.StartAsync();
-            }
+            await service.StartAsync();
+            throw;
         }
     }
 }

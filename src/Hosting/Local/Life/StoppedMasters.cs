@@ -11,7 +11,7 @@ internal sealed class StoppedMasters(MachineLife life, Func<string, string, Task
     /// <param name="urls">The masters that it will stop.</param>
     /// <param name="newHold">It continues the hold of an earlier restore that failed, so one release ends both.</param>
     /// <param name="restore">Gets the hold to give them. The caller has the lock of restores.</param>
-    public async Task<T> RunAsync<T>(string[] urls, string newHold, Func<string, Task<T>> restore)
+    public async Task RunAsync(string[] urls, string newHold, Func<string, Task> restore)
     {
         MachineRecord? before = life.TryRead();
         StoppedPeers? earlier = before?.Stopped;
@@ -23,7 +23,7 @@ internal sealed class StoppedMasters(MachineLife life, Func<string, string, Task
 
         try
         {
-            return await restore(stopped.Hold);
+            await restore(stopped.Hold);
         }
         finally
         {

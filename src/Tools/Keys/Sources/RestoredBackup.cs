@@ -1,7 +1,8 @@
-using Keelson.Base.Tasks;
+using Keelson.Hosting;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;
 using Keelson.Tools.Backups;
+using Keelson.Tools.Processes;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Stores;
 
@@ -26,33 +27,17 @@ internal static class RestoredBackup
 
     private static async Task<OpenedStore> OpenAsync(Func<string, Task> restore)
     {
-        DirectoryInfo work = TemporaryFolder.Create("keelson-keys-");
-        KeyValueStore? store = null;
-        async ValueTask CloseAsync()
-        {
-            try
-            {
-                if (store is not null)
-                {
-                    await store.DisposeAsync();
-                }
-            }
-            finally
-            {
-                BusyFiles.Retry(() => work.Delete(recursive: true));
-            }
-        }
-
+        var parts = new DisposalStack();
         try
         {
-            string directory = Path.Combine(work.FullName, "store");
+            string directory = Path.Combine(parts.Push(new ScratchFolder("keelson-keys-")).Path, "store");
             await restore(directory);
-            store = KeyValueStore.OpenReadOnly(directory, StoppedStore.Options);
-            return new OpenedStore(store, CloseAsync) { IsAtRest = true };
+            KeyValueStore store = parts.Push(KeyValueStore.OpenReadOnly(directory, StoppedStore.Options));
+            return new OpenedStore(store, parts.DisposeAsync) { IsAtRest = true };
         }
         catch
         {
-            await CloseAsync();
+            await parts.DisposeAsync();
             throw;
         }
     }
