@@ -275,15 +275,8 @@ internal sealed class ControlPlaneHost : IAsyncDisposable
     private void ReportHistory(HistoryTrouble? trouble)
     {
         const string Topic = "history";
-        var troubles = new Troubles(Directory, _context.Warnings.WriteLine);
-        if (trouble is null)
-        {
-            troubles.Clear(Topic);
-        }
-        else
-        {
-            troubles.Report(Topic, new Trouble(Topic, trouble.Text, trouble.Advice));
-        }
+        new Troubles(Directory, _context.Warnings.WriteLine)
+            .Set(Topic, trouble is null ? null : new Trouble(Topic, trouble.Text, trouble.Advice));
     }
 
     private ApiServerOptions WireApi(CertificateFiles certificates) => new()

@@ -36,6 +36,8 @@ internal sealed class MachineService : INodeAdministration
     /// <summary>A restore that is killed before it holds this master must not leave it without writes.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
+    private static readonly PlanKind[] Rollouts = [PlanKind.Upgrade, PlanKind.Settings];
+
     private readonly string _directory;
     private readonly string _name;
     private readonly MachineRole _role;
@@ -113,7 +115,7 @@ internal sealed class MachineService : INodeAdministration
     {
         _values = store;
         var loops = new ServerLoops(_context.Time, _context.LoggerOf("Upgrade"), stop);
-        PlanKind[] driven = _role == MachineRole.Master ? [PlanKind.Upgrade, PlanKind.Settings] : [];
+        PlanKind[] driven = _role == MachineRole.Master ? Rollouts : [];
         return Task.WhenAll(
         [
             loops.RunAsync(end => _upgrades.RunAsync(PlansOf(PlanKind.Upgrade), end)),
@@ -166,40 +168,29 @@ internal sealed class MachineService : INodeAdministration
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
-        [var root, .. var rest] when root == PlanKind.Upgrade.Path => await RespondOnUpgradeAsync(rest, cancellation),
-        [var root, .. var rest] when root == PlanKind.Settings.Path => await RespondOnSettingsAsync(rest, cancellation),
+        [var root, .. var rest] when Array.Find(Rollouts, each => each.Path == root) is { } kind =>
+            await RespondOnRolloutAsync(kind, rest, cancellation),
         _ => null,
     };
 
-    private async Task<byte[]?> RespondOnUpgradeAsync(string[] path, CancellationToken cancellation)
+    private async Task<byte[]?> RespondOnRolloutAsync(PlanKind kind, string[] path, CancellationToken cancellation)
     {
+        bool isUpgrade = kind == PlanKind.Upgrade;
         switch (path)
         {
             case [RolloutPaths.Notice, var version]:
-                _upgrades.Loop.Notify(version);
+                (isUpgrade ? _upgrades.Loop : _settings?.Loop)?.Notify(version);
                 return (await _report.GetAsync(cancellation)).ToPage();
-            case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Upgrade) is { } plans:
+            case [RolloutPaths.Order, var name] when isUpgrade && PlansOf(kind) is { } plans:
                 return (await plans.ReadAsync(cancellation)).Plan?.OrderFor(name) is { } order
                     ? JsonSerializer.SerializeToUtf8Bytes(order, RolloutJson.Default.RolloutOrder)
                     : [];
+            case [RolloutPaths.Order, var name] when PlansOf(kind) is { } plans:
+                SettingsOrder own = SettingsOrder.Of(await plans.ReadAsync(cancellation), name).ForNodes(SharedFlags);
+                return JsonSerializer.SerializeToUtf8Bytes(own, RolloutJson.Default.SettingsOrder);
             case [RolloutPaths.File, var hash, var text]
-                when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset):
+                when isUpgrade && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset):
                 return _upgrades.ReadPiece(hash, offset);
-            default:
-                return null;
-        }
-    }
-
-    private async Task<byte[]?> RespondOnSettingsAsync(string[] path, CancellationToken cancellation)
-    {
-        switch (path)
-        {
-            case [RolloutPaths.Notice, var version]:
-                _settings?.Loop.Notify(version);
-                return (await _report.GetAsync(cancellation)).ToPage();
-            case [RolloutPaths.Order, var name] when PlansOf(PlanKind.Settings) is { } plans:
-                SettingsOrder order = SettingsOrder.Of(await plans.ReadAsync(cancellation), name).ForNodes(SharedFlags);
-                return JsonSerializer.SerializeToUtf8Bytes(order, RolloutJson.Default.SettingsOrder);
             default:
                 return null;
         }
@@ -251,7 +242,7 @@ internal sealed class MachineService : INodeAdministration
     {
         (string[]? servers, _) = await new ServerSurvey(_directory, MasterTimeout, _context.Time).ReadAsync(
             master,
-            (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate),
+            MachineRole.Node,
             static async (client, deadline) => ServerFollower
                 .ServersOf(await client.FindAsync<Endpoints>("default", "kubernetes", deadline))
                 .Select(static endpoint => $"{endpoint}").ToArray());

@@ -88,7 +88,7 @@ internal static class UpFlags
 
     /// <summary>The settings of a first master.</summary>
     public static MachineSettings ReadSettings(ParseResult flags) =>
-        new(ReadDirectory(flags), IsMaster: true, flags.ReadGiven());
+        new(ReadDirectory(flags), MachineRole.Master, flags.ReadGiven());
 
     /// <summary>
     /// The flags of a first master, with the default ranges for IPv6 and with WireGuard if its cluster has those, and

@@ -30,14 +30,10 @@ internal static class AdmissionFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Admission, Enabled, Disabled, File, Privileged, NotReady, Unreachable);
-        command.Validators.Add(static flags =>
-        {
-            if (flags.GetResult(Enabled).ReadList().Intersect(flags.GetResult(Disabled).ReadList()).FirstOrDefault()
-                is { } both)
-            {
-                flags.AddError($"{both} is in both {Enabled.Name} and {Disabled.Name}: remove it from one");
-            }
-        });
+        command.AddCheck(static flags =>
+            flags.GetResult(Enabled).ReadList().Intersect(flags.GetResult(Disabled).ReadList())
+                .Select(static both => $"{both} is in both {Enabled.Name} and {Disabled.Name}: remove it from one")
+                .FirstOrDefault());
     }
 
     public static AdmissionOptions Read(ParseResult flags) => new()

@@ -15,7 +15,14 @@ internal static class ApiAddressFlags
         FlagNames.AdvertiseAddress, "IP address to advertise to clients and other machines.")
         .Accepting(IsAddress, "an IP address");
 
-    public static Option<string[]> Names { get; } = CreateNames();
+    public static Option<string[]> Names { get; } = Define.Flag<string[]>(
+        "--tls-san", "Extra DNS names and IP addresses for the serving certificate, comma-separated.")
+        .Shared(FlagSharing.Masters)
+        .Validating(static result =>
+            result.Tokens.SelectMany(static token => Split(token.Value))
+                .FirstOrDefault(static name => !IsName(name)) is { } bad
+                ? $"{result.Option.Name} takes DNS names and IP addresses, not \"{bad}\""
+                : null);
 
     public static Option<bool> InsecureNodes { get; } = Define.Flag<bool>(
         "--kubelet-insecure-tls", "Do not verify kubelet certificates for logs and exec.")
@@ -41,20 +48,4 @@ internal static class ApiAddressFlags
             && Uri.CheckHostName(text is ['*', '.', .. var domain] ? domain : text) == UriHostNameType.Dns);
 
     private static string[] Split(string names) => names.Split(',', StringSplitOptions.TrimEntries);
-
-    private static Option<string[]> CreateNames()
-    {
-        var option = Define.Flag<string[]>(
-            "--tls-san", "Extra DNS names and IP addresses for the serving certificate, comma-separated.")
-            .Shared(FlagSharing.Masters);
-        option.Validators.Add(result =>
-        {
-            if (result.Tokens.SelectMany(static token => Split(token.Value))
-                .FirstOrDefault(name => !IsName(name)) is { } bad)
-            {
-                result.AddError($"{option.Name} takes DNS names and IP addresses, not \"{bad}\"");
-            }
-        });
-        return option;
-    }
 }

@@ -41,14 +41,11 @@ internal static class AuditFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Audit, Policy, LogPath, Megabytes, Days, Backups, Compresses, Webhook, BatchWait);
-        command.Validators.Add(static flags =>
-        {
-            // Here kube-apiserver would start and record nothing.
-            if (flags.GetValue(Policy) is null != (flags.GetValue(LogPath) ?? flags.GetValue(Webhook)) is null)
-            {
-                flags.AddError($"an audit log needs {Policy.Name}, and {LogPath.Name} or {Webhook.Name}");
-            }
-        });
+        // Here kube-apiserver would start and record nothing.
+        command.AddCheck(static flags =>
+            flags.GetValue(Policy) is null != (flags.GetValue(LogPath) ?? flags.GetValue(Webhook)) is null
+                ? $"an audit log needs {Policy.Name}, and {LogPath.Name} or {Webhook.Name}"
+                : null);
     }
 
     /// <summary>Null for no audit log. Its file stays open as long as the process.</summary>

@@ -49,23 +49,26 @@ internal static class Define
     public static Option<T> Port<T>(string name, string description) => Flag<T>(name, description)
         .Between(0, IPEndPoint.MaxPort, $"0 (any that is free) to {IPEndPoint.MaxPort}");
 
-    /// <summary>Requires a number within bounds.</summary>
-    public static Option<T> Between<T>(this Option<T> option, long min, long max, string expected)
+    /// <param name="findError">Returns null for a good value.</param>
+    public static Option<T> Validating<T>(this Option<T> option, Func<OptionResult, string?> findError)
     {
-        // The text is checked first, because reading the value throws if it is no number.
         option.Validators.Add(result =>
         {
-            string? text = result.Tokens.Count > 0 ? result.Tokens[^1].Value : null;
-            bool isValid = text is null
-                || (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
-                    && number >= min && number <= max);
-            if (!isValid)
+            if (findError(result) is { } error)
             {
-                result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
+                result.AddError(error);
             }
         });
         return option;
     }
+
+    /// <summary>Requires a number within bounds. It checks the text, since reading another value would throw.</summary>
+    public static Option<T> Between<T>(this Option<T> option, long min, long max, string expected) =>
+        option.Validating(result => result.Tokens is not [.., { Value: var text }]
+            || (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number)
+                && number >= min && number <= max)
+            ? null
+            : $"{option.Name} takes {expected}, not \"{text}\"");
 
     /// <summary>A duration of at least a second, or zero.</summary>
     public static Option<string> Duration(string name, string initial, string description) => Text(
@@ -80,31 +83,16 @@ internal static class Define
     /// <summary>
     /// Validates an option before anything starts. The error has the value and an example of a valid one.
     /// </summary>
-    public static Option<string> Accepting(this Option<string> option, Func<string, bool> isValid, string expected)
-    {
-        option.Validators.Add(result =>
-        {
-            string text = result.GetValueOrDefault<string>();
-            if (text is not null && !isValid(text))
-            {
-                result.AddError($"{option.Name} takes {expected}, not \"{text}\"");
-            }
-        });
-        return option;
-    }
+    public static Option<string> Accepting(this Option<string> option, Func<string, bool> isValid, string expected) =>
+        option.Validating(result => result.GetValueOrDefault<string>() is { } text && !isValid(text)
+            ? $"{option.Name} takes {expected}, not \"{text}\""
+            : null);
 
     /// <param name="findFault">Completes a sentence about the value; returns null for a good one.</param>
-    public static Option<string> Refusing(this Option<string> option, Func<string, string?> findFault)
-    {
-        option.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<string>() is { } text && findFault(text) is { } fault)
-            {
-                result.AddError($"{option.Name} \"{text}\" {fault}");
-            }
-        });
-        return option;
-    }
+    public static Option<string> Refusing(this Option<string> option, Func<string, string?> findFault) =>
+        option.Validating(result => result.GetValueOrDefault<string>() is { } text && findFault(text) is { } fault
+            ? $"{option.Name} \"{text}\" {fault}"
+            : null);
 
     public static Option<string> AcceptingDuration(
         this Option<string> option, Predicate<TimeSpan> isValid, string expected) =>

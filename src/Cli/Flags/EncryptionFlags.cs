@@ -18,14 +18,11 @@ internal static class EncryptionFlags
     public static void AddTo(Command command)
     {
         command.AddFlags(HelpGroup.Store, File, Reloads);
-        command.Validators.Add(static flags =>
-        {
-            if (flags.GetResult(File) is null && flags.GetResult(Reloads) is { Implicit: false } given
-                && given.Tokens.All(static word => !bool.TryParse(word.Value, out bool isOn) || isOn))
-            {
-                flags.AddError($"{ReloadFlag} needs {FlagNames.EncryptionFile}");
-            }
-        });
+        command.AddCheck(static flags =>
+            flags.GetResult(File) is null && flags.GetResult(Reloads) is { Implicit: false } given
+            && given.Tokens.All(static word => !bool.TryParse(word.Value, out bool isOn) || isOn)
+                ? $"{ReloadFlag} needs {FlagNames.EncryptionFile}"
+                : null);
     }
 
     /// <summary>Null if nothing is encrypted.</summary>

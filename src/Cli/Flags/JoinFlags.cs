@@ -63,9 +63,8 @@ internal static class JoinFlags
     {
         string directory = Path.GetFullPath(flags.GetRequiredValue(DataDirectory));
         MachineRole role = ChooseRole(flags.GetValue(AsMaster), flags.GetValue(AsArbiter), directory);
-        return new(directory, role == MachineRole.Master, ReadRunning(flags))
+        return new(directory, role, ReadRunning(flags))
         {
-            IsArbiter = role == MachineRole.Arbiter,
             Join = new(FindMasters(flags), flags.GetValue(Token), flags.GetValue(Hash), flags.GetValue(Key))
             {
                 Dropped = flags.ReadList(Without),

@@ -87,13 +87,10 @@ internal static class KeyFileFlags
         public void AddTo(Command command, HelpGroup group)
         {
             command.AddFlags(group, _certificate, _key);
-            command.Validators.Add(flags =>
-            {
-                if (flags.GetResult(_certificate).ReadList() is [] != flags.GetResult(_key).ReadList() is [])
-                {
-                    flags.AddError($"{_certificate.Name} and {_key.Name} go together: give both or neither");
-                }
-            });
+            command.AddCheck(flags =>
+                flags.GetResult(_certificate).ReadList() is [] != flags.GetResult(_key).ReadList() is []
+                    ? $"{_certificate.Name} and {_key.Name} go together: give both or neither"
+                    : null);
         }
 
         public (string Certificate, string Key)? Read(ParseResult flags) =>

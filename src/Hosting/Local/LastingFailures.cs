@@ -120,14 +120,7 @@ internal sealed class LastingFailures : IDisposable
         }
 
         work.Reported = text;
-        if (text is null)
-        {
-            _troubles.Clear(work.Name);
-        }
-        else
-        {
-            _troubles.Report(work.Name, new Trouble(work.Kind.Topic, text, work.Kind.Advice));
-        }
+        _troubles.Set(work.Name, text is null ? null : new Trouble(work.Kind.Topic, text, work.Kind.Advice));
     }
 
     /// <summary>Null if no failure has lasted long enough.</summary>

@@ -40,6 +40,21 @@ internal sealed class MachineLinks(string directory, MachineRole role) : IDispos
 
     public void Dispose() => _api?.Dispose();
 
+    /// <summary>Reaches the API servers of a directory's cluster.</summary>
+    /// <param name="user">The role of the directory's machine, for its credentials; null to show none.</param>
+    public static HttpMessageHandler CreateHandler(string directory, MachineRole? user)
+    {
+        (string certificate, string key) = user == MachineRole.Node
+            ? (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate)
+            : ("pki/admin.crt", "pki/admin.key");
+        string authority = Path.Combine(directory, ClusterInfo.ServingCAFile);
+        SslClientAuthenticationOptions tls = user is null
+            ? ClientTls.Read(authority, null, null)
+            : ClientTls.Read(authority, Path.Combine(directory, certificate), Path.Combine(directory, key));
+        return new ClusterNameHandler(
+            new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst());
+    }
+
     /// <exception cref="HttpRequestException">The server does not respond, or refuses.</exception>
     public static async Task<byte[]?> GetAsync(HttpClient client, Uri url, CancellationToken cancellation)
     {
@@ -84,17 +99,7 @@ internal sealed class MachineLinks(string directory, MachineRole role) : IDispos
 
     private HttpClient Connect()
     {
-        (string certificate, string key) = role == MachineRole.Node
-            ? (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate)
-            : ("pki/admin.crt", "pki/admin.key");
-        SslClientAuthenticationOptions tls = ClientTls.Read(
-            Path.Combine(directory, ClusterInfo.ServingCAFile),
-            Path.Combine(directory, certificate),
-            Path.Combine(directory, key));
-        SocketsHttpHandler handler =
-            new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst();
-        var client =
-            new HttpClient(new ClusterNameHandler(handler)) { MaxResponseContentBufferSize = ResponseBytesMax };
+        var client = new HttpClient(CreateHandler(directory, role)) { MaxResponseContentBufferSize = ResponseBytesMax };
         if (role == MachineRole.Node)
         {
             GenerationHeader.Demand(client.DefaultRequestHeaders, FollowedGeneration.Read(directory));

@@ -56,18 +56,8 @@ internal sealed class PublicHost
         }
     }
 
-    private void Report(Troubles? troubles, string? error)
-    {
-        if (error is null)
-        {
-            troubles?.Clear(Key);
-        }
-        else
-        {
-            troubles?.Report(Key, new Trouble(
-                "address",
-                $"the name {_host} of {FlagNames.PublicAddress} cannot be resolved here: {error}",
-                "correct its DNS record or this machine's resolver; the machine tries again by itself"));
-        }
-    }
+    private void Report(Troubles? troubles, string? error) => troubles?.Set(Key, error is null ? null : new Trouble(
+        "address",
+        $"the name {_host} of {FlagNames.PublicAddress} cannot be resolved here: {error}",
+        "correct its DNS record or this machine's resolver; the machine tries again by itself"));
 }

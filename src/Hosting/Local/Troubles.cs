@@ -33,6 +33,19 @@ internal sealed class Troubles(string directory, Action<string> warn)
         FileOf(key).Write(directory, lines.Select(static line => line.ReplaceLineEndings(" ")));
     });
 
+    /// <summary>Reports a trouble, or clears it if it is null.</summary>
+    public void Set(string key, Trouble? trouble)
+    {
+        if (trouble is null)
+        {
+            Clear(key);
+        }
+        else
+        {
+            Report(key, trouble);
+        }
+    }
+
     public void Clear(string key) => Change(() =>
     {
         if (FileOf(key).IsIn(directory))

@@ -42,15 +42,7 @@ internal sealed class GatewayDefinitions(ApiClient client, Troubles troubles, Ti
         while (true)
         {
             Trouble? trouble = await CheckAsync(stop);
-            if (trouble is null)
-            {
-                troubles.Clear(TroubleKey);
-            }
-            else
-            {
-                troubles.Report(TroubleKey, trouble);
-            }
-
+            troubles.Set(TroubleKey, trouble);
             await Task.Delay(trouble is null ? QuietPeriod : TroubledPeriod, time, stop);
         }
     }

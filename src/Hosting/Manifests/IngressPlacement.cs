@@ -31,13 +31,8 @@ internal sealed class IngressPlacement(ApiClient client, Troubles troubles, Time
             (await client.ListAsync<Node>("", new() { LabelSelector = label, Limit = 1 }, stop)).Items.Count > 0;
         try
         {
-            if (await HasNodeAsync(WellKnown.MasterLabel) || await HasNodeAsync(TrustLabel))
-            {
-                troubles.Clear(TroubleKey);
-                return;
-            }
-
-            troubles.Report(TroubleKey, new Trouble(
+            bool hasNode = await HasNodeAsync(WellKnown.MasterLabel) || await HasNodeAsync(TrustLabel);
+            troubles.Set(TroubleKey, hasNode ? null : new Trouble(
                 "Ingress",
                 "Traefik does not run, because no master is a node, and no other node is trusted with all Secrets",
                 $"choose a node that you guard like a master: kubectl label node NAME {TrustLabel}=true"));

@@ -16,27 +16,20 @@ internal static class MasterRecord
     public static async Task<bool> DeleteAsync(string directory, ClusterSettings cluster, string name)
     {
         var request = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(VersionStore.MasterPrefix + name) };
-        StoreConnection[] contacts = StoreConnection.Open(directory, cluster, Timeout);
-        try
+        using StoreConnections contacts = StoreConnection.Open(directory, cluster, Timeout);
+        string? reason = null;
+        foreach (StoreConnection contact in contacts)
         {
-            string? reason = null;
-            foreach (StoreConnection contact in contacts)
+            RpcResult<DeleteRangeResponse> result =
+                await contact.CallAsync("KV/DeleteRange", request, DeleteRangeResponse.Parser);
+            if (result.IsOK)
             {
-                RpcResult<DeleteRangeResponse> result =
-                    await contact.CallAsync("KV/DeleteRange", request, DeleteRangeResponse.Parser);
-                if (result.IsOK)
-                {
-                    return result.Value.Deleted > 0;
-                }
-
-                reason = result.Status.Message;
+                return result.Value.Deleted > 0;
             }
 
-            throw new IOException($"the store does not respond ({reason}): `keelson status` shows what to do");
+            reason = result.Status.Message;
         }
-        finally
-        {
-            Array.ForEach(contacts, static contact => contact.Dispose());
-        }
+
+        throw new IOException($"the store does not respond ({reason}): `keelson status` shows what to do");
     }
 }

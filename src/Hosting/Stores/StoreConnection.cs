@@ -32,11 +32,11 @@ internal sealed class StoreConnection : IDisposable
     /// <summary>Connects to the master's own member, or to each endpoint of an external store.</summary>
     /// <param name="timeout">The time limit of each call.</param>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
-    public static StoreConnection[] Open(string directory, ClusterSettings cluster, TimeSpan timeout)
+    public static StoreConnections Open(string directory, ClusterSettings cluster, TimeSpan timeout)
     {
         if (cluster.StoreUrls is not { } endpoints)
         {
-            return [new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, timeout)];
+            return new([OpenOwn(directory, timeout)]);
         }
 
         Func<SslClientAuthenticationOptions> tls =
@@ -44,12 +44,16 @@ internal sealed class StoreConnection : IDisposable
         return Open(new ExternalStoreOptions(endpoints) { TlsPerConnection = tls }, timeout);
     }
 
-    public static StoreConnection[] Open(ExternalStoreOptions store, TimeSpan timeout) =>
+    public static StoreConnections Open(ExternalStoreOptions store, TimeSpan timeout) => new(
     [
         .. from endpoint in StoreEndpoints.Read(store.Servers).OfType<Uri>()
            select new StoreConnection(
                new() { Endpoints = [endpoint], TlsPerConnection = store.TlsPerConnection }, timeout),
-    ];
+    ]);
+
+    /// <summary>Connects to the master's own member.</summary>
+    public static StoreConnection OpenOwn(string directory, TimeSpan timeout) =>
+        new(new() { Endpoints = [StoreMembers.UrlIn(directory)] }, timeout);
 
     /// <summary>Unlike this connection's own calls, a client's are repeated within their time limit.</summary>
     public EtcdClient CreateClient() => new(Channel, new EtcdCallOptions { Timeout = _once.Timeout });

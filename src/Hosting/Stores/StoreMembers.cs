@@ -1,8 +1,5 @@
-using Google.Protobuf;
-using Grpc.Core;
 using Keelson.Base;
 using Keelson.Etcd;
-using Keelson.Etcd.Client;
 using Keelson.Rpc;
 
 namespace Keelson.Hosting.Stores;
@@ -17,10 +14,7 @@ internal sealed class StoreMembers(string directory, TimeProvider time) : IDispo
     /// <summary>After a start, members need five seconds to count as healthy.</summary>
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(8);
 
-    private static readonly EtcdCallOptions Once =
-        new() { Retry = RetryRule.Never, Timeout = TimeSpan.FromSeconds(10) };
-
-    private readonly EtcdChannel _channel = new(new EtcdChannelOptions { Endpoints = [UrlIn(directory)] });
+    private readonly StoreConnection _own = StoreConnection.OpenOwn(directory, TimeSpan.FromSeconds(10));
 
     public static string SocketIn(string directory) => Path.Combine(directory, "store.sock");
 
@@ -29,30 +23,25 @@ internal sealed class StoreMembers(string directory, TimeProvider time) : IDispo
 
     /// <summary>As this member knows them, with or without a majority.</summary>
     /// <exception cref="IOException">The master does not run.</exception>
-    public async Task<IReadOnlyList<Member>> ListAsync() =>
-        (await CallAsync("MemberList", new MemberListRequest(), MemberListResponse.Parser)).Members;
+    public async Task<IReadOnlyList<Member>> ListAsync() => (await RepeatAsync(_own.ListMembersAsync)).Members;
 
     /// <exception cref="IOException">The store refuses.</exception>
-    public Task RemoveAsync(Member member) =>
-        CallAsync("MemberRemove", new MemberRemoveRequest { ID = member.ID }, MemberRemoveResponse.Parser);
+    public Task RemoveAsync(Member member) => RepeatAsync(() => _own.CallAsync(
+        "Cluster/MemberRemove", new MemberRemoveRequest { ID = member.ID }, MemberRemoveResponse.Parser));
 
-    public void Dispose() => _channel.Dispose();
+    public void Dispose() => _own.Dispose();
 
     /// <summary>Repeats a call that an election interrupted. All of these calls may be made twice.</summary>
-    private async Task<TResponse> CallAsync<TRequest, TResponse>(
-        string name, TRequest request, MessageParser<TResponse> parser)
-        where TRequest : class, IMessage<TRequest>
-        where TResponse : class, IMessage<TResponse>, new()
+    private async Task<TResponse> RepeatAsync<TResponse>(Func<Task<RpcResult<TResponse>>> call)
+        where TResponse : class, new()
     {
-        Method<TRequest, TResponse> method =
-            MessageMethod.Create<TRequest, TResponse>(MethodType.Unary, $"/etcdserverpb.Cluster/{name}", parser);
-        RpcResult<TResponse> result = await CallWhenHealthyAsync(method, request);
+        RpcResult<TResponse> result = await CallWhenHealthyAsync(call);
         for (int tries = 1; tries < TriesMax && WasInterrupted(result.Status); tries++)
         {
-            result = await CallWhenHealthyAsync(method, request);
-            if (request is MemberRemoveRequest && result.Status == EtcdErrors.MemberNotFound)
+            result = await CallWhenHealthyAsync(call);
+            if (result.Status == EtcdErrors.MemberNotFound)
             {
-                // The interrupted call took effect.
+                // The interrupted removal took effect.
                 return new TResponse();
             }
         }
@@ -65,17 +54,15 @@ internal sealed class StoreMembers(string directory, TimeProvider time) : IDispo
     private static bool WasInterrupted(RpcStatus status) =>
         status == EtcdErrors.TimedOutLeaderFailure || status == EtcdErrors.LeaderChanged;
 
-    private async Task<RpcResult<TResponse>> CallWhenHealthyAsync<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, TRequest request)
-        where TRequest : class, IMessage<TRequest>
-        where TResponse : class, IMessage<TResponse>
+    private async Task<RpcResult<TResponse>> CallWhenHealthyAsync<TResponse>(Func<Task<RpcResult<TResponse>>> call)
+        where TResponse : class
     {
         long started = time.GetTimestamp();
-        RpcResult<TResponse> result = await _channel.CallAsync(method, request, Once);
+        RpcResult<TResponse> result = await call();
         while (result.Status == EtcdErrors.Unhealthy && time.GetElapsedTime(started) < HealthTimeout)
         {
             await Task.Delay(RetryDelays.UntilOthersAct, time);
-            result = await _channel.CallAsync(method, request, Once);
+            result = await call();
         }
 
         return result;

@@ -209,7 +209,8 @@ internal static class BackupArchive
         return $"{Convert.ToHexStringLower(hash.GetHashAndReset())}  {name}\n";
     }
 
-    private static ReadOnlySpan<byte> ReadHead(string file)
+    /// <summary>The first 32 bytes, which tell the formats apart.</summary>
+    public static ReadOnlySpan<byte> ReadHead(string file)
     {
         const int HeadBytes = 32;
         using FileStream input = File.OpenRead(file);

@@ -27,12 +27,7 @@ internal sealed partial class BackupCipher
     public static bool IsUndecryptable(IOException exception) =>
         exception.InnerException is CryptographicException or ArgumentException;
 
-    public static bool IsEncrypted(string file)
-    {
-        using FileStream input = File.OpenRead(file);
-        byte[] head = new byte[Magic.Length];
-        return head.AsSpan(0, input.ReadAtLeast(head, head.Length, throwOnEndOfStream: false)).SequenceEqual(Magic);
-    }
+    public static bool IsEncrypted(string file) => BackupArchive.ReadHead(file).StartsWith(Magic);
 
     /// <summary>The encrypted file in pieces, each valid until the next is taken.</summary>
     public IEnumerable<ReadOnlyMemory<byte>> Encrypt(Stream plain)

@@ -12,9 +12,9 @@ internal sealed class BackupOrigin : IDisposable
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly StoreConnection[] _contacts;
+    private readonly StoreConnections _contacts;
 
-    private BackupOrigin(StoreConnection[] contacts) => _contacts = contacts;
+    private BackupOrigin(StoreConnections contacts) => _contacts = contacts;
 
     public required StoreConnection Member { get; init; }
 
@@ -36,7 +36,7 @@ internal sealed class BackupOrigin : IDisposable
     /// <exception cref="IOException">The store does not respond.</exception>
     public static async Task<BackupOrigin> OpenAsync(string directory)
     {
-        StoreConnection[] contacts =
+        StoreConnections contacts =
             StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
         try
         {
@@ -64,12 +64,12 @@ internal sealed class BackupOrigin : IDisposable
         }
         catch
         {
-            Array.ForEach(contacts, static contact => contact.Dispose());
+            contacts.Dispose();
             throw;
         }
     }
 
-    public void Dispose() => Array.ForEach(_contacts, static contact => contact.Dispose());
+    public void Dispose() => _contacts.Dispose();
 
     private static async Task<Guid?> FindIdAsync(StoreConnection member) =>
         (await ListAsync(member, ClusterIdentity.NamespaceKey)).Kvs is [var first, ..]
@@ -89,7 +89,7 @@ internal sealed class BackupOrigin : IDisposable
         return response.IsOK ? response.Value! : throw SilenceOf([member], response.Status);
     }
 
-    private static IOException SilenceOf(StoreConnection[] contacts, RpcStatus status) => new(
+    private static IOException SilenceOf(IEnumerable<StoreConnection> contacts, RpcStatus status) => new(
         $"the store at {string.Join(", ", contacts.Select(static connection => connection.Address))} does not "
         + $"respond ({status.Message}). A backup needs it running: `keelson status` shows what to do");
 }

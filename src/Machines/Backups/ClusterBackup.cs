@@ -14,11 +14,7 @@ internal sealed class ClusterBackup(HostContext context, IProgress<ulong> remain
     /// <exception cref="IOException">The store does not respond, or the file cannot be written.</exception>
     public async Task RunAsync(string directory, string file, CancellationToken stop)
     {
-        if (MachineDirectory.Read(directory) is { IsMaster: false } machine)
-        {
-            throw machine.RefuseAsNoMaster(directory);
-        }
-
+        MachineDirectory.RequireMaster(directory);
         RequireUsableTarget(file);
         using BackupOrigin source = await BackupOrigin.OpenAsync(directory);
         string? keyFile = KeyedFolder.Find(directory) is { } keyed && keyed.Contains(file) ? keyed.KeyFile : null;

@@ -52,19 +52,11 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
     public void Report(IEnumerable<SavedBackup> backups)
     {
         string[] places = [.. backups.Where(Has).Select(static backup => backup.Place)];
-        if (places.Length == 0)
-        {
-            _troubles.Clear(Key);
-            return;
-        }
-
-        _troubles.Report(
-            Key,
-            new Trouble(
-                "backups",
-                "these are not in this master's past, as after a restore or a disk that was set back, so they may "
-                + $"have writes that the cluster has lost. They are kept: {string.Join(", ", places)}",
-                "if writes are missing, restore the newest of them. Move the others away"));
+        _troubles.Set(Key, places is [] ? null : new Trouble(
+            "backups",
+            "these are not in this master's past, as after a restore or a disk that was set back, so they may have "
+                + $"writes that the cluster has lost. They are kept: {string.Join(", ", places)}",
+            "if writes are missing, restore the newest of them. Move the others away"));
     }
 
     /// <summary>A copy has the time and revision of its original, and so the same name.</summary>

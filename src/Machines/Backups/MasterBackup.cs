@@ -54,18 +54,8 @@ internal sealed class MasterBackup(ContinuousBackup backup, string directory, in
         }
     }
 
-    private void Report(string? error)
-    {
-        if (error is null)
-        {
-            _troubles.Clear(Key);
-            return;
-        }
-
-        _troubles.Report(
-            Key,
-            new Trouble(
-                "backups", $"the continuous backup fails: {error}",
-                "fix that, or change --continuous-backup; it is tried again"));
-    }
+    private void Report(string? error) => _troubles.Set(Key, error is null ? null : new Trouble(
+        "backups",
+        $"the continuous backup fails: {error}",
+        "fix that, or change --continuous-backup; it is tried again"));
 }

@@ -25,15 +25,7 @@ internal sealed class PlainBackups(KeyedFolder keyed, string directory, string m
         while (true)
         {
             Trouble? trouble = await CheckAsync(stop);
-            if (trouble is null)
-            {
-                _troubles.Clear(Key);
-            }
-            else
-            {
-                _troubles.Report(Key, trouble);
-            }
-
+            _troubles.Set(Key, trouble);
             await Task.Delay(trouble is null ? QuietPeriod : RetryDelays.WithoutEvent, context.Time, stop);
         }
     }

@@ -90,15 +90,6 @@ internal sealed class SettingsFollower(
         return SettingsRules.MayGoBack(record);
     }
 
-    private void Tell(string key, string? text, string advice)
-    {
-        if (text is null)
-        {
-            _troubles.Clear(key);
-        }
-        else
-        {
-            _troubles.Report(key, new Trouble(PlanKind.Settings.Path, text, advice));
-        }
-    }
+    private void Tell(string key, string? text, string advice) =>
+        _troubles.Set(key, text is null ? null : new Trouble(PlanKind.Settings.Path, text, advice));
 }

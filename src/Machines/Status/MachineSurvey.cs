@@ -175,8 +175,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     /// <summary>A server without its KMS plugin may still show nodes and leases.</summary>
     private static bool MayServe(ServerFacts server) => server.IsReady || server.Reason is not null;
 
-    private static (string Certificate, string Key) UserOf(MachineFacts facts) =>
-        facts.IsNode ? (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate) : ("pki/admin.crt", "pki/admin.key");
+    private static MachineRole UserOf(MachineFacts facts) => facts.IsNode ? MachineRole.Node : MachineRole.Master;
 
     private Task<ServerFacts[]> QueryAllAsync(IEnumerable<string> servers, MachineFacts facts) =>
         Task.WhenAll(servers.Select(server => _servers.QueryAsync(server, UserOf(facts))));

@@ -1,13 +1,10 @@
 using System.Net;
-using System.Net.Security;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Keelson.Base.Net;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Local;
-using Keelson.Rpc.Certificates;
 
 namespace Keelson.Machines.Status;
 
@@ -16,8 +13,8 @@ namespace Keelson.Machines.Status;
 /// <param name="timeout">The time limit for each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
-    /// <param name="user">The user's files, for a server that refuses clients without credentials.</param>
-    public async Task<ServerFacts> QueryAsync(string address, (string Certificate, string Key) user)
+    /// <param name="user">The machine's role, for a server that refuses clients without credentials.</param>
+    public async Task<ServerFacts> QueryAsync(string address, MachineRole user)
     {
         var server = new ServerFacts(address);
         async Task<HttpResponseMessage> GetAsync(HttpClient anonymous, string path, CancellationToken deadline)
@@ -29,14 +26,14 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
             }
 
             response.Dispose();
-            using var known = new HttpClient(Connect(user));
+            using var known = new HttpClient(MachineLinks.CreateHandler(directory, user));
             return await known.GetAsync(UrlOf(address, path), deadline);
         }
 
         // Without a majority /readyz may wait for longer than this does: the version shows that the server is there.
         (_, QueryFailure? error) = await TimedQuery.RunAsync(timeout, time, async deadline =>
         {
-            using var http = new HttpClient(Connect(certificate: null, key: null));
+            using var http = new HttpClient(MachineLinks.CreateHandler(directory, user: null));
             using HttpResponseMessage named = (await GetAsync(http, "version", deadline)).EnsureSuccessStatusCode();
             using var version = JsonDocument.Parse(await named.Content.ReadAsStringAsync(deadline));
             server = server with
@@ -57,13 +54,13 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
 
     /// <summary>Reads objects as the holder of a certificate.</summary>
     /// <param name="address">The address of a server that is ready.</param>
-    /// <param name="user">The files in the directory with the certificate and its key.</param>
+    /// <param name="user">The role of the directory's machine, whose certificate it is.</param>
     /// <param name="read">Makes the requests.</param>
     public Task<(T? Response, QueryFailure? Error)> ReadAsync<T>(
-        string address, (string Certificate, string Key) user, Func<ApiClient, CancellationToken, Task<T>> read) =>
+        string address, MachineRole user, Func<ApiClient, CancellationToken, Task<T>> read) =>
         TimedQuery.RunAsync(timeout, time, async deadline =>
         {
-            using var http = new HttpMessageInvoker(Connect(user));
+            using var http = new HttpMessageInvoker(MachineLinks.CreateHandler(directory, user));
             return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
         });
 
@@ -76,14 +73,4 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
         : null;
 
     private static Uri UrlOf(string address, string path) => new($"https://{address}/{path}");
-
-    private ClusterNameHandler Connect((string Certificate, string Key) user) =>
-        Connect(Path.Combine(directory, user.Certificate), Path.Combine(directory, user.Key));
-
-    private ClusterNameHandler Connect(string? certificate, string? key)
-    {
-        SslClientAuthenticationOptions tls =
-            ClientTls.Read(Path.Combine(directory, ClusterInfo.ServingCAFile), certificate, key);
-        return new(new SocketsHttpHandler { SslOptions = tls, AllowAutoRedirect = false }.DialDirectlyFirst());
-    }
 }

@@ -91,17 +91,8 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         { Volumes: var folder } => facts.VolumeNames is { } names ? folder.FindOrphans(names) : null,
     };
 
-    private string DescribeMachines()
-    {
-        string[][] rows =
-        [
-            Columns,
-            .. facts.Machines.Select(machine => Array.ConvertAll(CellsOf(machine), Finding.Printable)),
-        ];
-        int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
-        return string.Join('\n', rows.Select(
-            row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));
-    }
+    private string DescribeMachines() => string.Join('\n', TextColumns.Align(
+        [Columns, .. facts.Machines.Select(machine => Array.ConvertAll(CellsOf(machine), Finding.Printable))]));
 
     private string[] CellsOf(ClusterMachine machine)
     {

@@ -38,23 +38,17 @@ internal sealed class StoreSurvey(
 
     public async Task<StoreFacts> RunAsync()
     {
-        (StoreConnection[]? contacts, QueryFailure? error) = await TimedQuery.RunAsync(
+        (StoreConnections? opened, QueryFailure? error) = await TimedQuery.RunAsync(
             timeout,
             time,
             _ => Task.FromResult(External is null
                 ? StoreConnection.Open(directory, cluster, timeout)
                 : StoreConnection.Open(External, timeout)));
+        using StoreConnections? contacts = opened;
         string? endpoints = External?.Servers ?? cluster.StoreUrls;
-        try
-        {
-            return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }
-                : endpoints is null ? await QueryOwnAsync(contacts[0])
-                : await QueryExternalAsync(contacts);
-        }
-        finally
-        {
-            Array.ForEach(contacts ?? [], static contact => contact.Dispose());
-        }
+        return contacts is null ? new StoreFacts([new(endpoints ?? directory, error)]) { IsExternal = true }
+            : endpoints is null ? await QueryOwnAsync(contacts[0])
+            : await QueryExternalAsync(contacts);
     }
 
     private static StoreFacts FactsOf(
@@ -72,7 +66,7 @@ internal sealed class StoreSurvey(
 
     private static string NameOf(Member member) => member.Name.Length > 0 ? member.Name : HostOf(member).Trim('[', ']');
 
-    private async Task<StoreFacts> QueryExternalAsync(StoreConnection[] contacts)
+    private async Task<StoreFacts> QueryExternalAsync(StoreConnections contacts)
     {
         RpcResult<StatusResponse>[] responses =
             await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));

@@ -115,7 +115,7 @@ internal sealed class ChangeLogPrinter(
         while (page.Continue is not null && (request.Limit == 0 || _count < request.Limit));
 
         string[] header = ChangeText.HeaderOf(HasNamespaces);
-        foreach (string line in _rows.Count == 0 ? [] : ChangeText.Align([header, .. _rows]))
+        foreach (string line in _rows.Count == 0 ? [] : TextColumns.Align([header, .. _rows]))
         {
             await output.WriteLineAsync(line);
         }

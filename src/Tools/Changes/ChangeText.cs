@@ -10,12 +10,6 @@ internal sealed class ChangeText(TimeZoneInfo zone, bool hasColors)
     /// <summary>Kind and name, as kubectl takes them.</summary>
     public static string NameOf(ChangeEntry change) => $"{change.Kind.ToLowerInvariant()}/{change.Name}";
 
-    public static IEnumerable<string> Align(IReadOnlyList<string[]> rows)
-    {
-        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        return rows.Select(row => string.Join("  ", row.Select((cell, at) => cell.PadRight(widths[at]))).TrimEnd());
-    }
-
     public static string[] HeaderOf(bool hasNamespace) =>
         ["TIME", "USER", .. hasNamespace ? ["NAMESPACE"] : (string[])[], "OBJECT", "CHANGE"];
 

@@ -97,8 +97,7 @@ internal static class ClusterAccess
     {
         ProxyVariables.Adopt(directory);
         var survey = new ServerSurvey(directory, SurveyTimeout, TimeProvider.System);
-        ServerFacts[] named = await Task.WhenAll(
-            masters.Select(each => survey.QueryAsync(each, (OwnFiles.NodeCertificate, OwnFiles.NodeCertificate))));
+        ServerFacts[] named = await Task.WhenAll(masters.Select(each => survey.QueryAsync(each, MachineRole.Node)));
         if (named.Min(static each => each.GenerationBegan) is { } began)
         {
             FollowedGeneration.Write(directory, began);

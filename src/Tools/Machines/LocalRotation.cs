@@ -29,25 +29,18 @@ internal static class LocalRotation
             throw new IOException($"this cluster has its keys in {file}: rotate them there, as in Kubernetes");
         }
 
-        StoreConnection[] contacts = StoreConnection.Open(directory, cluster, RequestTimeout);
-        try
+        using StoreConnections contacts = StoreConnection.Open(directory, cluster, RequestTimeout);
+        var responses = await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
+        StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
+            ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
+        EtcdClient store = contact.CreateClient();
+        await new PlanKey(store, PlanKind.Rotation).RequireOthersIdleAsync(wait.Stop);
+        await new KeyRotation(new RotationStore(store), wait, directory)
         {
-            var responses = await Task.WhenAll(contacts.Select(static contact => contact.ReadStatusAsync()));
-            StoreConnection contact = contacts.Zip(responses).FirstOrDefault(static each => each.Second.IsOK).First
-                ?? throw new IOException("the store does not respond: `keelson status` shows what to do");
-            EtcdClient store = contact.CreateClient();
-            await new PlanKey(store, PlanKind.Rotation).RequireOthersIdleAsync(wait.Stop);
-            await new KeyRotation(new RotationStore(store), wait, directory)
-            {
-                Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),
-                ListMasters = () => MasterNames.ListAsync(directory, store, TimeProvider.System),
-                ListArbiters = () => MasterNames.ListArbitersAsync(directory, TimeProvider.System),
-                Choices = choices,
-            }.RunAsync(kind);
-        }
-        finally
-        {
-            Array.ForEach(contacts, static contact => contact.Dispose());
-        }
+            Connect = () => ApiClient.FromKubeconfig(Path.Combine(directory, "admin.kubeconfig")),
+            ListMasters = () => MasterNames.ListAsync(directory, store, TimeProvider.System),
+            ListArbiters = () => MasterNames.ListArbitersAsync(directory, TimeProvider.System),
+            Choices = choices,
+        }.RunAsync(kind);
     }
 }

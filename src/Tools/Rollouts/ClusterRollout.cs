@@ -24,27 +24,20 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
         MachineDirectory.RequireMaster(directory);
         using var interruption = new Interruption { State = "No machine was changed. Repeat this command to begin." };
         IGivenRelease? given = await read();
-        StoreConnection[] contacts =
+        using StoreConnections contacts =
             StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
-        try
+        RolloutStore[] stores = [.. contacts.Select(each => new RolloutStore(each.CreateClient(), kind))];
+        (RolloutStore store, StoredPlan last) = await ReadAsync(stores);
+        if (given is null || await BeginAsync(given, store, last))
         {
-            RolloutStore[] stores = Array.ConvertAll(contacts, each => new RolloutStore(each.CreateClient(), kind));
-            (RolloutStore store, StoredPlan last) = await ReadAsync(stores);
-            if (given is null || await BeginAsync(given, store, last))
+            interruption.State = $"The masters go on by themselves. `{kind.Command}` shows how far they are.";
+            (RolloutPlan? plan, bool wasBusy) = await FollowAsync(stores);
+            if (plan is null && (wasBusy || given is not null))
             {
-                interruption.State = $"The masters go on by themselves. `{kind.Command}` shows how far they are.";
-                (RolloutPlan? plan, bool wasBusy) = await FollowAsync(stores);
-                if (plan is null && (wasBusy || given is not null))
-                {
-                    throw new IOException($"a restore has ended {kind.Noun}, so the machines may differ: repeat it");
-                }
-
-                await ConcludeAsync(plan);
+                throw new IOException($"a restore has ended {kind.Noun}, so the machines may differ: repeat it");
             }
-        }
-        finally
-        {
-            Array.ForEach(contacts, static contact => contact.Dispose());
+
+            await ConcludeAsync(plan);
         }
     }
 

@@ -9,7 +9,7 @@ namespace Keelson.Tools.Settings;
 /// </summary>
 /// <param name="DataDirectory">An absolute path.</param>
 /// <param name="Own">The typed flags and the file's, as the command that runs the machine takes them.</param>
-internal sealed record MachineSettings(string DataDirectory, bool IsMaster, FlagSet Own)
+internal sealed record MachineSettings(string DataDirectory, MachineRole Role, FlagSet Own)
 {
     /// <summary>The kubelet's default for --eviction-hard.</summary>
     public const string ServerEviction = "memory.available<100Mi,nodefs.available<10%,nodefs.inodesFree<5%,"
@@ -29,14 +29,9 @@ internal sealed record MachineSettings(string DataDirectory, bool IsMaster, Flag
     /// <summary>The arguments that start the machine again, which <c>keelson status</c> prints.</summary>
     public IReadOnlyList<string> StartArguments { get; init; } = [];
 
-    public bool IsArbiter { get; init; }
+    public bool IsMaster => Role == MachineRole.Master;
 
-    public MachineRole Role => this switch
-    {
-        { IsMaster: true } => MachineRole.Master,
-        { IsArbiter: true } => MachineRole.Arbiter,
-        _ => MachineRole.Node,
-    };
+    public bool IsArbiter => Role == MachineRole.Arbiter;
 
     public FlagSet Merged => Own.WithDefaults(Inherited);
 

@@ -53,7 +53,7 @@ internal sealed class PublicHostTests : HostFixture
         string address = $"127.0.0.9:{new Uri(plane.Server.Address).Port}";
 
         ServerFacts server = await new ServerSurvey(Root, TimeSpan.FromMinutes(1), TimeProvider.System)
-            .QueryAsync(address, ("pki/admin.crt", "pki/admin.key"));
+            .QueryAsync(address, MachineRole.Master);
 
         Assert.That(server.Error, Is.Null);
     }
