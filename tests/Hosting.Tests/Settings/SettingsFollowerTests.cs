@@ -1,5 +1,4 @@
 using Keelson.Base;
-using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
