@@ -10,6 +10,7 @@ using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Tunnels;
 using Keelson.Objects.CoreV1;
 using Keelson.StoreServer.Logging;
@@ -44,18 +45,13 @@ internal sealed class NodeHost(
         await using var monitor = AddressMonitor.Start(options.AddressTracking, context);
         _access.Servers.Learn(KnownMasters.ReadLearned(_node.DataDirectory));
         _access.Servers.EarliestGeneration = FollowedGeneration.Read(_node.DataDirectory);
-        if (CreateCredentials() is { } credentials)
+        await using (var contact = new NodeContact(_node, _access, PrepareCredentialsAsync))
         {
-            await credentials.PrepareAsync(stop);
+            await contact.WaitAsync((_node.StartsOffline ? contact.Masters.Decided : contact.Prepared).WaitAsync(stop));
+            await ClusterSession.RunAsync(
+                contact.Client, _access, context.Output, (each, end) => RunSessionAsync(each, contact, end), stop);
         }
 
-        if (HasJoined(options))
-        {
-            // The node has its certificate. The token would let whoever gets this disk become any other node.
-            OwnFiles.Delete(_node.DataDirectory, [OwnFiles.BootstrapKubeconfig]);
-        }
-
-        await ClusterSession.RunAsync(Connect(_access), _access, context.Output, RunSessionAsync, stop);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {
             // Its pods have ended.
@@ -71,47 +67,133 @@ internal sealed class NodeHost(
         MachineFile.Find(options.Node.DataDirectory) is { IsMaster: false }
         && options.Access.Kubeconfig == Path.Combine(options.Node.DataDirectory, "node.kubeconfig");
 
-    private static ApiClient Connect(ClientOptions access) =>
-        ApiClient.Connect(access).WithFieldManager(ComponentClients.NodeAgent);
-
-    private NodeCredentials? CreateCredentials() =>
-        _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
-
-    private async Task RunSessionAsync(ClusterSession session, CancellationToken stop)
+    private static async Task RunUntilFirstEndsAsync(Func<CancellationToken, Task[]> start, CancellationToken stop)
     {
-        await new RuntimeCheck(_node, context.Time).RunAsync(stop);
-        (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
-            _node.Network, session, () => Connect(_access with { ActsAs = MachineNetwork.User }));
-        await using SharedInformers network = ComponentClients.CreateInformers(reader, context.Time, session.Logger);
-        ApiDetour detour = ReadDetour();
-        await using MachineNode node = await MachineNode.StartAsync(
-            _node with { Network = features, Detour = detour, Server = _node.Server is null ? null : ServerAt },
-            new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
-            context,
-            stop);
-        ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
-        MachineLife.In(_node.DataDirectory)
-            .TryChange(record => record with { LastName = _node.Name }, context.Warnings.WriteLine);
-        session.Informers.Start();
-        network.Start();
-        await context.Output.WriteLineAsync($"node {_node.Name} is registered", CancellationToken.None);
-        await using var administering = new BackgroundWork(_administration.RunAsync);
-        await using var tunnels =
-            new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);
-
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);
-        Task[] loops =
-        [
-            StayConnectedAsync(session.Client, reader, node.Meter, linked.Token),
-            node.StopWhenRemovedAsync(session.Client, _node.Name, trust is null ? null : trust.Observe, linked.Token),
-            .. trust is null ? [] : (Task[])[trust.RunAsync(session.Client, linked.Token)],
-        ];
+        Task[] loops = start(linked.Token);
         Task first = await Task.WhenAny(loops);
         await linked.CancelAsync();
         // The other loops fail only because they were cancelled.
         await Task.WhenAll(loops).IgnoreFailure();
         await first;
+    }
+
+    private NodeCredentials? CreateCredentials() =>
+        _access.Kubeconfig is null ? null : new(_node.Name, _access, options.BootstrapKubeconfig);
+
+    private async Task PrepareCredentialsAsync(CancellationToken stop)
+    {
+        if (CreateCredentials() is { } credentials)
+        {
+            await credentials.PrepareAsync(stop);
+        }
+
+        if (HasJoined(options))
+        {
+            // The node has its certificate. The token would let whoever gets this disk become any other node.
+            OwnFiles.Delete(_node.DataDirectory, [OwnFiles.BootstrapKubeconfig]);
+        }
+    }
+
+    private async Task RunSessionAsync(ClusterSession session, NodeContact contact, CancellationToken stop)
+    {
+        await new RuntimeCheck(_node, context.Time).RunAsync(stop);
+        if (_node.StartsOffline && contact.Masters.IsOffline && !await RunStaticPodsAsync(contact, stop))
+        {
+            return;
+        }
+
+        (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
+            _node.Network, session, () => contact.ConnectAs(MachineNetwork.User));
+        await using SharedInformers network = ComponentClients.CreateInformers(reader, context.Time, session.Logger);
+        ApiDetour detour = ReadDetour();
+        await using MachineNode node = await MachineNode.StartAsync(
+            _node with
+            {
+                Network = features,
+                Detour = detour,
+                Server = _node.Server is null ? null : ServerAt,
+                Contact = _node.StartsOffline ? contact.Masters : null,
+            },
+            new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
+            context,
+            stop);
+        NetworkReader chosen = features.Refusal is not null ? NetworkReader.Nobody
+            : reader == session.Client ? NetworkReader.Node
+            : NetworkReader.NetworkUser;
+        new KnownNetwork(chosen, node.NameServer).Save(_node.DataDirectory, context.Warnings.WriteLine);
+        ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
+        MachineLife.In(_node.DataDirectory)
+            .TryChange(record => record with { LastName = _node.Name }, context.Warnings.WriteLine);
+        session.Informers.Start();
+        network.Start();
+
+        NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);
+        await RunUntilFirstEndsAsync(
+            end =>
+            [
+                ServeMastersAsync(node, contact.Direct, reader, detour, end),
+                node.StopWhenRemovedAsync(contact.Direct, _node.Name, trust is null ? null : trust.Observe, end),
+                .. trust is null ? [] : (Task[])[trust.RunAsync(contact.Direct, end)],
+            ],
+            stop);
+    }
+
+    /// <summary>
+    /// Runs the static pods until a master responds. This agent never registers, and leaves the other pods and the
+    /// network's rules as they are, because it knows nothing about them. The next agent adopts its pods.
+    /// </summary>
+    /// <returns>False if the node has left its cluster instead.</returns>
+    private async Task<bool> RunStaticPodsAsync(NodeContact contact, CancellationToken stop)
+    {
+        var none = new MasterContact(context.Time);
+        var client = new ApiClient(new ContactConnection(none, () => contact.Direct.Connection) { FailsFast = true });
+        await using SharedInformers empty = ComponentClients.CreateInformers(client, context.Time, _access.Logger);
+        var features = new NetworkFeatures
+        {
+            ClusterDns = _node.Network.HasDns && KnownNetwork.Find(_node.DataDirectory)?.NameServer is { } own
+                ? [$"{own}"]
+                : _node.Network.ClusterDns,
+            ClusterDomain = _node.Network.ClusterDomain,
+        };
+        await using MachineNode node = await MachineNode.StartAsync(
+            _node with
+            {
+                Network = features,
+                Server = null,
+                Contact = none,
+                Settings = contact.IsRemoved ? _node.Settings with { StaticPodDirectory = "" } : _node.Settings,
+            },
+            new NodeClients(client, empty.For<Pod>(), empty.For<Service>(), empty),
+            context,
+            stop);
+        ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
+        await context.Output.WriteLineAsync(
+            $"waiting for an API server, and starting only static pods: {contact.Masters.Reason}",
+            CancellationToken.None);
+        Task? removal = null;
+        await RunUntilFirstEndsAsync(
+            end =>
+            [
+                contact.WaitAsync(contact.Masters.WaitUntilOnlineAsync(end)),
+                removal = File.Exists(_access.Kubeconfig)
+                    ? node.StopWhenRemovedAsync(contact.Direct, _node.Name, seen: null, end)
+                    : Task.Delay(Timeout.InfiniteTimeSpan, context.Time, end),
+            ],
+            stop);
+        return !removal!.IsCompletedSuccessfully;
+    }
+
+    /// <summary>Does what a node does once it is registered, until it is cancelled.</summary>
+    private async Task ServeMastersAsync(
+        MachineNode node, ApiClient client, ApiClient reader, ApiDetour detour, CancellationToken stop)
+    {
+        await node.Registered.WaitAsync(stop);
+        await context.Output.WriteLineAsync($"node {_node.Name} is registered", CancellationToken.None);
+        await using var administering = new BackgroundWork(_administration.RunAsync);
+        await using var tunnels =
+            new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);
+        await StayConnectedAsync(client, reader, node.Meter, stop);
     }
 
     private ApiDetour ReadDetour()

@@ -11,6 +11,7 @@ using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Nodes;
+using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Serving;
@@ -38,6 +39,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     private readonly EventRecorder _events;
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _stopPlugins = new();
+    private readonly TaskCompletionSource _registered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeServer? _server;
     private NodeReports? _reports;
     private Task _loops = Task.CompletedTask;
@@ -56,6 +58,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         {
             NodeName = options.NodeName,
             Client = options.Client,
+            IsOffline = () => options.Contact?.IsOffline == true,
             Node = new OwnNode(options.Client, options.NodeName),
             Watches = new ObjectWatches(options.Client, options.Time),
             Devices = new NodeDevices(options.Client, options.Settings, options.Time, options.Logger),
@@ -92,6 +95,9 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
     internal IContainerRuntime Runtime => _options.Runtime;
 
+    /// <summary>Completes when the node is registered. Only an agent that has started offline is not yet.</summary>
+    internal Task Registered => _registered.Task;
+
     /// <summary>Connects masters with the node's port and its pods.</summary>
     internal TunnelConnector Connector => new OwnTargets(_agent, _workers, _server?.EndPoint).ConnectAsync;
 
@@ -107,7 +113,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             options with { Node = NodeReservations.AddTo(options.Node, options.Settings) }, version, support);
         try
         {
-            await host.RegisterAsync(version, cancellation);
+            await host.BeginAsync(version, cancellation);
             return host;
         }
         catch
@@ -182,7 +188,11 @@ public sealed class NodeAgentHost : IAsyncDisposable
     {
         await StopWorkersAsync();
         Pod[] pods = [.. _workers.List().Select(static worker => worker.Pod)];
-        await new NodeShutdown(_agent, graceMax) { KeepsContainers = comesBack }.RunAsync(pods);
+        await new NodeShutdown(_agent, graceMax)
+        {
+            KeepsContainers = comesBack,
+            LeavesUnknown = comesBack && !Registered.IsCompleted,
+        }.RunAsync(pods);
         await _agent.Drivers.Unstagings.StopAllAsync();
         ReleasePods(keepsLogs: comesBack);
         await _agent.Cgroups.RemoveAsync(pods.Select(static pod => pod.Metadata.Uid), CancellationToken.None);
@@ -196,62 +206,56 @@ public sealed class NodeAgentHost : IAsyncDisposable
             return;
         }
 
-        _options.Network?.Changed -= FollowNetwork;
+        _options.Network?.Changed -= FollowChange;
+        _options.Contact?.Changed -= FollowChange;
         _options.Pods.Disconnect(_options.NodeName);
+        await _stop.CancelAsync();
+        await _loops;
         if (_server is not null)
         {
             await _server.DisposeAsync();
         }
 
-        await _stop.CancelAsync();
-        await _loops;
         await _workers.DisposeAsync();
     }
 
-    private async Task RegisterAsync(RuntimeVersion version, CancellationToken cancellation)
+    private async Task BeginAsync(RuntimeVersion version, CancellationToken cancellation)
     {
         PrepareFiles();
         var images = new ImageCleanup(_agent, () => _workers.List().Select(static worker => worker.Pod));
         var eviction = new PressureEviction(_agent, _workers, images);
-        NodeSystemInfo system = _options.Node.System.Clone();
-        system.ContainerRuntimeVersion = version.ToString();
-        if (_options.Server is { } serving)
-        {
-            _server = new NodeServer(_agent, _workers, serving) { Metrics = _options.Metrics };
-            await _server.StartAsync(cancellation);
-        }
-
-        NodeDescription description = _options.Node with
-        {
-            System = system,
-            Port = _server?.EndPoint.Port ?? 0,
-            Fingerprint = _options.Server?.Fingerprint ?? "",
-            VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
-        };
         var removals = new DirectoryRemovals(_agent);
+        NodeDescription description = Describe(version);
         TimeProvider heartbeat = _agent.Time.Heartbeat();
         _reports = new NodeReports(_agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) }, description)
         {
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
+            FindPort = () => _server?.EndPoint.Port ?? 0,
             FindNetworkPlugins = () => _options.Network is { } network ? network.FindPlugins() : new(""),
         };
-        _options.Network?.Changed += FollowNetwork;
+        _options.Network?.Changed += FollowChange;
+        _options.Contact?.Changed += FollowChange;
         _agent.Pressure.Changed = _reports.Hasten;
-        await _reports.RegisterAsync(cancellation);
+        bool isOffline = _agent.IsOffline();
+        await (isOffline ? _reports.AssumeAsync(cancellation) : RegisterAsync(cancellation));
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();
-        await _workers.AdoptAsync(cancellation);
+        if (!isOffline)
+        {
+            await AdoptAsync(cancellation);
+        }
+
         _options.Pods.Connect(_options.NodeName, _workers);
-        removals.Observe(_agent.Node.Latest);
         _plugins = _agent.Settings.KeepsFiles ? ServePluginsAsync() : Task.CompletedTask;
         var loops = new ServerLoops(_agent.Time, _agent.Logger, _stop.Token);
         _loops = Task.WhenAll(
-            loops.RunAsync(images.RunAsync),
+            isOffline ? loops.RunAsync(stop => RegisterLaterAsync(_options.Contact!, stop)) : Task.CompletedTask,
+            loops.RunAsync(OnceRegistered(images.RunAsync)),
             loops.RunAsync(eviction.RunAsync),
-            loops.RunAsync(_reports.RunAsync),
-            loops.RunAsync(removals.RunAsync),
-            loops.RunAsync(new DirectoryReports(_agent).RunAsync),
+            loops.RunAsync(OnceRegistered(_reports.RunAsync)),
+            loops.RunAsync(OnceRegistered(removals.RunAsync)),
+            loops.RunAsync(OnceRegistered(new DirectoryReports(_agent).RunAsync)),
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
             loops.RunAsync(stop => EnforceReservationsAsync(description, stop)),
@@ -259,7 +263,72 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(new ContainerLogRotation(_agent, _workers.Find).RunAsync));
     }
 
-    private void FollowNetwork()
+    private NodeDescription Describe(RuntimeVersion version)
+    {
+        NodeSystemInfo system = _options.Node.System.Clone();
+        system.ContainerRuntimeVersion = version.ToString();
+        return _options.Node with
+        {
+            System = system,
+            Fingerprint = _options.Server?.Fingerprint ?? "",
+            VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
+        };
+    }
+
+    /// <summary>The port is opened only now, because a machine that is offline may not have its address.</summary>
+    private async Task RegisterAsync(CancellationToken cancellation)
+    {
+        if (_server is null && _options.Server is { } serving)
+        {
+            var server = new NodeServer(_agent, _workers, serving) { Metrics = _options.Metrics };
+            try
+            {
+                await server.StartAsync(cancellation);
+            }
+            catch
+            {
+                await server.DisposeAsync();
+                throw;
+            }
+
+            _server = server;
+        }
+
+        await _reports!.RegisterAsync(cancellation);
+    }
+
+    private async Task AdoptAsync(CancellationToken cancellation)
+    {
+        await _workers.AdoptAsync(cancellation);
+        _registered.TrySetResult();
+    }
+
+    private async Task RegisterLaterAsync(MasterContact contact, CancellationToken cancellation)
+    {
+        while (!Registered.IsCompleted)
+        {
+            await contact.WaitUntilOnlineAsync(cancellation);
+            try
+            {
+                await RegisterAsync(cancellation);
+                await AdoptAsync(cancellation);
+            }
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+            {
+                _agent.Logger.NodeReportFailed(_agent.NodeName, exception.Message);
+                await Task.Delay(RetryDelays.AfterLastingFailure, _agent.Time, cancellation);
+            }
+        }
+    }
+
+    /// <summary>For work that needs the cluster's Node, or has to know all pods of the node.</summary>
+    private Func<CancellationToken, Task> OnceRegistered(Func<CancellationToken, Task> work) => async stop =>
+    {
+        await Registered.WaitAsync(stop);
+        await work(stop);
+    };
+
+    private void FollowChange()
     {
         _reports!.Hasten();
         _workers.WakeAll();

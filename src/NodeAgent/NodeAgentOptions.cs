@@ -2,6 +2,7 @@ using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Rpc.Metrics;
@@ -48,6 +49,9 @@ public sealed record NodeAgentOptions
 
     /// <summary>Says which plugin connects the pods; null if this process provides no part of the network.</summary>
     internal NodeNetwork? Network { get; init; }
+
+    /// <summary>Lets the agent start, and go on, while it is offline. Null if it needs a master to start.</summary>
+    internal MasterContact? Contact { get; init; }
 
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }

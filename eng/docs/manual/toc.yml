@@ -42,6 +42,8 @@
     href: ../../../docs/tutorial.md
   - name: Several machines
     href: ../../../docs/operations/machines.md
+  - name: Offline nodes
+    href: ../../../docs/operations/offline.md
   - name: Configuration
     href: ../../../docs/operations/configuration.md
   - name: Workloads

@@ -22,6 +22,12 @@ internal sealed record HintFile(string Name)
     /// <summary>Where a node's pods reach the masters, if not at the masters' own addresses.</summary>
     public static HintFile Detour { get; } = new(Path.Combine("node", "api-detour"));
 
+    /// <summary>While a node is offline: since when.</summary>
+    public static HintFile Offline { get; } = new(Path.Combine("node", "offline"));
+
+    /// <summary>What a node has learned about its network, for a start without a master.</summary>
+    public static HintFile Network { get; } = new(Path.Combine("node", "network"));
+
     /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
     public static HintFile Applied { get; } = new("applied");
 
@@ -59,7 +65,7 @@ internal sealed record HintFile(string Name)
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
-    public static IEnumerable<HintFile> OfMembership => [Masters, Detour, Contacts, Generation];
+    public static IEnumerable<HintFile> OfMembership => [Masters, Detour, Contacts, Generation, Offline, Network];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(

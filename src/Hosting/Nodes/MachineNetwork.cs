@@ -43,7 +43,8 @@ internal static class MachineNetwork
                 Folder(features.CniPrograms, options.CniFolders.Programs)),
             HasServices = features.HasServices,
             HasPolicies = features.HasPolicies,
-            NameServer = features.HasDns ? await FindNameServerAsync(client, CancellationToken.None) : null,
+            NameServer = !features.HasDns ? null
+                : features.NameServer ?? await FindNameServerAsync(client, CancellationToken.None),
             ClusterDomain = features.ClusterDomain,
             HealthAddress = features.HealthAddress,
             MetricsAddress = features.MetricsAddress,

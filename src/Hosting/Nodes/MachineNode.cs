@@ -65,6 +65,12 @@ internal sealed class MachineNode : IAsyncDisposable
     /// <summary>The meter behind the node's page /metrics.</summary>
     public Meter Meter => _metrics.Meter;
 
+    /// <inheritdoc cref="NodeAgentHost.Registered"/>
+    public Task Registered => _agent!.Registered;
+
+    /// <inheritdoc cref="NodeNetwork.NameServer"/>
+    public IPAddress? NameServer => _network?.NameServer;
+
     /// <inheritdoc cref="NodeAgentHost.Connector"/>
     public TunnelConnector Connector => _agent!.Connector;
 
@@ -95,6 +101,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 IsolatePod = (pod, addresses, cancellation) =>
                     node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
                 Network = node._network,
+                Contact = options.Contact,
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Slices = options.Slices,

@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Isolation;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Offline;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Nodes;
@@ -63,6 +64,12 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
 
     /// <summary>By the node's address: where the API server can ask for logs. Null if it cannot.</summary>
     public Func<IPAddress, NodeServerOptions>? Server { get; init; }
+
+    /// <summary>Whether the node may have pods to start while no master responds.</summary>
+    public bool StartsOffline => Settings.StaticPodDirectory.Length > 0;
+
+    /// <inheritdoc cref="NodeAgentOptions.Contact"/>
+    public MasterContact? Contact { get; init; }
 
     /// <inheritdoc cref="MachineNode.EndsPods"/>
     public bool EndsPods { get; init; }

@@ -28,6 +28,9 @@ internal sealed record NetworkFeatures
     /// <summary>Name servers of the user's, which pods get instead of the node's.</summary>
     public IReadOnlyList<string> ClusterDns { get; init; } = [];
 
+    /// <summary>Where the node serves DNS; null to ask the masters.</summary>
+    public IPAddress? NameServer { get; init; }
+
     public string ClusterDomain { get; init; } = "cluster.local";
 
     public IPEndPoint? HealthAddress { get; init; }

@@ -47,6 +47,7 @@ internal static class MachineDiagnosis
         .. ClusterDiagnosis.OfRivals(facts),
         .. ClusterDiagnosis.OfNodesClusters(facts),
         .. OfServers(facts),
+        .. facts.Offline is { } offline ? [offline.Diagnose(facts.Now)] : (Finding[])[],
         .. facts.Differences.Select(static text => Finding.Error("rules", text, RuleComparison.Advice)),
         .. facts.Unknown is { } reason
             ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
@@ -208,7 +209,7 @@ internal static class MachineDiagnosis
 
         if (facts.IsNode && !facts.Servers.Any(static server => server.Error is null))
         {
-            return "pods keep running. `keelson status` on that master shows why, and what to run here if it has moved";
+            return "`keelson status` on that master shows why, and what to run here if it has moved";
         }
 
         if (!server.IsOwn)

@@ -37,6 +37,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<ServerFacts> Servers { get; init; } = [];
 
+    /// <summary>Null unless this is a node that reaches no master.</summary>
+    public OfflineFacts? Offline { get; init; }
+
     /// <summary>Differences between the compared flags of the running masters.</summary>
     public IReadOnlyList<string> Differences { get; init; } = [];
 

@@ -102,6 +102,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                 Servers = [.. servers.Except(former)],
                 FormerServers = [.. former.Select(static server => server.Address)],
             };
+            facts = facts with { Offline = await OfflineFacts.FindAsync(facts, timeout, time) };
             return await ReadObjectsAsync(facts, cluster);
         }
 

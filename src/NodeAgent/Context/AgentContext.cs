@@ -18,6 +18,9 @@ internal sealed record AgentContext
 
     public required ApiClient Client { get; init; }
 
+    /// <summary>Whether the node works without its masters now. Its requests then fail at once.</summary>
+    public Func<bool> IsOffline { get; init; } = static () => false;
+
     public required OwnNode Node { get; init; }
 
     public required ObjectWatches Watches { get; init; }
@@ -76,6 +79,9 @@ internal sealed record AgentContext
 
     /// <summary>The UIDs of pods that are still here, and that the API server has lost without ending them.</summary>
     public ConcurrentDictionary<string, bool> Orphans { get; } = [];
+
+    /// <summary>The static pods that have ended while the node was offline, and may still have a mirror.</summary>
+    public ConcurrentDictionary<ObjectKey, Pod> EndedStaticPods { get; } = [];
 
     /// <summary>The directory volumes that must exist, by the file that marks a pod's use of one.</summary>
     public ConcurrentDictionary<string, (string Claim, string Path)> Directories { get; } = [];

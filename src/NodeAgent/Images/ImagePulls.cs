@@ -40,7 +40,7 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
         try
         {
             RuntimeImage? present = await agent.Runtime.ImageStatusAsync(name, cancellation);
-            if (present is not null && container.ImagePullPolicy != "Always")
+            if (present is not null && (container.ImagePullPolicy != "Always" || MaySkipPull(pod)))
             {
                 agent.Events.Normal(
                     pod, container.Name, "Pulled", $"Container image \"{name}\" already present on machine");
@@ -64,6 +64,13 @@ internal sealed class ImagePulls(AgentContext agent, InputsReader reader)
             return (null, ErrorOf(name, exception.Message, next.Delay), next);
         }
     }
+
+    /// <summary>
+    /// A node that is offline seldom reaches a registry. A pod that has never run must still prove its right to an
+    /// image that another pod has pulled.
+    /// </summary>
+    private bool MaySkipPull(Pod pod) =>
+        agent.IsOffline() && (StaticPodAnnotations.IsStatic(pod) || ContainerRules.HasRun(pod));
 
     private async Task<RuntimeImage> PullAsync(
         Pod pod, Container container, IReadOnlyList<Secret> secrets, CancellationToken cancellation)

@@ -112,6 +112,12 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4042, LogLevel.Information, "the node has a new certificate")]
     public static partial void CertificateRenewed(this ILogger logger, string node);
 
+    [LoggerMessage(4110, LogLevel.Warning, "this node is offline, because no master responds to it")]
+    public static partial void NodeOffline(this ILogger logger, string reason);
+
+    [LoggerMessage(4111, LogLevel.Information, "this node is online again")]
+    public static partial void NodeOnline(this ILogger logger, string offlineSince);
+
     [LoggerMessage(4500, LogLevel.Information, "the tunnel to a master has ended")]
     public static partial void TunnelEnded(this ILogger logger, string master, string reason);
 

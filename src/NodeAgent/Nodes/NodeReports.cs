@@ -49,6 +49,9 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <summary>Returns <see cref="NodeDescription.NetworkPlugins"/>.</summary>
     public Func<NodePlugins?> FindNetworkPlugins { get; init; } = static () => null;
 
+    /// <summary>Returns <see cref="NodeDescription.Port"/>.</summary>
+    public Func<int> FindPort { get; init; } = () => description.Port;
+
     private NodeDescription Description => description with
     {
         Fingerprint = Fingerprint?.Invoke() ?? description.Fingerprint,
@@ -75,6 +78,16 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
 
         await _lease.RenewAsync(node, cancellation);
+    }
+
+    /// <summary>
+    /// For a start without a master: gives the agent the Node that it would register, which has no UID.
+    /// </summary>
+    public async Task AssumeAsync(CancellationToken cancellation)
+    {
+        Node node = NodeObjects.New(agent.NodeName, Description);
+        node.Status = await StatusOfAsync(node, cancellation);
+        agent.Node.Latest = node;
     }
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -246,7 +259,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     private NodeStatus StatusOf(Node node, string error)
     {
         NodeStatus status = NodeObjects.StatusOf(
-            node, description, error, agent.Pressure.Conditions, agent.Time.GetUtcNow());
+            node, description with { Port = FindPort() }, error, agent.Pressure.Conditions, agent.Time.GetUtcNow());
         NodeObjects.AddRuntime(status, agent.RuntimeSupport, _images);
         agent.Devices.Plugins.Report(status);
         status.VolumesInUse = agent.Settings.KeepsFiles ? CsiRecord.InUse(agent.Settings.DataDirectory) : null;

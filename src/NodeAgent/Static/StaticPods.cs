@@ -23,16 +23,20 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
         {
             await Task.Delay(Period, agent.Time, cancellation);
             Compare();
+            if (agent.IsOffline())
+            {
+                continue;
+            }
+
             foreach (Pod mirror in workers.TakeLostMirrors())
             {
-                try
-                {
-                    await MirrorReporter.DeleteAsync(agent.Client, mirror, cancellation);
-                }
-                catch (Exception exception) when (ApiException.IsFailedRequest(exception))
-                {
-                    agent.Logger.PodSyncFailed(mirror.Metadata.Name, exception.Message);
-                }
+                await TryAsync(mirror, MirrorReporter.DeleteAsync(agent.Client, mirror, cancellation));
+            }
+
+            foreach ((ObjectKey key, Pod ended) in agent.EndedStaticPods.ToArray())
+            {
+                agent.EndedStaticPods.TryRemove(key, out _);
+                await TryAsync(ended, new MirrorReporter(agent).EndAsync(ended, cancellation));
             }
         }
     }
@@ -61,6 +65,18 @@ internal sealed class StaticPods(AgentContext agent, PodWorkers workers, Func<by
         }
 
         _pods = now;
+    }
+
+    private async Task TryAsync(Pod pod, Task deletion)
+    {
+        try
+        {
+            await deletion;
+        }
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+        {
+            agent.Logger.PodSyncFailed(pod.Metadata.Name, exception.Message);
+        }
     }
 
     /// <summary>Reads the manifests, by the UIDs of their pods.</summary>

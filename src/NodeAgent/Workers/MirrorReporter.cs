@@ -45,9 +45,15 @@ internal sealed class MirrorReporter(AgentContext agent, string manifest = "") :
         return new Pod { Metadata = pod.Metadata, Spec = pod.Spec, Status = status };
     }
 
-    /// <inheritdoc/>
+    /// <summary>The next version of the pod does not wait for a master, so the mirror may be deleted later.</summary>
     public async Task EndAsync(Pod pod, CancellationToken cancellation)
     {
+        if (agent.IsOffline())
+        {
+            agent.EndedStaticPods.TryAdd(ObjectKey.Of(pod), pod);
+            return;
+        }
+
         Pod? mirror = await FindAsync(pod, cancellation);
         if (mirror is not null && StaticPodAnnotations.MirrorOf(mirror) == pod.Metadata.Uid)
         {

@@ -31,6 +31,9 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
     /// <summary>Whether the stopped containers stay in the runtime, which has their exits and restart counts.</summary>
     public bool KeepsContainers { get; init; }
 
+    /// <summary>Whether other pods stay as they are, because the agent could not learn which pods it has.</summary>
+    public bool LeavesUnknown { get; init; }
+
     /// <summary>The longest that pods and drivers can delay a shutdown.</summary>
     public static TimeSpan DurationMax(TimeSpan graceMax) => Ranks * (graceMax + (2 * ReleaseTimeout));
 
@@ -46,7 +49,7 @@ internal sealed class NodeShutdown(AgentContext agent, TimeSpan graceMax)
 
         IReadOnlyList<RuntimeSandbox> sandboxes = await agent.Runtime.ListPodSandboxAsync("", CancellationToken.None);
         HashSet<string> own = [.. pods.Select(static pod => pod.Metadata.Uid)];
-        if (agent.Settings.KeepsFiles)
+        if (agent.Settings.KeepsFiles && !LeavesUnknown)
         {
             own.UnionWith(PodFolder.All(agent.Settings.DataDirectory).Select(static folder => folder.Uid));
         }

@@ -227,7 +227,9 @@ internal sealed class PodWorker
 
         if (plan.Steps.Count == 0)
         {
-            await RestAsync(isReported ? plan.ResyncAt : now.Now + RetryDelays.AfterFailure, cancellation);
+            // A node that is offline wakes its workers when it is back.
+            bool isDone = isReported || _agent.IsOffline();
+            await RestAsync(isDone ? plan.ResyncAt : now.Now + RetryDelays.AfterFailure, cancellation);
         }
 
         return false;
@@ -244,7 +246,8 @@ internal sealed class PodWorker
         lock (_gate)
         {
             written = _pod;
-            due = !_isDeleted && VersionOf(_pod) > _cachedVersion ? _writtenAt + EchoTimeout : null;
+            bool awaitsEcho = !_isDeleted && VersionOf(_pod) > _cachedVersion && !_agent.IsOffline();
+            due = awaitsEcho ? _writtenAt + EchoTimeout : null;
         }
 
         if (!(due <= _agent.Clock.Now))
@@ -420,9 +423,14 @@ internal sealed class PodWorker
         }
     }
 
-    /// <summary>False if the pod has changed meanwhile.</summary>
+    /// <summary>False if the pod has changed meanwhile, or the node is offline.</summary>
     private async Task<bool> ReportAsync(Pod pod, PodStatus status, CancellationToken cancellation)
     {
+        if (_agent.IsOffline())
+        {
+            return false;
+        }
+
         _reporting = status;
         Pod? reported = await _reporter.ReportAsync(pod, status, cancellation);
         if (reported is not null && (pod.Status.Phase, status.Phase) is (PodPhases.Pending, PodPhases.Running))

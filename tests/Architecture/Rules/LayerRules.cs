@@ -76,7 +76,7 @@ internal static class LayerRules
                 "NodeServerOptions.cs", "Values"],
             ["Clocks", "Files", "Logging", "Runtime"], ["NodeSettings.cs", "Registry.cs"],
             ["Credentials", "Csi", "Isolation", "Network", "Situation"],
-            ["Configs", "Devices", "Status"], ["Admission", "Planning", "Probes"], ["Context"],
+            ["Configs", "Devices", "Offline", "Status"], ["Admission", "Planning", "Probes"], ["Context"],
             ["Inputs", "Logs", "Resources"],
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             ["Tunnels"], [Layers.Top], ["Simulated"]),

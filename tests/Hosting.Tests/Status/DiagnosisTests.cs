@@ -180,7 +180,12 @@ internal sealed class DiagnosisTests
             Node with { Servers = [Server(1) with { GenerationBegan = 0 }, Server(2) with { GenerationBegan = 9 }] },
             "FAULT*two clusters: 10.0.0.1:6443, and the later 10.0.0.2:6443*reconnect*"),
         Case("node cut off", Node with { Servers = [Silent(1)], Unknown = new("none is ready") },
-            "FAULT*Connection refused*pods keep running*if it has moved", "WARN*not known: none is ready*"),
+            "FAULT*Connection refused*if it has moved", "WARN*not known: none is ready*"),
+        Case("node offline, idle", Node with { Offline = new(null, []) }, "WARN*no master responds; no pod runs*"),
+        Case(
+            "node offline",
+            Node with { Offline = new(Node.Now.AddDays(-3), ["shop/db", "shop/web"]) },
+            $"WARN*since {Node.Now.AddDays(-3):u}, for 3 days; 2 pods run: shop/db, shop/web*"),
     ];
 
     private static IEnumerable<TestCaseData> OfClusters() =>

@@ -44,7 +44,7 @@ internal sealed class PluginWatcher(AgentContext agent)
     /// <summary>The drivers that the API server may still list for this node although their sockets are gone.</summary>
     private readonly ConcurrentDictionary<string, bool> _gone = new(StringComparer.Ordinal);
 
-    /// <summary>The uid of the Node object for which the CSINode was made.</summary>
+    /// <summary>The uid of the Node object for which the CSINode was made; empty before registration.</summary>
     private string _node = "";
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -87,7 +87,7 @@ internal sealed class PluginWatcher(AgentContext agent)
             .Where(static path => NativeFiles.TypeOf(path) == FileType.Socket)
             .ToDictionary(static path => $"{path} {File.GetLastWriteTimeUtc(path).Ticks}");
         await Task.WhenAll(_loops.Names.Except(sockets.Keys).Select(_loops.StopAsync));
-        foreach (string name in _gone.Keys)
+        foreach (string name in _gone.Keys.Where(_ => _node.Length > 0))
         {
             await _info.RemoveAsync(name, cancellation);
             _gone.TryRemove(name, out _);
@@ -183,7 +183,12 @@ internal sealed class PluginWatcher(AgentContext agent)
         agent.Drivers.Add(client);
         _limits.Start(client.Name, stop => FollowLimitAsync(client.Name, stop));
         registered((Forget, null));
-        await _info.AddAsync(client.Name, node, cancellation);
+        if (_node.Length > 0)
+        {
+            // A node that has started offline registers its drivers again once it has its Node.
+            await _info.AddAsync(client.Name, node, cancellation);
+        }
+
         agent.Logger.DriverRegistered(client.Name, endpoint);
 
         void Forget()
