@@ -45,13 +45,26 @@ internal sealed class NodeHost(
         await using var monitor = AddressMonitor.Start(options.AddressTracking, context);
         _access.Servers.Learn(KnownMasters.ReadLearned(_node.DataDirectory));
         _access.Servers.EarliestGeneration = FollowedGeneration.Read(_node.DataDirectory);
-        await using (var contact = new NodeContact(_node, _access, PrepareCredentialsAsync))
+        string objects = HintFile.OfflineObjects.PathIn(_node.DataDirectory);
+        if (!_node.IsAutonomous)
         {
-            await contact.WaitAsync((_node.StartsOffline ? contact.Masters.Decided : contact.Prepared).WaitAsync(stop));
-            await ClusterSession.RunAsync(
-                contact.Client, _access, context.Output, (each, end) => RunSessionAsync(each, contact, end), stop);
+            OfflineObjects.Delete(objects);
         }
 
+        await using (var contact = new NodeContact(_node, _access, PrepareCredentialsAsync))
+        {
+            OfflineObjects? stored =
+                _node.IsAutonomous ? new(objects, _node.Name, contact.Masters, context.Time, _access.Logger) : null;
+            await contact.WaitAsync((_node.StartsOffline ? contact.Masters.Decided : contact.Prepared).WaitAsync(stop));
+            await ClusterSession.RunAsync(
+                contact.Client,
+                _access,
+                context.Output,
+                (session, end) => RunSessionAsync(session, contact, stored, end),
+                stop);
+        }
+
+        OfflineObjects.Delete(objects);
         if (MachineFile.Find(_node.DataDirectory) is { IsMaster: false })
         {
             // Its pods have ended.
@@ -95,17 +108,28 @@ internal sealed class NodeHost(
         }
     }
 
-    private async Task RunSessionAsync(ClusterSession session, NodeContact contact, CancellationToken stop)
+    /// <param name="stored">Null unless the node is autonomous.</param>
+    private async Task RunSessionAsync(
+        ClusterSession session, NodeContact contact, OfflineObjects? stored, CancellationToken stop)
     {
         await new RuntimeCheck(_node, context.Time).RunAsync(stop);
-        if (_node.StartsOffline && contact.Masters.IsOffline && !await RunStaticPodsAsync(contact, stop))
+        bool isOffline = _node.StartsOffline && contact.Masters.IsOffline;
+        bool startsAlone = isOffline && stored is { HasPods: true } && !contact.IsRemoved;
+        KnownNetwork? known = startsAlone ? KnownNetwork.Find(_node.DataDirectory) : null;
+        if (isOffline && known is null && !await RunStaticPodsAsync(contact, stop))
         {
             return;
         }
 
-        (NetworkFeatures features, ApiClient reader) = await MachineNetwork.FindReaderAsync(
-            _node.Network, session, () => contact.ConnectAs(MachineNetwork.User));
-        await using SharedInformers network = ComponentClients.CreateInformers(reader, context.Time, session.Logger);
+        ApiClient AsNetwork() => contact.ConnectAs(MachineNetwork.User);
+        (NetworkFeatures features, ApiClient reader) = known is null
+            ? await MachineNetwork.FindReaderAsync(_node.Network, session, AsNetwork)
+            : (known.Limit(_node.Network), known.Reader == NetworkReader.Node ? session.Client : AsNetwork());
+        ApiClient ForInformers(ApiClient client) =>
+            stored is null ? client : new(new StoredLists(client.Connection, stored));
+        await using var own = new ClusterSession(ForInformers(session.Client), _access);
+        await using SharedInformers network =
+            ComponentClients.CreateInformers(ForInformers(reader), context.Time, session.Logger);
         ApiDetour detour = ReadDetour();
         await using MachineNode node = await MachineNode.StartAsync(
             _node with
@@ -114,25 +138,30 @@ internal sealed class NodeHost(
                 Detour = detour,
                 Server = _node.Server is null ? null : ServerAt,
                 Contact = _node.StartsOffline ? contact.Masters : null,
+                Stored = stored,
             },
-            new NodeClients(session.Client, session.PodsOf(_node.Name), session.Informers.For<Service>(), network),
+            new NodeClients(
+                stored is null ? session.Client : new(new StoredReads(session.Client.Connection, stored)),
+                own.PodsOf(_node.Name),
+                own.Informers.For<Service>(),
+                network),
             context,
             stop);
         NetworkReader chosen = features.Refusal is not null ? NetworkReader.Nobody
             : reader == session.Client ? NetworkReader.Node
             : NetworkReader.NetworkUser;
-        new KnownNetwork(chosen, node.NameServer).Save(_node.DataDirectory, context.Warnings.WriteLine);
+        (known ?? new(chosen, node.NameServer)).Save(_node.DataDirectory, context.Warnings.WriteLine);
         ContainerRuntimes.Record(_node.RuntimeEndpoint, _node.DataDirectory, context);
         MachineLife.In(_node.DataDirectory)
             .TryChange(record => record with { LastName = _node.Name }, context.Warnings.WriteLine);
-        session.Informers.Start();
+        own.Informers.Start();
         network.Start();
 
         NodeTrust? trust = _access.CAFile is null ? null : new(_node.DataDirectory, _access, CreateCredentials()!);
         await RunUntilFirstEndsAsync(
             end =>
             [
-                ServeMastersAsync(node, contact.Direct, reader, detour, end),
+                ServeMastersAsync(node, contact, reader, detour, end),
                 node.StopWhenRemovedAsync(contact.Direct, _node.Name, trust is null ? null : trust.Observe, end),
                 .. trust is null ? [] : (Task[])[trust.RunAsync(contact.Direct, end)],
             ],
@@ -176,6 +205,7 @@ internal sealed class NodeHost(
             end =>
             [
                 contact.WaitAsync(contact.Masters.WaitUntilOnlineAsync(end)),
+                contact.KeepPreparedAsync(end),
                 removal = File.Exists(_access.Kubeconfig)
                     ? node.StopWhenRemovedAsync(contact.Direct, _node.Name, seen: null, end)
                     : Task.Delay(Timeout.InfiniteTimeSpan, context.Time, end),
@@ -186,14 +216,14 @@ internal sealed class NodeHost(
 
     /// <summary>Does what a node does once it is registered, until it is cancelled.</summary>
     private async Task ServeMastersAsync(
-        MachineNode node, ApiClient client, ApiClient reader, ApiDetour detour, CancellationToken stop)
+        MachineNode node, NodeContact contact, ApiClient reader, ApiDetour detour, CancellationToken stop)
     {
-        await node.Registered.WaitAsync(stop);
+        await RunUntilFirstEndsAsync(end => [node.Registered.WaitAsync(end), contact.KeepPreparedAsync(end)], stop);
         await context.Output.WriteLineAsync($"node {_node.Name} is registered", CancellationToken.None);
         await using var administering = new BackgroundWork(_administration.RunAsync);
         await using var tunnels =
             new BackgroundWork(new MasterTunnels(_access, _node.Name, node.Connector) { Detour = detour }.RunAsync);
-        await StayConnectedAsync(client, reader, node.Meter, stop);
+        await StayConnectedAsync(contact.Direct, reader, node.Meter, stop);
     }
 
     private ApiDetour ReadDetour()

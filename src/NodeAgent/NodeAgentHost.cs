@@ -59,6 +59,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             NodeName = options.NodeName,
             Client = options.Client,
             IsOffline = () => options.Contact?.IsOffline == true,
+            LocalPods = options.Stored?.LocalPods,
             Node = new OwnNode(options.Client, options.NodeName),
             Watches = new ObjectWatches(options.Client, options.Time),
             Devices = new NodeDevices(options.Client, options.Settings, options.Time, options.Logger),
@@ -238,7 +239,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
         _options.Contact?.Changed += FollowChange;
         _agent.Pressure.Changed = _reports.Hasten;
         bool isOffline = _agent.IsOffline();
-        await (isOffline ? _reports.AssumeAsync(cancellation) : RegisterAsync(cancellation));
+        IReadOnlyDictionary<string, string>? labels = _options.Stored?.NodeLabels;
+        await (isOffline ? _reports.AssumeAsync(labels, cancellation) : RegisterAsync(cancellation));
         var pods = new StaticPods(_agent, _workers, _options.ReadManifest);
         pods.Compare();
         if (!isOffline)
@@ -256,6 +258,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             loops.RunAsync(OnceRegistered(_reports.RunAsync)),
             loops.RunAsync(OnceRegistered(removals.RunAsync)),
             loops.RunAsync(OnceRegistered(new DirectoryReports(_agent).RunAsync)),
+            loops.RunAsync(stop => _options.Stored?.RunAsync(_agent.Client, stop) ?? Task.CompletedTask),
             loops.RunAsync(FollowRuntimeAsync),
             loops.RunAsync(RemoveLeakedSlicesAsync),
             loops.RunAsync(stop => EnforceReservationsAsync(description, stop)),
@@ -270,6 +273,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
         return _options.Node with
         {
             System = system,
+            IsAutonomous = _options.Stored is not null,
             Fingerprint = _options.Server?.Fingerprint ?? "",
             VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
         };

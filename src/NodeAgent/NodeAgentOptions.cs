@@ -53,6 +53,9 @@ public sealed record NodeAgentOptions
     /// <summary>Lets the agent start, and go on, while it is offline. Null if it needs a master to start.</summary>
     internal MasterContact? Contact { get; init; }
 
+    /// <summary>Makes the node autonomous. The client and the informers must store their objects there.</summary>
+    internal OfflineObjects? Stored { get; init; }
+
     /// <summary>Normal events are not recorded.</summary>
     public bool RecordsOnlyWarnings { get; init; }
 

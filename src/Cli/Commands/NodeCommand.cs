@@ -22,12 +22,15 @@ internal static class NodeCommand
     private static readonly Option<string> Data =
         Define.Text("--root-dir", "./node-data", "Directory for volumes and other pod files.").AsPath(PathKind.Folder);
 
+    private static readonly Option<bool> Autonomous = Define.Flag<bool>(
+        "--autonomous", "Restart this node's pods without a master. Stores their Secrets on its disk.");
+
     public static Command Create()
     {
         var command = new Command("node", "Run the node agent, in place of the kubelet");
         command.AddFlags(HelpGroup.Common, Runtime, Name, Address, Data, UpgradeFlag.Option, SettingsFlags.OwnNames);
         Access.AddTo(command);
-        command.AddFlags(HelpGroup.Node, CloudFlags.Provider, CloudFlags.ProviderId);
+        command.AddFlags(HelpGroup.Node, Autonomous, CloudFlags.Provider, CloudFlags.ProviderId);
         command.AddFlags(HelpGroup.Network, PublicAddressFlag.Option);
         Server.AddTo(command);
         Pods.AddTo(command);
@@ -46,6 +49,7 @@ internal static class NodeCommand
             {
                 Network = Network.Read(flags),
                 Address = ip,
+                IsAutonomous = flags.GetValue(Autonomous),
                 PublicAddress = PublicAddressFlag.Read(flags),
                 Cloud = CloudFlags.ReadMembership(flags, ip),
                 DataDirectory = flags.GetRequiredValue(Data),

@@ -30,7 +30,8 @@ internal static class NodeTaints
     {
         List<Taint> before = node.Spec.Taints ?? [];
         string? evicting = EvictingTaintOf(node);
-        bool mayEvict = eviction == Eviction.Now || (eviction == Eviction.Later && before.Exists(IsEvicting));
+        bool mayEvict = !KeepsItsPods(node)
+            && (eviction == Eviction.Now || (eviction == Eviction.Later && before.Exists(IsEvicting)));
         IEnumerable<(string Key, string Effect)> wanted =
         [
             .. ByCondition.Where(rule => StatusOf(node, rule.Condition) == rule.Status)
@@ -51,7 +52,15 @@ internal static class NodeTaints
 
     /// <summary>The node's pods should be evicted, and eviction has not started.</summary>
     public static bool AwaitsEviction(Node node) =>
-        IsDown(node) && node.Spec.Taints?.Exists(IsEvicting) != true;
+        IsDown(node) && !KeepsItsPods(node) && node.Spec.Taints?.Exists(IsEvicting) != true;
+
+    /// <summary>
+    /// An autonomous node runs its pods while it is away, also after it has shut down and booted. Only an operator can
+    /// know that it is out of service.
+    /// </summary>
+    public static bool KeepsItsPods(Node node) =>
+        node.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) == true
+        && node.Spec.Taints?.Exists(static taint => taint.Key == "node.kubernetes.io/out-of-service") != true;
 
     public static string StatusOf(Node node, string type) =>
         node.Status.Conditions?.Find(condition => condition.Type == type)?.Status ?? "";

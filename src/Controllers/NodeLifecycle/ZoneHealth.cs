@@ -19,9 +19,12 @@ internal readonly record struct ZoneHealth(int Ready, int NotReady)
     private static readonly string[] RegionLabels =
         [WellKnown.BetaRegionLabel, WellKnown.RegionLabel];
 
-    /// <summary>By zone. A label can exclude a node from the count.</summary>
+    /// <summary>
+    /// By zone. A label can exclude a node from the count. Autonomous nodes that are away say nothing about the others.
+    /// </summary>
     public static Dictionary<(string Region, string Zone), ZoneHealth> Of(IEnumerable<Node> nodes) => nodes
         .Where(static node => node.Metadata.Labels?.ContainsKey(ExcludingLabel) != true)
+        .Where(static node => !(NodeTaints.KeepsItsPods(node) && NodeTaints.IsDown(node)))
         .GroupBy(ZoneOf)
         .ToDictionary(static zone => zone.Key, static zone =>
         {

@@ -28,6 +28,9 @@ internal sealed record HintFile(string Name)
     /// <summary>What a node has learned about its network, for a start without a master.</summary>
     public static HintFile Network { get; } = new(Path.Combine("node", "network"));
 
+    /// <summary>The objects from which an autonomous node starts without a master, with its pods' Secrets.</summary>
+    public static HintFile OfflineObjects { get; } = new(Path.Combine("node", "objects.json"));
+
     /// <summary>The files of the manifests folder, each with its error after a tab.</summary>
     public static HintFile Applied { get; } = new("applied");
 
@@ -65,7 +68,8 @@ internal sealed record HintFile(string Name)
     public static HintFile RotationKey { get; } = new(Path.Combine("pki", "rotation.key"));
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
-    public static IEnumerable<HintFile> OfMembership => [Masters, Detour, Contacts, Generation, Offline, Network];
+    public static IEnumerable<HintFile> OfMembership =>
+        [Masters, Detour, Contacts, Generation, Offline, Network, OfflineObjects];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(

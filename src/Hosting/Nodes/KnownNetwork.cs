@@ -15,6 +15,11 @@ internal sealed record KnownNetwork(NetworkReader Reader, IPAddress? NameServer)
             ? new(known, IPText.TryParse(address, out IPAddress? parsed) ? parsed : null)
             : null;
 
+    /// <summary>The wanted features that the node has provided before.</summary>
+    public NetworkFeatures Limit(NetworkFeatures wanted) => Reader == NetworkReader.Nobody
+        ? new NetworkFeatures { ClusterDns = wanted.ClusterDns, ClusterDomain = wanted.ClusterDomain }
+        : wanted with { HasDns = wanted.HasDns && NameServer is not null, NameServer = NameServer };
+
     public void Save(string directory, Action<string> warn) =>
         HintFile.Network.TryWrite(directory, [$"{Reader}", $"{NameServer}"], warn);
 }

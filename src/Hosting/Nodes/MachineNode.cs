@@ -9,6 +9,7 @@ using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Workers;
@@ -36,6 +37,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly TroubleLog _logger;
     private readonly HostContext _context;
     private readonly TimeSpan _shutdownGrace;
+    private readonly OfflineObjects? _stored;
     private NodeNetwork? _network;
     private NodeAgentHost? _agent;
     private bool _hasEnded;
@@ -43,6 +45,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private MachineNode(MachineNodeOptions options, HostContext context)
     {
         (_context, _shutdownGrace, EndsPods) = (context, options.ShutdownGrace, options.EndsPods);
+        _stored = options.Stored;
         _troubles = new Troubles(options.DataDirectory, context.Warnings.WriteLine);
         _public = options.PublicAddress is { } host ? new PublicHost(host, context.Time, _troubles) : null;
         _failures = new LastingFailures(NodeTroubles.OfAgent, _troubles, context.Time);
@@ -102,6 +105,7 @@ internal sealed class MachineNode : IAsyncDisposable
                     node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
                 Network = node._network,
                 Contact = options.Contact,
+                Stored = options.Stored,
                 Runtime = node._runtime,
                 Prober = node._prober,
                 Slices = options.Slices,
@@ -128,6 +132,8 @@ internal sealed class MachineNode : IAsyncDisposable
         ApiClient client, string name, Action<Node>? seen, CancellationToken cancellation)
     {
         await NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation, seen);
+        // First, so that a power cut during the pods' grace periods does not bring them back.
+        _stored?.Erase();
         EndsPods = true;
         await DisposeAsync();
     }
@@ -223,6 +229,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Services = clients.Services,
                 OwnPods = clients.Pods,
                 Detour = options.Detour,
+                LocalPods = options.Stored?.LocalPods,
                 CniFolders = await _runtime.ReadCniFoldersAsync(CancellationToken.None),
                 DataDirectory = options.NodeDirectory,
                 ResolverFile = MachineNetwork.FindResolverFile(options.ResolverFile),

@@ -65,8 +65,14 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>By the node's address: where the API server can ask for logs. Null if it cannot.</summary>
     public Func<IPAddress, NodeServerOptions>? Server { get; init; }
 
+    /// <summary>Whether the node restarts its last pods from its own disk while no master responds.</summary>
+    public bool IsAutonomous { get; init; }
+
+    /// <summary>Where an autonomous node keeps its objects; null on others.</summary>
+    public OfflineObjects? Stored { get; init; }
+
     /// <summary>Whether the node may have pods to start while no master responds.</summary>
-    public bool StartsOffline => Settings.StaticPodDirectory.Length > 0;
+    public bool StartsOffline => IsAutonomous || Settings.StaticPodDirectory.Length > 0;
 
     /// <inheritdoc cref="NodeAgentOptions.Contact"/>
     public MasterContact? Contact { get; init; }

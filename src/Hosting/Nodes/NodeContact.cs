@@ -23,6 +23,7 @@ internal sealed class NodeContact : IAsyncDisposable
 
     private readonly MachineNodeOptions _node;
     private readonly ClientOptions _access;
+    private readonly Func<CancellationToken, Task> _prepare;
     private readonly Lazy<ApiClient> _direct;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,12 +33,12 @@ internal sealed class NodeContact : IAsyncDisposable
     /// <param name="prepare">Returns when the kubeconfig is usable.</param>
     public NodeContact(MachineNodeOptions node, ClientOptions access, Func<CancellationToken, Task> prepare)
     {
-        (_node, _access) = (node, access);
+        (_node, _access, _prepare) = (node, access, prepare);
         _direct = new(() => Connect(access), LazyThreadSafetyMode.PublicationOnly);
         Masters = new MasterContact(access.Time);
         Masters.Changed += Record;
         Client = Observe(() => Direct.Connection);
-        Prepared = PrepareAsync(prepare, _stop.Token);
+        Prepared = PrepareAsync(_stop.Token);
         _running = Masters.RunAsync(ProbeAsync, _stop.Token);
     }
 
@@ -75,6 +76,20 @@ internal sealed class NodeContact : IAsyncDisposable
         await await Task.WhenAny(wanted, _running);
     }
 
+    /// <summary>
+    /// For the time before the registration, which may be months: replaces a certificate that expires meanwhile. Runs
+    /// until it is cancelled.
+    /// </summary>
+    public async Task KeepPreparedAsync(CancellationToken cancellation)
+    {
+        await Prepared.WaitAsync(cancellation);
+        while (true)
+        {
+            await Task.Delay(RefusalDelay, _access.Time, cancellation);
+            await PrepareAsync(cancellation);
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -90,13 +105,13 @@ internal sealed class NodeContact : IAsyncDisposable
         new(new ContactConnection(Masters, connect) { FailsFast = _node.StartsOffline });
 
     /// <summary>A node that once had a certificate runs its pods on, although it gets no new one.</summary>
-    private async Task PrepareAsync(Func<CancellationToken, Task> prepare, CancellationToken stop)
+    private async Task PrepareAsync(CancellationToken stop)
     {
         while (true)
         {
             try
             {
-                await prepare(stop);
+                await _prepare(stop);
                 _access.Logger.Recovered(nameof(NodeLogMessages.CertificateNotRenewed));
                 return;
             }

@@ -47,6 +47,7 @@ internal static class NodeTroubles
     public static IReadOnlyDictionary<string, TroubleKind> OfHost { get; } = new Dictionary<string, TroubleKind>
     {
         ["LoopFailed"] = CrashingLoop,
+        [nameof(NodeLogMessages.ObjectsNotStored)] = new("offline", Retried) { HasSubject = false },
         [nameof(NodeLogMessages.CertificateNotRenewed)] = new("certificates", Retried) { HasSubject = false },
         [nameof(NodeLogMessages.AuthoritiesNotTaken)] =
             new("certificates", Retried) { HasSubject = false, Patience = TimeSpan.FromSeconds(30) },

@@ -12,12 +12,18 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
 {
     private const string Topic = "offline";
 
+    /// <summary>Whether it has stored the objects for a start without a master.</summary>
+    public bool IsAutonomous { get; init; }
+
     /// <summary>Null if the node is online, and one of its masters is ready.</summary>
     public static async Task<OfflineFacts?> FindAsync(MachineFacts facts, TimeSpan timeout, TimeProvider time)
     {
         DateTimeOffset? since = facts.Runs ? NodeContact.FindOfflineSince(facts.Directory) : null;
         return since is null && facts.Servers.Any(static server => server.IsReady) ? null
-            : new(since, await ListPodsAsync(facts.Directory, timeout, time));
+            : new(since, await ListPodsAsync(facts.Directory, timeout, time))
+            {
+                IsAutonomous = HintFile.OfflineObjects.IsIn(facts.Directory),
+            };
     }
 
     public Finding Diagnose(DateTimeOffset now)
@@ -32,8 +38,10 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
             [var only] => $"1 pod runs: {only}",
             _ => $"{Pods.Count} pods run: {string.Join(", ", Pods)}",
         };
-        return Finding.Warn(
-            Topic, $"{contact}; {pods}", "after a boot, only static pods start before a master responds");
+        string advice = IsAutonomous
+            ? "this node is autonomous: it runs its last pods, and catches up by itself when a master responds"
+            : "after a boot, only static pods start before a master responds, unless the node is --autonomous";
+        return Finding.Warn(Topic, $"{contact}; {pods}", advice);
     }
 
     private static async Task<string[]?> ListPodsAsync(string directory, TimeSpan timeout, TimeProvider time)

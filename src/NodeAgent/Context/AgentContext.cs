@@ -5,6 +5,7 @@ using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Csi;
 using Keelson.NodeAgent.Devices;
 using Keelson.NodeAgent.Isolation;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
 using Microsoft.Extensions.Logging;
@@ -20,6 +21,9 @@ internal sealed record AgentContext
 
     /// <summary>Whether the node works without its masters now. Its requests then fail at once.</summary>
     public Func<bool> IsOffline { get; init; } = static () => false;
+
+    /// <summary>Gets the status of each pod. Null unless the node is autonomous.</summary>
+    public LocalPods? LocalPods { get; init; }
 
     public required OwnNode Node { get; init; }
 

@@ -2,6 +2,7 @@ using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.NodeAgent.Resources;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent.Images;
@@ -40,8 +41,12 @@ internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> li
         // The runtime does not list the images that containers have as volumes.
         IEnumerable<string> mounted = listPods().SelectMany(static pod => pod.Spec.Volumes ?? [])
             .Select(static volume => volume.Image?.Reference ?? "").Where(ImageNames.IsValid);
+        // An autonomous node may be unable to pull an image again whose containers are gone.
+        IEnumerable<string> named = (agent.LocalPods is null ? [] : listPods())
+            .SelectMany(static pod => ContainerRules.AllOf(pod.Spec))
+            .Select(static container => container.Image).Where(ImageNames.IsValid);
         RuntimeImage?[] kept = await Task.WhenAll(
-            mounted.Union(agent.Settings.KeptImages)
+            mounted.Union(named).Union(agent.Settings.KeptImages)
                 .Select(name => agent.Runtime.ImageStatusAsync(name, cancellation)));
         HashSet<string> used =
             [.. containers.Select(static container => container.ImageRef), .. kept.Select(image => image?.Id ?? "")];

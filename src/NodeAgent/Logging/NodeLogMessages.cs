@@ -118,6 +118,12 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4111, LogLevel.Information, "this node is online again")]
     public static partial void NodeOnline(this ILogger logger, string offlineSince);
 
+    [LoggerMessage(4112, LogLevel.Warning, "the objects for a start without a master were not stored; retrying")]
+    public static partial void ObjectsNotStored(this ILogger logger, string reason);
+
+    [LoggerMessage(4113, LogLevel.Warning, "the stored objects are ignored, so the node's pods wait for a master")]
+    public static partial void StoredObjectsIgnored(this ILogger logger, string path, string reason);
+
     [LoggerMessage(4500, LogLevel.Information, "the tunnel to a master has ended")]
     public static partial void TunnelEnded(this ILogger logger, string master, string reason);
 

@@ -212,6 +212,7 @@ public sealed class NodeNetwork : IAsyncDisposable
                 ResolverFile = _options.ResolverFile,
                 Services = _options.Services,
                 Slices = _options.Informers.For<EndpointSlice>(),
+                LocalPods = _options.LocalPods,
                 Time = _options.Time,
                 Logger = _options.Logger,
             };

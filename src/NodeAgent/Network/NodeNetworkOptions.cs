@@ -65,5 +65,8 @@ public sealed record NodeNetworkOptions
     /// <summary>Null on a machine that has no tunnels.</summary>
     internal ApiDetour? Detour { get; init; }
 
+    /// <summary>Null unless the node is autonomous.</summary>
+    internal LocalPods? LocalPods { get; init; }
+
     internal bool HasWireGuard => PodNetwork.Equals("wireguard", StringComparison.OrdinalIgnoreCase);
 }

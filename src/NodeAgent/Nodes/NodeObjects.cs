@@ -54,6 +54,8 @@ internal static class NodeObjects
         isChanged |= Set(annotations, NodeDirectories.RootAnnotation, description.VolumeFolder);
         isChanged |= Set(annotations, NodeDirectories.LocalAnnotation, "true");
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
+        isChanged |= Set(
+            annotations, WellKnown.AutonomousAnnotation, description.IsAutonomous ? "true" : "", mayBeEmpty: false);
         if (description.NetworkPlugins is { } plugins)
         {
             isChanged |= Set(annotations, WellKnown.NetworkPluginAnnotation, plugins.Used, mayBeEmpty: false);

@@ -83,9 +83,10 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <summary>
     /// For a start without a master: gives the agent the Node that it would register, which has no UID.
     /// </summary>
-    public async Task AssumeAsync(CancellationToken cancellation)
+    /// <param name="labels">The labels that the Node had last; null if they are not known.</param>
+    public async Task AssumeAsync(IReadOnlyDictionary<string, string>? labels, CancellationToken cancellation)
     {
-        Node node = NodeObjects.New(agent.NodeName, Description);
+        Node node = NodeObjects.New(agent.NodeName, Description with { Labels = labels ?? description.Labels });
         node.Status = await StatusOfAsync(node, cancellation);
         agent.Node.Latest = node;
     }
@@ -206,6 +207,8 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         await _lease.RenewAsync(node, cancellation);
         string published = node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation) ?? "";
         if ((Fingerprint?.Invoke() is { } fingerprint && fingerprint != published)
+            || (node.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) ?? false)
+                != description.IsAutonomous
             || (FindNetworkPlugins() is { } plugins && plugins != NodePlugins.Of(node)))
         {
             node = await DescribeAsync(cancellation);

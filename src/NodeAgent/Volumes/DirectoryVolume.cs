@@ -140,14 +140,14 @@ internal sealed class DirectoryVolume(AgentContext agent) : IVolumeType
         }
     }
 
-    /// <summary>A new pod waits for the report. One that has run must restart even while the store is full.</summary>
+    /// <summary>A new pod waits for the report. One that has run restarts also offline, or with a full store.</summary>
     private async Task ReportAsync(PodVolume volume, CancellationToken cancellation)
     {
         try
         {
             await agent.Node.AnnotateAsync(KeyOf(volume), NodeDirectories.Done, cancellation);
         }
-        catch (ApiException exception) when (ContainerRules.HasRun(volume.Pod))
+        catch (Exception exception) when (ApiException.IsFailedRequest(exception) && ContainerRules.HasRun(volume.Pod))
         {
             agent.Logger.NodeReportFailed(agent.NodeName, exception.Message);
         }

@@ -199,6 +199,7 @@ internal sealed class PodWorker
 
         await probes.FollowAsync(now, cancellation);
         PodPlan plan = PodPlanner.Plan(now);
+        _agent.LocalPods?.Set(observed.Pod, plan.Status);
         if (plan.IsOver)
         {
             await _reporter.EndAsync(now.Pod, cancellation);
@@ -415,6 +416,7 @@ internal sealed class PodWorker
         try
         {
             PodStatus status = PodPlanner.Plan(now with { Pod = planned, WallTime = _agent.Time.GetUtcNow() }).Status;
+            _agent.LocalPods?.Set(pod, status);
             return await ReportAsync(pod, status, cancellation);
         }
         catch (Exception exception) when (IsTransient(exception))

@@ -268,6 +268,7 @@ internal sealed class PodWorkers(AgentContext agent) : IPodReceiver, IAsyncDispo
         }
 
         _admission.Release(worker);
+        agent.LocalPods?.Remove(worker.Pod.Metadata.Uid);
         lock (_gate)
         {
             string uid = worker.Pod.Metadata.Uid;

@@ -81,7 +81,7 @@ internal static class LayerRules
             ["Cri", "Images", "Nodes", "Volumes"], ["Workers"], ["Eviction", "Static"], ["Stats"], ["Serving"],
             ["Tunnels"], [Layers.Top], ["Simulated"]),
         new("Keelson.NodeAgent.Network",
-            ["ApiDetour.cs", "NameCache.cs", "ServiceSlices.cs"], ["Dns", "Netlink"], ["Cni"],
+            ["ApiDetour.cs", "LocalPods.cs", "NameCache.cs", "ServiceSlices.cs"], ["Dns", "Netlink"], ["Cni"],
             ["NodeNetworkOptions.cs"], ["Proxy"], ["Balancers", "Routes"], ["WireGuard"], [Layers.Top]),
         new("Keelson.Objects",
             ["CsiNames.cs", "CustomFieldAttribute.cs", "CustomKindAttribute.cs", "GoStrings.cs", "IntOrString.cs",

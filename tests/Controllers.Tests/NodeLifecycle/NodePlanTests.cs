@@ -44,6 +44,20 @@ public sealed class NodePlanTests
         Assert.That(((Node)PlanFor(tainted, 0).Writes.Single().Target).Spec.Taints, Is.Empty, "it is back");
     }
 
+    [TestCase("Ready=Unknown", "unreachable")]
+    [TestCase("Ready=False", "not-ready")]
+    public void AutonomousNode_KeepsItsPods_UntilItIsOutOfService(string conditions, string taint)
+    {
+        Node node = NodeWith(conditions);
+        node.Metadata.Annotations = new() { [Objects.WellKnown.AutonomousAnnotation] = "true" };
+        Assert.That(Describe(PlanFor(node, 10)), Is.EqualTo($"{taint}:NoSchedule"));
+        Assert.That(NodeTaints.AwaitsEviction(node), Is.False);
+        Assert.That(ZoneHealth.Of([node, NodeWith("Ready=True")]).Values, Is.EqualTo([new ZoneHealth(1, 0)]));
+
+        node.Spec.Taints = [new Taint { Key = "node.kubernetes.io/out-of-service", Effect = "NoSchedule" }];
+        Assert.That(Describe(PlanFor(node, 10)), Does.EndWith($"{taint}:NoExecute"));
+    }
+
     [Test]
     public void Eviction_WaitsForItsTurn()
     {

@@ -24,13 +24,20 @@ internal sealed class CachedServices : IServiceSource
         _byService = new ServiceSlices(slices);
     }
 
+    /// <inheritdoc cref="DnsServerOptions.LocalPods"/>
+    public LocalPods? LocalPods { get; init; }
+
     public bool IsComplete => _services.HasSynced && _slices.HasSynced;
 
     public Service? Find(string ns, string name) => _services.Lister.Find(ns, name);
 
     public bool HasServices(string ns) => _services.Lister.List(ns).Count > 0;
 
-    public IReadOnlyList<EndpointSlice> SlicesOf(Service service) => _byService.Of(ObjectKey.Of(service));
+    public IReadOnlyList<EndpointSlice> SlicesOf(Service service)
+    {
+        IReadOnlyList<EndpointSlice> slices = _byService.Of(ObjectKey.Of(service));
+        return LocalPods?.Correct(service, slices) ?? slices;
+    }
 
     public IEnumerable<Service> ServicesAt(IPAddress address) => _slices.Lister.ByIndex(ByAddress, address.ToString())
         .Select(slice => Find(slice.Metadata.Namespace, ServiceKeys.ServiceOf(slice) ?? "")).OfType<Service>()

@@ -36,7 +36,7 @@ internal sealed class DnsServer : IAsyncDisposable
     public static DnsServer Start(DnsServerOptions options)
     {
         var plan = new DnsPlan(
-            new CachedServices(options.Services, options.Slices),
+            new CachedServices(options.Services, options.Slices) { LocalPods = options.LocalPods },
             options.ClusterDomain,
             [.. options.Listen.Select(static endpoint => endpoint.Address).Distinct()]);
         List<ListenSockets> sockets = [];

@@ -22,6 +22,9 @@ internal sealed record DnsServerOptions
     /// <summary>The EndpointSlices of all namespaces, those of headless services included.</summary>
     public required SharedInformer<EndpointSlice> Slices { get; init; }
 
+    /// <summary>Null unless the node is autonomous.</summary>
+    internal LocalPods? LocalPods { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public required ILogger Logger { get; init; }

@@ -35,6 +35,7 @@ internal sealed class ProxyInputs
         Triggers = new PendingTriggers(options.Time.GetUtcNow());
         nodes.AddHandler(new FieldHandler<Node>(FieldsOf, _ => Wake()));
         options.OwnPods?.AddHandler(new ChangeHandler<Pod>(MarkHostPorts));
+        options.LocalPods?.Changed += MarkLocal;
         if (options.HasServices)
         {
             _slices = options.Informers.For<EndpointSlice>();
@@ -195,6 +196,11 @@ internal sealed class ProxyInputs
         {
             Service? service = _options.Services.Lister.Find(key.Namespace, key.Name);
             IReadOnlyList<EndpointSlice> slices = _byService!.Of(key);
+            if (service is not null && _options.LocalPods is { } local)
+            {
+                slices = local.Correct(service, slices);
+            }
+
             if (key == ApiDetour.Service && _options.Detour is { } detour)
             {
                 slices = detour.Replace(slices);
@@ -206,7 +212,8 @@ internal sealed class ProxyInputs
         // Other plugins open host ports themselves.
         foreach ((string ns, string name) in hasPodNetwork ? changes.Pods : [])
         {
-            rules.SetHostPorts(ns, name, _options.OwnPods!.Lister.Find(ns, name));
+            Pod? pod = _options.OwnPods!.Lister.Find(ns, name);
+            rules.SetHostPorts(ns, name, pod is null ? null : _options.LocalPods?.Correct(pod) ?? pod);
         }
     }
 
@@ -233,7 +240,24 @@ internal sealed class ProxyInputs
             return null;
         }
 
-        return _pods.Read(_policies!.Lister, _namespaces!.Lister.List(), _sandboxes?.TakeForPlan() ?? []);
+        // A sandbox that an earlier agent has made while the node was offline is known only from its worker.
+        IEnumerable<Pod> sandboxes = (_sandboxes?.TakeForPlan() ?? [])
+            .UnionBy(_options.LocalPods?.ListConnected() ?? [], static pod => pod.Metadata.Uid);
+        return _pods.Read(_policies!.Lister, _namespaces!.Lister.List(), [.. sandboxes]);
+    }
+
+    /// <param name="pod">Null if all Services are concerned.</param>
+    private void MarkLocal(Pod? pod)
+    {
+        ILister<Service> services = _options.Services.Lister;
+        IEnumerable<Service> concerned =
+            _slices is null ? [] : pod is null ? services.List() : services.List(pod.Metadata.Namespace);
+        Mark(all => all.Services.UnionWith(concerned.Select(ObjectKey.Of)));
+        if (pod is not null)
+        {
+            MarkHostPorts(pod);
+            MarkPolicies();
+        }
     }
 
     private void MarkHostPorts(Pod pod)
