@@ -19,7 +19,7 @@ internal sealed record NameHost(int Number, int Join, string Hardware)
     public bool IsOnline { get; set; } = true;
 
     /// <summary>
-    /// No other machine of its name was on when it booted, and it has been connected ever since. Neither a restore nor
+    /// No other machine of its name was on until it ran, and it has been connected ever since. Neither a restore nor
     /// a deletion has taken its Node.
     /// </summary>
     public bool IsFirst { get; set; }

@@ -17,8 +17,10 @@ internal sealed partial class NameRun
     private void Boot(NameHost host)
     {
         (host.State, host.Listening, host.PodRange) = (HostState.Starting, null, "");
-        host.IsFirst = host.IsOnline && !_hosts.Exists(
+        List<NameHost> others = _hosts.FindAll(
             other => other.Number != host.Number && other.Name == host.Name && other.State != HostState.Off);
+        host.IsFirst = host.IsOnline && others.Count == 0;
+        others.ForEach(static other => other.IsFirst &= other.State == HostState.Running);
         host.System = new NodeSystemInfo { MachineID = host.Hardware, BootID = $"boot{_step}" };
         Note($"{host} boots");
         Advance(host);

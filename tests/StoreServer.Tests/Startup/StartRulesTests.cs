@@ -335,6 +335,24 @@ internal sealed class StartRulesTests
     }
 
     [Test]
+    public void Rejoin_AfterARestoreWithAnotherToken_JoinsTheSuccessor_AndNoStranger([Values] bool descends)
+    {
+        MemberFacts told = Used with { WantsRejoin = true, IsRunning = false };
+        MemberReport restored = Without with
+        {
+            Cluster = new ClusterId(6),
+            Generation = Restore,
+            IsSuccessor = true,
+            Lineage = descends ? [First.Id] : [Refounded.Id],
+        };
+
+        StartDecision decision = StartRules.Decide(told, Hears(Neighbour with { Members = [Started(9)] }, restored));
+
+        Assert.That(decision.Witness?.Report.Cluster, Is.EqualTo(descends ? restored.Cluster : null));
+        Assert.That(decision.Case == StartCase.Applicant, Is.EqualTo(descends));
+    }
+
+    [Test]
     public void Join_OfTwoClustersThatExpectIt_TakesTheOneThatHasAddedIt([Values(50, 500)] long began)
     {
         MemberReport adding = Expecting with { Cluster = new(5), Generation = Refounded with { Began = began } };
