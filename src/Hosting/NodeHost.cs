@@ -4,12 +4,14 @@ using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Failover;
+using Keelson.Client.Machines;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Tunnels;
 using Keelson.Objects.CoreV1;
@@ -32,12 +34,29 @@ internal sealed class NodeHost(
     };
 
     /// <summary>Waits for the API server and the runtime as needed. Returns when the node has left.</summary>
+    /// <exception cref="NodeCopyException">Another machine is this node.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
+        string directory = _node.DataDirectory;
+        var refusal = new NodeCopyException($"{CopiedNode.Describe(_node.Name)}; {CopiedNode.Advise(directory)}");
+        if (HintFile.Copy.IsIn(directory))
+        {
+            throw refusal;
+        }
+
         var troubles = new Troubles(_node.DataDirectory, context.Warnings.WriteLine);
         troubles.ClearAll();
         using var failures = new LastingFailures(NodeTroubles.OfHost, troubles, context.Time);
-        await new NodeHost(options, TroubleLog.AddTo(context, failures), administer).ServeAsync(stop);
+        try
+        {
+            await new NodeHost(options, TroubleLog.AddTo(context, failures), administer).ServeAsync(stop);
+        }
+        catch (NodeCopyException)
+        {
+            HintFile.Copy.TryWrite(directory, [], context.Warnings.WriteLine);
+            OfflineObjects.Delete(HintFile.OfflineObjects.PathIn(directory));
+            throw refusal;
+        }
     }
 
     private async Task ServeAsync(CancellationToken stop)
@@ -60,7 +79,7 @@ internal sealed class NodeHost(
                 contact.Client,
                 _access,
                 context.Output,
-                (session, end) => RunSessionAsync(session, contact, stored, end),
+                (session, end) => RunOrLeaveAsync(session, contact, stored, end),
                 stop);
         }
 
@@ -108,6 +127,24 @@ internal sealed class NodeHost(
         }
     }
 
+    /// <summary>A removed node cannot register, so an agent that needs no master ends its pods.</summary>
+    private async Task RunOrLeaveAsync(
+        ClusterSession session, NodeContact contact, OfflineObjects? stored, CancellationToken stop)
+    {
+        try
+        {
+            await RunSessionAsync(session, contact, stored, stop);
+        }
+        catch (ApiException refusal) when (MachineRegister.ProvesRemoval(refusal))
+        {
+            await contact.Masters.Decided.WaitAsync(stop);
+            if (await RunStaticPodsAsync(contact, stop))
+            {
+                throw;
+            }
+        }
+    }
+
     /// <param name="stored">Null unless the node is autonomous.</param>
     private async Task RunSessionAsync(
         ClusterSession session, NodeContact contact, OfflineObjects? stored, CancellationToken stop)
@@ -139,6 +176,7 @@ internal sealed class NodeHost(
                 Server = _node.Server is null ? null : ServerAt,
                 Contact = _node.StartsOffline ? contact.Masters : null,
                 Stored = stored,
+                MayHaveCopies = true,
             },
             new NodeClients(
                 stored is null ? session.Client : new(new StoredReads(session.Client.Connection, stored)),

@@ -99,6 +99,10 @@ public sealed class NodeAgentHost : IAsyncDisposable
     /// <summary>Completes when the node is registered. Only an agent that has started offline is not yet.</summary>
     internal Task Registered => _registered.Task;
 
+    /// <summary>Completes when another machine turns out to be this node. The agent then stops reporting.</summary>
+    internal Task<NodeCopyException> Displaced =>
+        _reports!.Copies?.Yielded ?? new TaskCompletionSource<NodeCopyException>().Task;
+
     /// <summary>Connects masters with the node's port and its pods.</summary>
     internal TunnelConnector Connector => new OwnTargets(_agent, _workers, _server?.EndPoint).ConnectAsync;
 
@@ -117,9 +121,14 @@ public sealed class NodeAgentHost : IAsyncDisposable
             await host.BeginAsync(version, cancellation);
             return host;
         }
-        catch
+        catch (Exception exception)
         {
-            await host.DisposeAsync();
+            await using NodeAgentHost failed = host;
+            if (exception is NodeCopyException)
+            {
+                await failed.EndPodsAsync();
+            }
+
             throw;
         }
     }
@@ -228,8 +237,10 @@ public sealed class NodeAgentHost : IAsyncDisposable
         var removals = new DirectoryRemovals(_agent);
         NodeDescription description = Describe(version);
         TimeProvider heartbeat = _agent.Time.Heartbeat();
-        _reports = new NodeReports(_agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) }, description)
+        AgentContext reporting = _agent with { Time = heartbeat, Clock = new SteadyClock(heartbeat) };
+        _reports = new NodeReports(reporting, description)
         {
+            Copies = _options.MayHaveCopies ? new CopyGuard(reporting, description) : null,
             OnNodeRead = removals.Observe,
             Fingerprint = _options.Server?.CurrentFingerprint,
             FindPort = () => _server?.EndPoint.Port ?? 0,
@@ -309,7 +320,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
 
     private async Task RegisterLaterAsync(MasterContact contact, CancellationToken cancellation)
     {
-        while (!Registered.IsCompleted)
+        while (!Registered.IsCompleted && !Displaced.IsCompleted)
         {
             await contact.WaitUntilOnlineAsync(cancellation);
             try
@@ -317,7 +328,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
                 await RegisterAsync(cancellation);
                 await AdoptAsync(cancellation);
             }
-            catch (Exception exception) when (ApiException.IsFailedRequest(exception))
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception) || exception is NodeCopyException)
             {
                 _agent.Logger.NodeReportFailed(_agent.NodeName, exception.Message);
                 await Task.Delay(RetryDelays.AfterLastingFailure, _agent.Time, cancellation);

@@ -50,6 +50,9 @@ public sealed record NodeAgentOptions
     /// <summary>Says which plugin connects the pods; null if this process provides no part of the network.</summary>
     internal NodeNetwork? Network { get; init; }
 
+    /// <summary>Whether a copy of the machine's disk would run as the same node, so that one must stop.</summary>
+    internal bool MayHaveCopies { get; init; }
+
     /// <summary>Lets the agent start, and go on, while it is offline. Null if it needs a master to start.</summary>
     internal MasterContact? Contact { get; init; }
 

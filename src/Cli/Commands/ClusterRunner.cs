@@ -3,6 +3,7 @@ using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Hosting;
 using Keelson.Hosting.Clients;
+using Keelson.NodeAgent.Nodes;
 
 namespace Keelson.Cli.Commands;
 
@@ -40,6 +41,12 @@ internal static class ClusterRunner
         catch (OperationCanceledException) when (process.Signals.Received.IsCompleted)
         {
             return ExitCode.Success;
+        }
+        catch (NodeCopyException copy)
+        {
+            // systemd does not restart the service after this code.
+            await Console.Error.WriteLineAsync($"stopped: {copy.Message}");
+            return ExitCode.Usage;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException
             or CryptographicException or ApiException)

@@ -52,6 +52,9 @@ internal sealed record HintFile(string Name)
     /// <summary>The time and revision of each backup that may have writes which the cluster has lost.</summary>
     public static HintFile LaterBackups { get; } = new("later-backups");
 
+    /// <summary>Empty. See <see cref="CopiedNode"/>.</summary>
+    public static HintFile Copy { get; } = new(Path.Combine("node", "copy"));
+
     /// <summary>See <see cref="RevokedMachine"/>.</summary>
     public static HintFile Revoked { get; } = new("revoked");
 
@@ -69,7 +72,7 @@ internal sealed record HintFile(string Name)
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
     public static IEnumerable<HintFile> OfMembership =>
-        [Masters, Detour, Contacts, Generation, Offline, Network, OfflineObjects];
+        [Masters, Detour, Contacts, Generation, Offline, Network, OfflineObjects, Copy];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(

@@ -9,6 +9,7 @@ using Keelson.NodeAgent;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Images;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Offline;
 using Keelson.NodeAgent.Probes;
 using Keelson.NodeAgent.Runtime;
@@ -104,6 +105,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 IsolatePod = (pod, addresses, cancellation) =>
                     node._network?.IsolateAsync(pod, addresses, cancellation) ?? Task.CompletedTask,
                 Network = node._network,
+                MayHaveCopies = options.MayHaveCopies,
                 Contact = options.Contact,
                 Stored = options.Stored,
                 Runtime = node._runtime,
@@ -119,8 +121,9 @@ internal sealed class MachineNode : IAsyncDisposable
             node._agent = await NodeAgentHost.StartAsync(agent, CancellationToken.None);
             return node;
         }
-        catch
+        catch (Exception exception)
         {
+            node.EndsPods |= exception is NodeCopyException;
             await node.DisposeAsync();
             throw;
         }
@@ -128,14 +131,21 @@ internal sealed class MachineNode : IAsyncDisposable
 
     /// <summary>Waits until the node has left its cluster, and then ends its pods and its network.</summary>
     /// <param name="seen">Gets each version of the Node until then.</param>
+    /// <exception cref="NodeCopyException">The pods have ended because another machine is this node.</exception>
     public async Task StopWhenRemovedAsync(
         ApiClient client, string name, Action<Node>? seen, CancellationToken cancellation)
     {
-        await NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation, seen);
+        Task<NodeCopyException> displaced = _agent!.Displaced;
+        await await Task.WhenAny(
+            NodeDrain.WaitForRemovalAsync(client, name, _context.Time, cancellation, seen), displaced);
         // First, so that a power cut during the pods' grace periods does not bring them back.
         _stored?.Erase();
         EndsPods = true;
         await DisposeAsync();
+        if (displaced.IsCompleted)
+        {
+            throw await displaced;
+        }
     }
 
     public async ValueTask DisposeAsync()

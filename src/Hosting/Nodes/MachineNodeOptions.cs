@@ -74,6 +74,9 @@ internal sealed record MachineNodeOptions(string Name, string RuntimeEndpoint)
     /// <summary>Whether the node may have pods to start while no master responds.</summary>
     public bool StartsOffline => IsAutonomous || Settings.StaticPodDirectory.Length > 0;
 
+    /// <inheritdoc cref="NodeAgentOptions.MayHaveCopies"/>
+    public bool MayHaveCopies { get; init; }
+
     /// <inheritdoc cref="NodeAgentOptions.Contact"/>
     public MasterContact? Contact { get; init; }
 

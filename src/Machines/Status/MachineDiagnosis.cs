@@ -114,6 +114,8 @@ internal static class MachineDiagnosis
         yield return facts.Process switch
         {
             null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
+            null when facts.IsCopy =>
+                Finding.Error(Topic, CopiedNode.Describe(facts.Machine!.Name), CopiedNode.Advise(facts.Directory)),
             null => Finding.Error(Topic, $"{who} does not run", facts.Start()),
             { IsPaused: true } process => Finding.Error(
                 Topic, $"{who} is paused", $"`kill -CONT {process.Id}` resumes it"),
@@ -150,7 +152,9 @@ internal static class MachineDiagnosis
         if (facts is { IsNode: true, Unknown.Kind: FailureKind.Unauthorized })
         {
             yield return Finding.Error(
-                Topic, "the masters refuse its certificate, as after a restore from before a rotation", JoinAgain);
+                Topic,
+                "the masters refuse its certificate, as after its removal, or a restore from before a rotation",
+                JoinAgain);
         }
 
         if (facts.RuntimeError is { } error)

@@ -102,6 +102,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<Trouble> Troubles { get; init; } = [];
 
+    /// <summary>See <see cref="CopiedNode"/>.</summary>
+    public bool IsCopy { get; init; }
+
     /// <summary>Null unless another engine enforces NetworkPolicies.</summary>
     public PolicyFacts? Policies { get; init; }
 

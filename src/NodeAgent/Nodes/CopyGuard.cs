@@ -8,8 +8,14 @@ namespace Keelson.NodeAgent.Nodes;
 /// <summary>Follows <see cref="CopyRules"/>. Each method throws <see cref="NodeCopyException"/> to yield.</summary>
 internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
 {
+    private readonly TaskCompletionSource<NodeCopyException> _yielded =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>The boot that has stayed silent. A registration that is repeated does not wait for it again.</summary>
     private string? _silentBoot;
+
+    /// <summary>Completes when this agent has to stop.</summary>
+    public Task<NodeCopyException> Yielded => _yielded.Task;
 
     /// <summary>Returns when a starting agent may report as the node.</summary>
     public async Task AwaitNameAsync(Node registered, CancellationToken cancellation)
@@ -19,7 +25,7 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
         if (claim == NameClaim.Yield
             || (claim == NameClaim.Listen && boot != _silentBoot && await HearsHeartbeatAsync(cancellation)))
         {
-            throw new NodeCopyException(agent.NodeName);
+            throw Yield();
         }
 
         _silentBoot = boot;
@@ -29,11 +35,18 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
     public async Task<Node> KeepNameAsync(Node registered, CancellationToken cancellation) =>
         CopyRules.OnHeartbeat(registered, own.System) switch
         {
-            NameClaim.Yield => throw new NodeCopyException(agent.NodeName),
+            NameClaim.Yield => throw Yield(),
             // The update fails if the other machine has marked this one first.
             NameClaim.Defend => await agent.Client.UpdateAsync(CopyRules.MarkCopy(registered), cancellation),
             _ => registered,
         };
+
+    private NodeCopyException Yield()
+    {
+        var copy = new NodeCopyException($"another machine runs as the node {agent.NodeName}");
+        _yielded.TrySetResult(copy);
+        return copy;
+    }
 
     private async Task<bool> HearsHeartbeatAsync(CancellationToken cancellation)
     {

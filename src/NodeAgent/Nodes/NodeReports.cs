@@ -52,6 +52,9 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <summary>Returns <see cref="NodeDescription.Port"/>.</summary>
     public Func<int> FindPort { get; init; } = () => description.Port;
 
+    /// <summary>Null if no other machine can have this node's credentials.</summary>
+    public CopyGuard? Copies { get; init; }
+
     private NodeDescription Description => description with
     {
         Fingerprint = Fingerprint?.Invoke() ?? description.Fingerprint,
@@ -62,22 +65,20 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     /// <exception cref="ApiException">The API server refused it.</exception>
     public async Task RegisterAsync(CancellationToken cancellation)
     {
-        Node? node = null;
-        while (node is null)
+        while (true)
         {
             try
             {
-                node = await CreateAsync(cancellation);
+                Node node = await CreateAsync(cancellation);
                 await ReportAsync(node, await StatusOfAsync(node, cancellation), cancellation);
+                await _lease.RenewAsync(node, cancellation);
+                return;
             }
             catch (ApiException exception) when (exception.IsConflict)
             {
                 // Controllers change new nodes at once, for example to give them addresses for pods.
-                node = null;
             }
         }
-
-        await _lease.RenewAsync(node, cancellation);
     }
 
     /// <summary>
@@ -116,6 +117,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
                 // A new node is written by controllers and by its pod network just when it becomes ready.
                 await Task.Delay(RecoveryPeriod, agent.Time, cancellation);
                 continue;
+            }
+            catch (NodeCopyException)
+            {
+                // The guard has told the host, which ends this agent.
+                return;
             }
             catch (Exception exception) when (exception is ApiException or HttpRequestException or IOException)
             {
@@ -202,6 +208,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
             return;
         }
 
+        if (Copies is not null)
+        {
+            node = await Copies.KeepNameAsync(node, cancellation);
+        }
+
         agent.Node.Latest = node;
         OnNodeRead(node);
         await _lease.RenewAsync(node, cancellation);
@@ -211,7 +222,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
                 != description.IsAutonomous
             || (FindNetworkPlugins() is { } plugins && plugins != NodePlugins.Of(node)))
         {
-            node = await DescribeAsync(cancellation);
+            node = await DescribeAsync(node, cancellation);
         }
 
         NodeStatus status = await StatusOfAsync(node, cancellation);
@@ -310,14 +321,16 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         }
         catch (ApiException exception) when (exception.IsAlreadyExists)
         {
-            return await DescribeAsync(cancellation);
+            Node registered = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
+            await (Copies?.AwaitNameAsync(registered, cancellation) ?? Task.CompletedTask);
+            return await DescribeAsync(registered, cancellation);
         }
     }
 
     /// <summary>Updates the metadata of a node that is already registered.</summary>
-    private async Task<Node> DescribeAsync(CancellationToken cancellation)
+    private async Task<Node> DescribeAsync(Node registered, CancellationToken cancellation)
     {
-        Node node = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
+        Node node = registered.Clone();
         return NodeObjects.Describe(node, Description) ? await agent.Client.UpdateAsync(node, cancellation) : node;
     }
 }
