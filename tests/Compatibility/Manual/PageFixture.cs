@@ -94,6 +94,14 @@ internal abstract class PageFixture
         return machine;
     }
 
+    /// <summary>wireguard-go needs the device for tunnels, which these machines lack.</summary>
+    protected PageMachine BootWithTunnels()
+    {
+        PageMachine machine = BootForSetup();
+        machine.Run("mkdir -p /dev/net", "test -e /dev/net/tun || mknod /dev/net/tun c 10 200");
+        return machine;
+    }
+
     private T Keep<T>(T part)
         where T : IDisposable
     {

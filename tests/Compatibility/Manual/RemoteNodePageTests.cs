@@ -99,12 +99,4 @@ internal sealed partial class RemoteNodePageTests : PageFixture
 
     [GeneratedRegex("keelson setup join .*")]
     private static partial Regex JoinLine();
-
-    /// <summary>wireguard-go needs the device for tunnels, which these machines lack.</summary>
-    private PageMachine BootWithTunnels()
-    {
-        PageMachine machine = BootForSetup();
-        machine.Run("mkdir -p /dev/net", "test -e /dev/net/tun || mknod /dev/net/tun c 10 200");
-        return machine;
-    }
 }
