@@ -113,7 +113,8 @@ internal sealed class MachineGuard
         }
     }
 
-    private sealed class RevocableRequest(MachineGuard guard, UserInfo user, CancellationTokenSource request) : IDisposable
+    private sealed class RevocableRequest(MachineGuard guard, UserInfo user, CancellationTokenSource request)
+        : IDisposable
     {
         /// <summary>The request's callbacks run elsewhere, so that they do not hold up the watch cache.</summary>
         public void EndIfRevoked()

@@ -13,6 +13,6 @@ internal static class CopiedNode
 
     public static string Advise(string directory) =>
         $"to make it a new node, run `keelson leave --force --data-dir {ShellLine.Of([directory])}`, and then the line "
-        + "that `keelson token create` prints on a master, with a new --hostname-override. If the other machine is gone "
-        + $"for good, delete {HintFile.Copy.PathIn(directory)} and start this one instead";
+        + "that `keelson token create` prints on a master, with a new --hostname-override. If the other machine is "
+        + $"gone for good, delete {HintFile.Copy.PathIn(directory)} and start this one instead";
 }

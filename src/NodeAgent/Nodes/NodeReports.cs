@@ -322,7 +322,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         catch (ApiException exception) when (exception.IsAlreadyExists)
         {
             Node registered = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
-            await (Copies?.AwaitNameAsync(registered, cancellation) ?? Task.CompletedTask);
+            if (Copies is not null)
+            {
+                await Copies.AwaitNameAsync(registered, cancellation);
+            }
+
             return await DescribeAsync(registered, cancellation);
         }
     }
