@@ -17,7 +17,7 @@ internal sealed class MachineRecordPages(MachineRecords records, HandlerServices
     public async ValueTask<Response> HandleAsync(ApiCall call)
     {
         string? name = call.Info.Path == MachineRegister.Path ? null : call.Info.Path[Folder.Length..];
-        if (name is not null && Names.FaultsOfSubdomain(name).FirstOrDefault() is { } fault)
+        if (name is not null && Names.FaultsOfSubdomain(name) is [var fault, ..])
         {
             return StatusErrors.BadRequest($"expected the name of a node, found \"{name}\": {fault}");
         }

@@ -68,18 +68,18 @@ internal static class PodRangePlan
                    select Annotate(node, TextOf(cluster, secondary)),
             ],
             Size = nodes.Count,
-            Events = [.. unserved.TakeLast(EventsMax).Select(node => ReportNoRange(node, held.Keys))],
+            Events = [.. unserved.TakeLast(EventsMax).Select(node => ReportNoRange(node, held))],
             RequeueAfter = unserved.Length > 0 ? RetryDelays.WithoutEvent : null,
         };
     }
 
-    private static PlannedEvent ReportNoRange(Node node, IReadOnlyCollection<string> holders) => PlannedEvent.Normal(
+    private static PlannedEvent ReportNoRange(Node node, Dictionary<string, IPNetwork[]> held) => PlannedEvent.Normal(
         node,
         "CIDRNotAvailable",
-        $"Node {node.Metadata.Name} status is now: CIDRNotAvailable" + (holders.Count == 0
+        $"Node {node.Metadata.Name} status is now: CIDRNotAvailable" + (held.Count == 0
             ? ""
-            : $". The machines of {holders.Count} deleted nodes still hold ranges, such as "
-                + $"{holders.Min(StringComparer.Ordinal)}: `keelson leave NAME` frees one"));
+            : $". The machines of {held.Count} deleted nodes still hold ranges, such as "
+                + $"{held.Keys.Min(StringComparer.Ordinal)}: `keelson leave NAME` frees one"));
 
     private static IPNetwork[] Parse(IEnumerable<string> ranges) =>
     [
