@@ -200,7 +200,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
     {
         if (await watch.RefreshAsync(agent.Node.Latest, cancellation) is not { } node)
         {
-            if (!await IsDeletedAsync(agent.Node.Latest, cancellation))
+            if (!await IsDeletedAsync(agent.Node.Latest.Metadata.Uid, cancellation))
             {
                 await RegisterAsync(cancellation);
             }
@@ -234,11 +234,11 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
 
     /// <summary>
     /// A Node that somebody has deleted stays deleted until the agent restarts, as with a kubelet. The agent registers
-    /// again only if the cluster has no record of the deletion, which means that it was restored from before the Node.
+    /// again if the cluster has no record of the deletion: it was restored from before the Node, or the node is a
+    /// simulated one, which nobody could restart.
     /// </summary>
-    private async Task<bool> IsDeletedAsync(Node missing, CancellationToken cancellation)
+    private async Task<bool> IsDeletedAsync(string uid, CancellationToken cancellation)
     {
-        string uid = missing.Metadata.Uid;
         if (_deletedUid == uid)
         {
             return true;
@@ -247,8 +247,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         try
         {
             var register = new MachineRegister(agent.Client);
-            if (KnownMachine.IsRecorded(missing)
-                && (await register.FindAsync(agent.NodeName, cancellation))?.DeletedNode != uid)
+            if ((await register.FindAsync(agent.NodeName, cancellation))?.DeletedNode != uid)
             {
                 return false;
             }

@@ -27,9 +27,9 @@ internal sealed class NodeNameTests : IDisposable
     public void Dispose() => _log.Dispose();
 
     [Test]
-    public async Task DeletedNode_StaysDeleted_UntilItsAgentRestarts([Values("first", "")] string boot)
+    public async Task DeletedNode_StaysDeleted_UntilItsAgentRestarts()
     {
-        await using (await StartAsync(boot, "original"))
+        await using (await StartAsync("first", "original"))
         {
             await _cluster.Client.DeleteAsync<Node>("", Name);
 
@@ -37,7 +37,7 @@ internal sealed class NodeNameTests : IDisposable
             Assert.That(await FindAsync(), Is.Null);
         }
 
-        await using NodeAgentHost restarted = await StartAsync(boot, "original");
+        await using NodeAgentHost restarted = await StartAsync("first", "original");
         Assert.That(await FindAsync(), Is.Not.Null);
     }
 
