@@ -66,7 +66,8 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
             ApiClient client = ApiClient.Connect(options with { Kubeconfig = bootstrap });
             _files.Create(await OrderAsync(client, cancellation), bootstrap);
         }
-        catch (ApiException exception) when (MachineRegister.IsNameInUse(exception))
+        catch (ApiException exception)
+            when (MachineRegister.IsNameInUse(exception) || MachineRegister.IsNameKept(exception))
         {
             throw new IOException(exception.Message, exception);
         }

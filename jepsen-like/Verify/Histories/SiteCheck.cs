@@ -26,16 +26,17 @@ internal sealed class SiteCheck(Site site)
     public async Task RunAsync(bool followsAdvice = true)
     {
         Dictionary<string, HashSet<string>> keys = [];
-        HashSet<Machine> advised = [];
+        HashSet<(Machine, string)> advised = [];
         Machine? asking;
         do
         {
-            // The patience begins again after a command, of which each machine gets one.
+            // The patience begins again after a command, and no machine gets the same one twice. A removed member
+            // prints its first command without asking anybody, so after a restore with another token it needs a second.
             asking = null;
             await site.UntilAsync(Verdict.NotBack, async () =>
             {
                 asking = site.Members.Find(machine =>
-                    followsAdvice && machine.FindAdvice(site) is not null && advised.Add(machine));
+                    followsAdvice && machine.FindAdvice(site) is { } advice && advised.Add((machine, advice)));
                 return asking is null ? await FindAbsenceAsync(keys) : null;
             });
             if (asking is not null)

@@ -111,17 +111,25 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
         }
 
         string advice = $"choose another name, or if that machine is gone, run `keelson leave {name}` on a master";
+        StatusError Refuse(string cause, string why) =>
+            request.Forbid(why) with { Causes = [new() { Reason = cause }] };
+
         if (NameRules.IsMaster(node))
         {
-            return request.Forbid($"{name} is the name of a master: {advice}");
+            return Refuse(MachineRegister.NameKeptCause, $"{name} is the name of a master: {advice}");
+        }
+
+        if (NameRules.IsAutonomous(node))
+        {
+            return Refuse(
+                MachineRegister.NameKeptCause,
+                $"{name} is the name of an autonomous node, which may be running offline: {advice}. If this is that "
+                + $"machine, first run `kubectl annotate node {name} {WellKnown.AutonomousAnnotation}-`");
         }
 
         ApiResult<Found<Lease>> lease = await FindAsync<Lease>(request, WellKnown.NodeLeaseNamespace, name);
         return lease.Error ?? (NameRules.IsRunning(node, lease.Value!.Value, storage.Time.GetUtcNow())
-            ? request.Forbid($"the node {name} is running: {advice}") with
-            {
-                Causes = [new() { Reason = MachineRegister.NameInUseCause }],
-            }
+            ? Refuse(MachineRegister.NameInUseCause, $"the node {name} is running: {advice}")
             : null);
     }
 

@@ -15,6 +15,9 @@ internal sealed class MachineRecords(ObjectStorage storage) : ICacheListener
 {
     private const string Prefix = "/registry/knownmachines/";
 
+    /// <summary>Certificates begin this much early (kubernetes, pkg/controller/certificates/signer).</summary>
+    private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
+
     private volatile ConcurrentDictionary<string, KnownMachine> _cached = new(StringComparer.Ordinal);
 
     /// <summary>
@@ -53,7 +56,8 @@ internal sealed class MachineRecords(ObjectStorage storage) : ICacheListener
                 return read.Error;
             }
 
-            KnownMachine removed = NameRules.Remove(read.Value.Machine, read.Value.ReadAt.Value);
+            KnownMachine removed =
+                NameRules.Remove(read.Value.Machine, read.Value.ReadAt.Value, storage.Time.GetUtcNow() - Backdating);
             ApiResult<WriteOutcome> written = await storage.WriteAsync(read.Value.ReplaceWith(removed), cancellation);
             if (!written.IsOK)
             {

@@ -22,11 +22,10 @@ internal static class NameRules
 
     /// <summary>
     /// Whether the holder of a refused certificate is told to stop its pods. A certificate that is newer than the
-    /// record may be the rightful one, whose renewal a restore has undone.
+    /// record may be the rightful one, whose issue a restore has undone.
     /// </summary>
     /// <param name="issuedAt">When the refused certificate became valid.</param>
-    public static bool ProvesRemoval(KnownMachine machine, DateTimeOffset issuedAt) =>
-        machine.IsRemoved || !(issuedAt > machine.IssuedAt);
+    public static bool ProvesRemoval(KnownMachine machine, DateTimeOffset issuedAt) => issuedAt <= machine.IssuedAt;
 
     /// <summary>
     /// Whether an admitted certificate that has expired can still get a new one. Only the latest certificates of an
@@ -90,10 +89,17 @@ internal static class NameRules
     };
 
     /// <param name="revision">The store's.</param>
-    public static KnownMachine Remove(KnownMachine machine, long revision) => machine.IsRemoved
-        ? machine
-        : machine with { Certificates = [], ShutOutAfter = revision, IsRemoved = true, HoldsRanges = false };
+    /// <param name="issuedAt">When a certificate would become valid that was issued now.</param>
+    public static KnownMachine Remove(KnownMachine machine, long revision, DateTimeOffset issuedAt) => machine with
+    {
+        Certificates = [],
+        IssuedAt = machine.IssuedAt > issuedAt ? machine.IssuedAt : issuedAt,
+        ShutOutAfter = revision,
+        IsRemoved = true,
+        HoldsRanges = false,
+    };
 
-    private static bool IsAutonomous(Node node) =>
+    /// <summary>Such a node runs its pods while it is silent, so no join token can take its name.</summary>
+    public static bool IsAutonomous(Node node) =>
         node.Metadata.Annotations?.GetValueOrDefault(WellKnown.AutonomousAnnotation) == "true";
 }

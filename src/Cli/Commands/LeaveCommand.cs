@@ -20,9 +20,11 @@ internal static class LeaveCommand
         var abandons = Define.Switch(
             StrandedVolumes.Flag, "Leave even if claims have their data on the node. The data stays on its disk.");
         var now = Define.Switch("--now", "Revoke the node's certificates at once, without a drain, as after a theft.");
+        var forgotten =
+            Define.Switch("--forgotten", "Revoke a node's name that the cluster does not know, as after a restore.");
         var command = new Command("leave", "Drain a machine and remove it from the cluster (run on a master)")
         {
-            name, directory, timeout, abandons, now, force,
+            name, directory, timeout, abandons, now, forgotten, force,
         };
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
         {
@@ -33,7 +35,11 @@ internal static class LeaveCommand
                 : removal.LeaveAsync(
                     LocalMaster.Open(own, TimeProvider.System),
                     flags.GetValue(name),
-                    new LeaveOptions(flags.ReadDuration(timeout), flags.GetValue(abandons), flags.GetValue(now)));
+                    new LeaveOptions(
+                        flags.ReadDuration(timeout),
+                        flags.GetValue(abandons),
+                        flags.GetValue(now),
+                        flags.GetValue(forgotten)));
         }));
         return command.WithExamples("""
             # Drain and remove the node worker-1

@@ -13,7 +13,7 @@ internal sealed record KnownMachine(string Name)
     /// <summary>The SHA-256 hashes of its latest client certificates, the newest first.</summary>
     public IReadOnlyList<string> Certificates { get; init; } = [];
 
-    /// <summary>When the newest of those certificates became valid.</summary>
+    /// <summary>No certificate that this record knows of, or has revoked, became valid later.</summary>
     public DateTimeOffset? IssuedAt { get; init; }
 
     /// <summary>

@@ -16,9 +16,14 @@ internal sealed class MachineRegister(ApiClient client)
     /// <summary>The cause of a refusal to give a joining machine the name of a node that runs.</summary>
     public const string NameInUseCause = "NodeNameInUse";
 
+    /// <summary>The same for the name of a master or an autonomous node, for which waiting does not help.</summary>
+    public const string NameKeptCause = "NodeNameKept";
+
     public static bool ProvesRemoval(Exception exception) => HasCause(exception, RemovedCause);
 
     public static bool IsNameInUse(Exception exception) => HasCause(exception, NameInUseCause);
+
+    public static bool IsNameKept(Exception exception) => HasCause(exception, NameKeptCause);
 
     /// <summary>Whether the server that refused lacks these paths. It then has no role for them either.</summary>
     public static bool IsUnknownTo(ApiException refusal) => refusal.Code is 403 or 404 or 405;

@@ -9,6 +9,7 @@ using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Status;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.StoreServer.Membership;
 
@@ -51,14 +52,14 @@ internal sealed class MachineRemoval(HostContext context)
         await RequireOthersAsync(master, name, member);
         var revocation = new MachineRevocation(master, name, context.Output);
         bool isNode = node is not null || await revocation.IsKnownAsync()
-            || (options.IsImmediate && member is null && revocation.IsNodeName);
+            || (options.IsForgotten && revocation.IsNodeName);
         string[] lenient = isNode ? await RemoveNodeAsync(master.Admin, name, node, revocation, options) : [];
         bool wasInStore = await RemoveFromStoreAsync(master, name, member);
         if (!wasInStore && !isNode && !isOwn)
         {
             throw new IOException(
                 $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones. To "
-                + "revoke the certificates of a node that the cluster has forgotten, add --now");
+                + "revoke the certificates of a node that the cluster has forgotten, add --forgotten");
         }
 
         await context.Output.WriteLineAsync($"{name} has left the cluster");
@@ -76,7 +77,7 @@ internal sealed class MachineRemoval(HostContext context)
         {
             throw new IOException(
                 $"the certificates of {name} still work at {string.Join(", ", lenient)}, where an earlier release "
-                + $"runs: finish the upgrade, and then run `keelson leave {name} --now`");
+                + $"runs: finish the upgrade, and then run `keelson leave {name} --forgotten`");
         }
     }
 
@@ -120,13 +121,11 @@ internal sealed class MachineRemoval(HostContext context)
         ApiClient admin, string name, Node? node, MachineRevocation revocation, LeaveOptions options)
     {
         var drain = new NodeDrain(admin, name, context.Output, context.Time);
-        if (node is not null)
+        var deleted = new Node { Metadata = { Name = name, Labels = new() { [WellKnown.HostnameLabel] = name } } };
+        await VolumeCheck.RunAsync(admin, node ?? deleted, options.AbandonsVolumes, context.Output);
+        if (node is not null && !options.IsImmediate)
         {
-            await VolumeCheck.RunAsync(admin, node, options.AbandonsVolumes, context.Output);
-            if (!options.IsImmediate)
-            {
-                await drain.RunAsync(node, options.Timeout);
-            }
+            await drain.RunAsync(node, options.Timeout);
         }
 
         string[] lenient = await revocation.RunAsync();
@@ -215,4 +214,5 @@ internal sealed class MachineRemoval(HostContext context)
 /// <param name="Timeout">How long the drain may take.</param>
 /// <param name="AbandonsVolumes">Whether the user has accepted that claims lose their volumes.</param>
 /// <param name="IsImmediate">The node is shut out without a drain, for which it would have to cooperate.</param>
-internal sealed record LeaveOptions(TimeSpan Timeout, bool AbandonsVolumes, bool IsImmediate);
+/// <param name="IsForgotten">A name that the cluster does not know is revoked too, and not taken for a typo.</param>
+internal sealed record LeaveOptions(TimeSpan Timeout, bool AbandonsVolumes, bool IsImmediate, bool IsForgotten);

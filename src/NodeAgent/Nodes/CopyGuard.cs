@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CoordinationV1;
@@ -17,18 +18,33 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
     /// <summary>Completes when this agent has to stop.</summary>
     public Task<NodeCopyException> Yielded => _yielded.Task;
 
-    /// <summary>Returns when a starting agent may report as the node.</summary>
-    public async Task AwaitNameAsync(Node registered, CancellationToken cancellation)
+    /// <returns>The Node, when a starting agent may report as it.</returns>
+    /// <exception cref="ApiException">Transient: the agent has to wait, and to try again.</exception>
+    public async Task<Node> AwaitNameAsync(Node registered, CancellationToken cancellation)
     {
         string boot = registered.Status.NodeInfo.BootID;
-        NameClaim claim = CopyRules.OnStart(registered, own.System, own.Addresses);
-        if (claim == NameClaim.Yield
-            || (claim == NameClaim.Listen && boot != _silentBoot && await HearsHeartbeatAsync(cancellation)))
+        NameClaim claim = CopyRules.OnStart(registered, own.System);
+        if ((claim == NameClaim.Wait || (claim == NameClaim.Listen && boot != _silentBoot))
+            && await HearsHeartbeatAsync(registered, cancellation))
         {
             throw Yield();
         }
 
+        if (claim == NameClaim.Wait)
+        {
+            throw new ApiException(new()
+            {
+                Code = 503,
+                Message = $"the autonomous node {agent.NodeName} was last seen on other hardware, where it may still "
+                    + "be running. If this machine replaces that one, run `kubectl annotate node "
+                    + $"{agent.NodeName} {WellKnown.AutonomousAnnotation}-` on a master",
+            });
+        }
+
         _silentBoot = boot;
+        return CopyRules.Unmark(registered, own.System) is { } unmarked
+            ? await agent.Client.UpdateAsync(unmarked, cancellation)
+            : registered;
     }
 
     /// <returns>The Node, over which a running agent may write its status.</returns>
@@ -48,11 +64,12 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
         return copy;
     }
 
-    private async Task<bool> HearsHeartbeatAsync(CancellationToken cancellation)
+    private async Task<bool> HearsHeartbeatAsync(Node registered, CancellationToken cancellation)
     {
         agent.Logger.OtherMachineAwaited(agent.NodeName);
         DateTimeOffset? first = await ReadRenewalAsync(cancellation);
-        for (DateTimeOffset end = agent.Clock.Now + CopyRules.ListeningTime; agent.Clock.Now < end;)
+        TimeSpan time = CopyRules.ListeningTimeOf(registered, own.System, agent.Time.GetUtcNow() - first ?? default);
+        for (DateTimeOffset end = agent.Clock.Now + time; agent.Clock.Now < end;)
         {
             await Task.Delay(RetryDelays.UntilOthersAct, agent.Time, cancellation);
             if (await ReadRenewalAsync(cancellation) is { } latest && latest != first)

@@ -20,28 +20,28 @@ internal static class CopyRules
     private const int CopiesMax = 16;
 
     /// <param name="registered">The Node as a starting agent finds it.</param>
-    /// <param name="addresses">The agent's own.</param>
-    public static NameClaim OnStart(Node registered, NodeSystemInfo own, IReadOnlyList<string> addresses)
+    public static NameClaim OnStart(Node registered, NodeSystemInfo own) => registered switch
     {
-        NodeStatus status = registered.Status;
-        bool isReady =
-            status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
-        // An ordinary reboot must not wait. If this is a copy after all, the original says so at its next heartbeat.
-        bool looksLikeReboot = status.NodeInfo.MachineID == own.MachineID
-            && status.NodeInfo.SystemUUID == own.SystemUUID
-            && status.Addresses?.Exists(address => addresses.Contains(address.Address)) == true;
-        return OnHeartbeat(registered, own) switch
-        {
-            NameClaim.Defend => isReady && !looksLikeReboot ? NameClaim.Listen : NameClaim.Take,
-            var other => other,
-        };
-    }
+        _ when !HasOtherBoot(registered, own) => NameClaim.Take,
+        _ when registered.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) == true
+            && !HasSameHardware(registered, own) => NameClaim.Wait,
+        _ when registered.Status.Conditions?.Exists(static each => each is { Type: "Ready", Status: "True" }) == true =>
+            NameClaim.Listen,
+        _ => NameClaim.Take,
+    };
+
+    /// <summary>
+    /// On the same hardware, the Lease's last renewal is a time of this machine's own clock. The silence since then
+    /// counts, so a machine that boots after a crash hardly waits.
+    /// </summary>
+    /// <param name="silence">The time since that renewal.</param>
+    public static TimeSpan ListeningTimeOf(Node registered, NodeSystemInfo own, TimeSpan silence) =>
+        HasSameHardware(registered, own) && silence > TimeSpan.Zero ? ListeningTime - silence : ListeningTime;
 
     /// <param name="registered">The Node as an agent finds it that has registered before.</param>
     public static NameClaim OnHeartbeat(Node registered, NodeSystemInfo own) =>
         CopiesOf(registered).Contains(own.BootID) ? NameClaim.Yield
-        : registered.Status.NodeInfo.BootID is { Length: > 0 } boot && own.BootID.Length > 0 && boot != own.BootID
-            ? NameClaim.Defend
+        : HasOtherBoot(registered, own) ? NameClaim.Defend
         : NameClaim.Take;
 
     /// <summary>The Node with the boot in its status marked as a copy.</summary>
@@ -52,6 +52,25 @@ internal static class CopyRules
             string.Join(',', CopiesOf(registered).Union([registered.Status.NodeInfo.BootID]).TakeLast(CopiesMax));
         return marked;
     }
+
+    /// <summary>For a former copy that takes the name of an original that is gone. Null if it is not marked.</summary>
+    public static Node? Unmark(Node registered, NodeSystemInfo own)
+    {
+        if (!CopiesOf(registered).Contains(own.BootID))
+        {
+            return null;
+        }
+
+        Node unmarked = registered.Clone();
+        unmarked.Metadata.Annotations![Annotation] = string.Join(',', CopiesOf(registered).Except([own.BootID]));
+        return unmarked;
+    }
+
+    private static bool HasOtherBoot(Node node, NodeSystemInfo own) =>
+        node.Status.NodeInfo.BootID is { Length: > 0 } boot && own.BootID.Length > 0 && boot != own.BootID;
+
+    private static bool HasSameHardware(Node node, NodeSystemInfo own) =>
+        node.Status.NodeInfo.MachineID == own.MachineID && node.Status.NodeInfo.SystemUUID == own.SystemUUID;
 
     private static string[] CopiesOf(Node node) =>
         node.Metadata.Annotations?.GetValueOrDefault(Annotation)
@@ -66,6 +85,11 @@ internal enum NameClaim
 
     /// <summary>Yield if the node's Lease is renewed within the listening time, and otherwise take the name.</summary>
     Listen,
+
+    /// <summary>
+    /// Listen until the other machine reports or an operator decides, since an autonomous node runs while it is silent.
+    /// </summary>
+    Wait,
 
     /// <summary>Mark the other boot as a copy, and then report.</summary>
     Defend,

@@ -323,7 +323,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
             Node registered = await agent.Client.GetAsync<Node>("", agent.NodeName, cancellation);
             if (Copies is not null)
             {
-                await Copies.AwaitNameAsync(registered, cancellation);
+                registered = await Copies.AwaitNameAsync(registered, cancellation);
             }
 
             return await DescribeAsync(registered, cancellation);

@@ -89,9 +89,7 @@ internal sealed record MemberFacts(StoreServerOptions Options)
         // only its flags, so the cluster must have recorded those.
         bool hasPlace = other.FindAt(AdvertisedUrls) is { } place
             && (!other.HasRun(place.ID) || hasOwnId || (Cluster is null && other.HasFlagsOf(ofFlags)));
-        // A restore with another token has another ID, but its lineage shows where it comes from.
-        bool isSuccessor = other.IsSuccessor && (hasOwnId || (Origin is not null && other.DescendsFrom(Own)));
-        return IsOf(other) || isSuccessor || hasPlace;
+        return IsOf(other) || (other.IsSuccessor && hasOwnId) || hasPlace;
     }
 
     /// <summary>The member of a report at this process's address; null if it has none.</summary>

@@ -139,7 +139,12 @@ internal static class StartAdvice
     /// <summary>For a member whose cluster is silent or has no leader; empty unless another cluster works.</summary>
     public static string OtherCluster(MemberFacts facts, Survey survey, PeerReply? home)
     {
-        PeerReply[] working = [.. survey.Replies.Where(static reply => reply.Report.HasLeader)];
+        // Stale flags may reach a stranger, while the member's own cluster was restored with another token.
+        PeerReply[] working =
+        [
+            .. survey.Replies.Where(static reply => reply.Report.HasLeader)
+                .OrderByDescending(reply => facts.Origin is not null && reply.Report.DescendsFrom(facts.Own)),
+        ];
         bool isHome = home is null
             ? !facts.WantsRejoin
             : working.Any(reply => reply.Report.SharesGeneration(home.Report));

@@ -36,6 +36,7 @@ internal sealed partial class StolenNodePageTests : PageFixture
             stolen.Start($"sh -c '{AsNode} get pods --field-selector spec.nodeName=m2 -w; echo ended'", "m2");
         stolen.Run("systemctl kill --signal STOP --kill-who main keelson");
 
+        Assert.That(master.Try("keelson leave m22 --now --abandon-volumes").Errors, Does.Contain("there is no node"));
         master.Replacements["NAME"] = "m2";
         master.Follow(ManualPage.Read(Page).Section(Section));
 

@@ -1,3 +1,5 @@
+using System.Text;
+using Keelson.Client;
 using Keelson.Client.Machines;
 using Keelson.Etcd;
 using Keelson.NodeAgent.Nodes;
@@ -55,33 +57,63 @@ internal sealed class NodeNameTests : IDisposable
     }
 
     [Test]
-    public async Task Copy_OnOtherHardware_IsRefusedBeforeItReports()
+    public async Task Copy_IsRefusedBeforeItReports([Values("original", "other")] string hardware)
     {
         await using NodeAgentHost original = await StartAsync("first", "original");
 
         // Its clock is the real one, so that it listens for long enough however slow the original is.
         await Assert.ThatAsync(
-            () => StartAsync("second", "other", TimeProvider.System), Throws.TypeOf<NodeCopyException>());
+            () => StartAsync("second", hardware, TimeProvider.System), Throws.TypeOf<NodeCopyException>());
 
         Assert.That((await FindAsync())!.Status.NodeInfo.BootID, Is.EqualTo("first"));
         Assert.That(original.Displaced.IsCompleted, Is.False);
     }
 
     [Test]
-    public async Task ExactCopy_StopsAtTheOriginalsNextHeartbeat()
+    public async Task MarkedCopy_Stops_AndTakesTheNameOnceTheOriginalIsGone()
     {
-        await using NodeAgentHost original = await StartAsync("first", "original");
-        async Task RunCopyAsync()
+        await using (NodeAgentHost copy = await StartAsync("second", "other"))
         {
-            // That heartbeat may come before the copy's start has returned.
-            await using NodeAgentHost copy = await StartAsync("second", "original");
-            throw await copy.Displaced.WaitAsync(TimeSpan.FromMinutes(1));
+            await AnnotateAsync(CopyRules.Annotation, "\"second\"");
+            await copy.Displaced.WaitAsync(TimeSpan.FromMinutes(1));
         }
 
-        await Assert.ThatAsync(RunCopyAsync, Throws.TypeOf<NodeCopyException>());
+        await using NodeAgentHost successor = await StartAsync("second", "other");
+
+        Assert.That((await FindAsync())!.Metadata.Annotations![CopyRules.Annotation], Is.Empty);
+    }
+
+    [Test]
+    public async Task RunningNode_MarksAnotherBootThatHasReported_AndTakesItsNameBack()
+    {
+        await using NodeAgentHost original = await StartAsync("first", "original");
+
+        await _cluster.Client.Connection.SendAsync(
+            new ApiRequest(ApiVerb.Patch, Node.Definition)
+            {
+                Name = Name,
+                Subresource = "status",
+                PatchType = PatchType.Merge,
+                Patch = """{"status":{"nodeInfo":{"bootID":"second"}}}"""u8.ToArray(),
+            },
+            default);
 
         await TestClaims.UntilAsync(async () => (await FindAsync())!.Status.NodeInfo.BootID == "first");
-        Assert.That(original.Displaced.IsCompleted, Is.False);
+        Assert.That((await FindAsync())!.Metadata.Annotations![CopyRules.Annotation], Is.EqualTo("second"));
+    }
+
+    [Test]
+    public async Task SilentAutonomousNode_KeepsItsNameFromOtherHardware_UntilAnOperatorDecides()
+    {
+        await (await StartAsync("first", "original")).DisposeAsync();
+        await AnnotateAsync(WellKnown.AutonomousAnnotation, "\"true\"");
+
+        await Assert.ThatAsync(
+            () => StartAsync("second", "other"), Throws.TypeOf<ApiException>().With.Message.Contains("may still be"));
+        Assert.That((await FindAsync())!.Status.NodeInfo.BootID, Is.EqualTo("first"));
+
+        await AnnotateAsync(WellKnown.AutonomousAnnotation, "null");
+        await using NodeAgentHost successor = await StartAsync("second", "other");
     }
 
     [Test]
@@ -98,6 +130,11 @@ internal sealed class NodeNameTests : IDisposable
     }
 
     private Task<Node?> FindAsync() => _cluster.Client.FindAsync<Node>("", Name);
+
+    private async Task AnnotateAsync(string key, string json) => await _cluster.Client.PatchAsync(
+        new Node { Metadata = { Name = Name } },
+        Encoding.UTF8.GetBytes($$"""{"metadata":{"annotations":{"{{key}}":{{json}} } } }"""),
+        PatchType.Merge);
 
     private Task<NodeAgentHost> StartAsync(string boot, string machine, TimeProvider? time = null)
     {

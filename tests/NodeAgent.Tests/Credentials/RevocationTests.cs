@@ -98,7 +98,7 @@ internal sealed class RevocationTests
     }
 
     [Test]
-    public async Task Token_TakesTheNameOfASilentNode_ButNotOfARunningOneOrAMaster()
+    public async Task Token_TakesTheNameOfASilentNode_ButNotOfOneThatMayRunOrOfAMaster()
     {
         ApiClient former = Unrecorded("e1");
         Node node = await former.CreateAsync(NodeOf("e1"));
@@ -110,7 +110,11 @@ internal sealed class RevocationTests
         node = NodeOf("e2");
         node.Metadata.Labels = new() { [WellKnown.MasterLabel] = "" };
         await _admin.CreateAsync(node);
+        node = NodeOf("e3");
+        node.Metadata.Annotations = new() { [WellKnown.AutonomousAnnotation] = "true" };
+        await _admin.CreateAsync(node);
 
+        await Assert.ThatAsync(() => IssueAsync(_token, "e3"), Throws.Exception.With.Message.Contains("autonomous"));
         await Assert.ThatAsync(
             () => IssueAsync(_token, "e1"), Throws.Exception.With.Message.Contains("the node e1 is running"));
         await Assert.ThatAsync(() => IssueAsync(_token, "e2"), Throws.Exception.With.Message.Contains("of a master"));
@@ -126,6 +130,8 @@ internal sealed class RevocationTests
     public async Task Certificate_ThatIsNewerThanTheRecord_IsRefusedWithoutProofOfRemoval()
     {
         await RemoveAsync("f1");
+        Assert.That(await TryAsync(Unrecorded("f1")), Is.EqualTo(Refused), "it may have joined again");
+
         await IssueAsync(_token, "f1", age: TimeSpan.FromDays(1));
         await Register.FindAsync("f1", default);
 
@@ -135,7 +141,7 @@ internal sealed class RevocationTests
     [Test]
     public async Task Master_TakesItsRemovedNameBack_WithoutAdmittingFormerCertificates()
     {
-        ApiClient former = Unrecorded("g1");
+        ApiClient former = Unrecorded("g1", TimeSpan.FromHours(1));
         await RemoveAsync("g1");
 
         ApiClient master = _server.Connect("system:node:g1", "system:nodes");

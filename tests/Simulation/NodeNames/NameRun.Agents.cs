@@ -122,13 +122,13 @@ internal sealed partial class NameRun
         }
 
         NameClaim claim = host.State == HostState.Starting && fault != NameFault.NewcomerMarks
-            ? Listen(host, CopyRules.OnStart(node, host.System, [host.Hardware]))
+            ? Listen(host, node)
             : CopyRules.OnHeartbeat(node, host.System);
         switch (claim)
         {
             case NameClaim.Yield:
                 Require(
-                    host is not { IsFirst: true, State: HostState.Running } || HasExactCopies(host.Name),
+                    host is not { IsFirst: true, State: HostState.Running },
                     $"{host} was running first, and is displaced");
                 Stop(host, "yields");
                 break;
@@ -141,19 +141,16 @@ internal sealed partial class NameRun
         }
     }
 
-    /// <summary>One exact copy can hide another from the original. Any one machine may then remain.</summary>
-    private bool HasExactCopies(string name) => _hosts.Where(host => host.Name == name)
-        .CountBy(static host => host.Hardware).Sum(static same => same.Value - 1) > 1;
-
-    private NameClaim Listen(NameHost host, NameClaim claim)
+    private NameClaim Listen(NameHost host, Node node)
     {
-        if (claim != NameClaim.Listen)
+        if (CopyRules.OnStart(node, host.System) is not NameClaim.Listen and var claim)
         {
             return claim;
         }
 
         DateTimeOffset? renewal = _cluster.Leases.GetValueOrDefault(host.Name)?.Spec.RenewTime;
-        (DateTimeOffset? first, DateTimeOffset end) = host.Listening ??= (renewal, _now + CopyRules.ListeningTime);
+        (DateTimeOffset? first, DateTimeOffset end) = host.Listening ??=
+            (renewal, _now + CopyRules.ListeningTimeOf(node, host.System, _now - renewal ?? default));
         return renewal != first ? NameClaim.Yield : _now >= end ? NameClaim.Take : NameClaim.Listen;
     }
 

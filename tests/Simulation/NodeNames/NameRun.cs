@@ -143,7 +143,7 @@ internal sealed partial class NameRun(ulong seed, NameFault fault = NameFault.No
     private void Leave(string name)
     {
         Note($"keelson leave {name} --now");
-        KnownMachine removed = NameRules.Remove(_cluster.RecordOf(name), _cluster.Revision);
+        KnownMachine removed = NameRules.Remove(_cluster.RecordOf(name), _cluster.Revision, _now);
         _cluster = _cluster.With(fault == NameFault.RemovalAdmitsAll ? removed with { ShutOutAfter = null } : removed);
         Revoke(name);
         DeleteNode(name);

@@ -335,21 +335,17 @@ internal sealed class StartRulesTests
     }
 
     [Test]
-    public void Rejoin_AfterARestoreWithAnotherToken_JoinsTheSuccessor_AndNoStranger([Values] bool descends)
+    public void Rejoin_AfterARestoreWithAnotherToken_NamesThatCluster_NotAStranger()
     {
-        MemberFacts told = Used with { WantsRejoin = true, IsRunning = false };
-        MemberReport restored = Without with
-        {
-            Cluster = new ClusterId(6),
-            Generation = Restore,
-            IsSuccessor = true,
-            Lineage = descends ? [First.Id] : [Refounded.Id],
-        };
+        MemberFacts told = Used with { WantsRejoin = true, IsRunning = false, Path = "/data" };
+        MemberReport restored =
+            Without with { Cluster = new ClusterId(6), Generation = Restore, IsSuccessor = true, Lineage = [First.Id] };
+        Survey survey = Hears(Neighbour with { Members = [Started(9)] }, restored);
 
-        StartDecision decision = StartRules.Decide(told, Hears(Neighbour with { Members = [Started(9)] }, restored));
-
-        Assert.That(decision.Witness?.Report.Cluster, Is.EqualTo(descends ? restored.Cluster : null));
-        Assert.That(decision.Case == StartCase.Applicant, Is.EqualTo(descends));
+        Assert.That(StartRules.Decide(told, survey).Witness, Is.Null, "it may be a drill");
+        Assert.That(
+            StartAdvice.OtherCluster(told, survey, home: null),
+            Does.Contain($"`keelson store rejoin /data --peer-url {Url(3)}`"));
     }
 
     [Test]
