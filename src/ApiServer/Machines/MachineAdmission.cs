@@ -27,7 +27,8 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
         { IsDelete: true, Value: Node node } when KnownMachine.IsRecorded(node) =>
             ChangeAsync(request, node.Metadata.Name, stored => NameRules.Delete(stored.Machine, node)),
         { IsCreate: true, Value: Node node } when NodeUser.TryRead(request.Write.User, out string name)
-            && name == node.Metadata.Name && KnownMachine.IsRecorded(node) => RegisterAsync(request, name),
+            && name == node.Metadata.Name && records.FindCached(name) is { IsRemoved: true } =>
+            RegisterAsync(request, name),
         { IsCreate: true, Value: CertificateSigningRequest { Spec: { SignerName: NodeSigner } spec } }
             when request.Write.User.IsMember(TokenHolders) => RequireFreeNameAsync(request, spec),
         {

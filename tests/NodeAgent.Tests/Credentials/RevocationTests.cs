@@ -145,7 +145,8 @@ internal sealed class RevocationTests
         await RemoveAsync("g1");
 
         ApiClient master = _server.Connect("system:node:g1", "system:nodes");
-        await master.CreateAsync(NodeOf("g1"));
+        // As an agent does, which reports its status afterwards.
+        await master.CreateAsync(new Node { Metadata = { Name = "g1" } });
 
         Assert.That(await TryAllAsync(former, await ConnectAsPodAsync("g1", master)), Is.EqualTo([Removed, "ok"]));
     }
