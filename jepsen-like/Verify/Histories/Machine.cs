@@ -174,8 +174,9 @@ internal sealed partial class Machine(string name, string address, string folder
             (_generation, _lastResort) = (GenerationField().Match(line).Groups[1].Value, null);
         }
 
-        // JSON may escape backticks.
-        if (PrintedCommand().Match(line.Replace("\\u0060", "`", StringComparison.Ordinal)) is { Success: true } found)
+        // A member that was told to rejoin repeats that advice before its next one. JSON may escape backticks.
+        string advice = line[Math.Max(0, line.IndexOf("To take back the wish to rejoin", StringComparison.Ordinal))..];
+        if (PrintedCommand().Match(advice.Replace("\\u0060", "`", StringComparison.Ordinal)) is { Success: true } found)
         {
             bool isAlarm = line.Contains("so neither stops", StringComparison.Ordinal);
             string command = found.Groups[1].Value;

@@ -43,7 +43,8 @@ internal static class GenerationRules
             .. from other in strangers
                where other.Report.HasEntries && !IsFalseStart(other.Report, own, facts.AdvertisedUrls, facts)
                where !own.HasLeader || (own.FindAt(other.Urls) ?? facts.FindPlace(other.Report, survey)) is not null
-               orderby other.Report.HasLeader descending
+               // The advice names the first. One at a member's address matters more than one that stale flags reach.
+               orderby other.Report.HasLeader descending, own.FindAt(other.Urls) is not null descending
                select other,
         ];
         if (rivals.Length == 0 || survey.Waited < StartRules.ListeningTime

@@ -349,6 +349,19 @@ internal sealed class StartRulesTests
     }
 
     [Test]
+    public void Alarm_AmongTwoRivals_NamesTheOneAtAMembersAddress()
+    {
+        MemberFacts alone = FactsOf(Of(1) with { HasLeader = false, Members = [Started(1), Started(3), Started(4)] });
+        MemberReport restored = Without with { Cluster = new ClusterId(6), Generation = Restore, Self = Id(3) };
+
+        StartDecision decision =
+            StartRules.Decide(alone, Hears(Neighbour with { Members = [Started(9)] }, restored));
+
+        Assert.That(decision.Case, Is.EqualTo(StartCase.Rivalled));
+        Assert.That(decision.Reason, Does.Contain($"--peer-url {Url(3)}"));
+    }
+
+    [Test]
     public void Join_OfTwoClustersThatExpectIt_TakesTheOneThatHasAddedIt([Values(50, 500)] long began)
     {
         MemberReport adding = Expecting with { Cluster = new(5), Generation = Refounded with { Began = began } };
