@@ -54,15 +54,27 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     public async ValueTask<IndexCheck> SettleAsync(IProgress<long>? progress, CancellationToken cancellation)
     {
         var count = new RepairCount(progress);
-        IndexCheck check = await CheckLatestAsync(count, cancellation);
-        if (check.Stale.Count > 0)
+        while (true)
         {
-            await Repair.RepairAsync(check.Stale.Values, check.State, cancellation);
-            count.Add(check.Stale.Count);
-        }
+            IndexCheck check = await CheckLatestAsync(count, cancellation);
+            try
+            {
+                if (check.Stale.Count > 0)
+                {
+                    await Repair.RepairAsync(check.Stale.Values, check.State, cancellation);
+                    index.Comparison.NoteCheck(check.State, stale: []);
+                    count.Add(check.Stale.Count);
+                }
+            }
+            catch (StaleReadException)
+            {
+                // The program has left the stored index, so the next check is of another.
+                continue;
+            }
 
-        await TidyAsync(check.State, stale: [], cancellation);
-        return check;
+            await TidyAsync(check.State, stale: [], cancellation);
+            return check;
+        }
     }
 
     /// <summary>The index at an earlier revision; null if it was not built by then.</summary>
@@ -227,15 +239,16 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             }
         }
 
-        index.Comparison.NoteCheck(state);
         if (!hasRepaired)
         {
+            index.Comparison.NoteCheck(state, stale.Values);
             return new IndexCheck(state, stale);
         }
 
         try
         {
             await Repair.RepairAsync(stale.Values, state, cancellation);
+            index.Comparison.NoteCheck(state, stale: []);
             count.Add(stale.Count);
             await MarkAsync(state, cancellation);
         }
@@ -262,8 +275,9 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             (_latest, _recent, _past) = (null, [], null);
         }
 
-        Revision since = await index.Comparison.WidenAsync(state.Id, after, cancellation);
-        _hasScanned |= last is null && after - since >= CheckRules.RevisionsUnmarked;
+        Revision since =
+            buildsOnLast ? after : await index.Comparison.WidenAsync(state.Id, after, goesOn, cancellation);
+        _hasScanned |= after - since >= CheckRules.RevisionsUnmarked;
         if (await _changes.ListAsync(since, state.Revision, cancellation) is not { } keys)
         {
             _hasScanned |= last is null || state.Through.Value == 0;
@@ -291,6 +305,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         try
         {
             await Repair.RepairAsync(stale, state, cancellation);
+            index.Comparison.NoteCheck(state, stale: []);
             if (isDue)
             {
                 _hasScanned = false;
@@ -301,6 +316,10 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         {
             // The next check finds the same items, and a program that may not write need not try again.
             _isRefused = exception.Error is StoreError.PermissionDenied or StoreError.ReadOnly;
+        }
+        catch (StaleReadException)
+        {
+            // The program has left the stored index. The caller's result, corrected in memory, is right all the same.
         }
         finally
         {

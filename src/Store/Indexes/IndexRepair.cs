@@ -96,8 +96,7 @@ internal sealed class IndexRepair(DeclaredIndex index)
             ReceiptPart part = receipt.Of(state.Id.Number);
             if (compares && index.Comparison.Differs(found[at], part))
             {
-                bool isShared = await index.Comparison.IsSharedAsync(state.Id, cancellation);
-                throw index.Binding.TryLeave(state.Id, names[at], isShared)
+                throw await index.Comparison.TryLeaveAsync(state.Id, names[at], cancellation)
                     ? index.Binding.Outdated()
                     : index.Binding.Mismatch(names[at]);
             }
@@ -135,6 +134,7 @@ internal sealed class IndexRepair(DeclaredIndex index)
     }
 
     /// <summary>Afterwards each item has its entries or has changed again, or the index is gone.</summary>
+    /// <exception cref="StaleReadException">Another build has been quicker, and has given one other keys.</exception>
     public async Task RepairAsync(IEnumerable<StaleItem> items, IndexState state, CancellationToken cancellation)
     {
         foreach (StaleItem[][] writes in items.Chunk(ItemsPerWrite).Chunk(WritesMax))
@@ -220,8 +220,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// <summary>An item that has changed is left to the next check, so that a busy one holds nothing up.</summary>
     private async Task<StaleItem[]> ExamineAgainAsync(StaleItem[] items, IndexState now, CancellationToken cancellation)
     {
-        List<StaleItem> again =
-            await ExamineAsync(Array.ConvertAll(items, static item => item.Name), now, compares: false, cancellation);
+        Bytes[] names = Array.ConvertAll(items, static item => item.Name);
+        List<StaleItem> again = await ExamineAsync(names, now, index.Comparison.HasOtherWriters, cancellation);
         HashSet<(Bytes, Revision)> before = [.. items.Select(static item => (item.Name, item.Modified))];
         return [.. again.Where(item => before.Contains((item.Name, item.Modified)))];
     }

@@ -11,7 +11,8 @@ namespace Keelson.Store.Indexes;
 /// Compares the results of a selector with a stored index, because a constant or a method that it uses may have
 /// changed. Each start compares samples. Each build of the program compares all items once, and records in the store
 /// how far it has come. Another build that shares the index may compute other keys for an item that it writes later, so
-/// each check compares the items that have changed.
+/// each check compares the items that have changed. An item counts as compared only once it has entries, since any of
+/// those builds may be the one that gives them.
 /// </summary>
 internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 {
@@ -44,6 +45,9 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
 
     private volatile Agreement _agreement = new(default, default);
 
+    /// <summary>Whether the store has refused this build's record, so that only the memory has its progress.</summary>
+    private volatile bool _isRefused;
+
     /// <summary>
     /// If not, no changed item needs a comparison. Each build then removes the others from the record, so that they
     /// compare all items if they come back.
@@ -61,13 +65,12 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         IndexState state, ListedIndex listed, Bytes[] known, CancellationToken cancellation)
     {
         IndexId id = state.Id;
-        if (await CompareSamplesAsync(id.Number, known, state.Revision, cancellation) is { } sample)
+        if (await CompareSamplesAsync(id, known, state.Revision, cancellation) is { } sample)
         {
             return (sample, null);
         }
 
-        ComparedBuild[] builds = await ReadBuildsAsync(id, cancellation);
-        ComparedBuild? own = Array.Find(builds, IsOwn);
+        ComparedBuild? own = Array.Find((await ReadAsync(id, cancellation)).Builds, IsOwn);
         if (own is null && !listed.Sample.IsEmpty && state.Through.Value == 0)
         {
             // Another build has begun this index because of a difference, which its entries do not show yet.
@@ -75,35 +78,49 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         }
 
         _agreement = new Agreement(id, own?.Through ?? state.Through);
-        return FindLeft(builds) is { } left
+        return FindLeft(own) is { } left
             ? await CompareItemsAsync(id, left, AwaitedMax, cancellation)
             : (null, null);
     }
 
     /// <summary>The revision after which a check must examine the changed items, in order to compare them.</summary>
     /// <param name="after">That which the check needs for itself. Another build's mark may have moved it on.</param>
-    public async ValueTask<Revision> WidenAsync(IndexId id, Revision after, CancellationToken cancellation)
+    /// <param name="goesOn">If not, a restore may have brought back items that this program has never seen.</param>
+    public async ValueTask<Revision> WidenAsync(IndexId id, Revision after, bool goesOn, CancellationToken cancellation)
     {
-        Revision through = ThroughOf(id);
+        Revision through = goesOn || _isRefused ? ThroughOf(id) : default;
         if (!HasOtherWriters || through >= after)
         {
             return after;
         }
 
-        Revision recorded = Array.Find(await ReadBuildsAsync(id, cancellation), IsOwn)?.Through ?? default;
+        Revision recorded = Array.Find((await ReadAsync(id, cancellation)).Builds, IsOwn)?.Through ?? default;
         return Math.Min(after, Math.Max(through, recorded));
     }
 
     /// <summary>A check has compared the items that have changed up to its revision.</summary>
-    public void NoteCheck(IndexState state) => _agreement = new Agreement(state.Id, state.Revision);
+    /// <param name="stale">Those that have no entries yet.</param>
+    public void NoteCheck(IndexState state, IEnumerable<StaleItem> stale)
+    {
+        long through = state.Revision;
+        foreach (StaleItem item in stale.Where(static item => item.Modified.Value > 0))
+        {
+            through = Math.Min(through, item.Modified - 1);
+        }
+
+        _agreement = new Agreement(state.Id, through);
+    }
 
     /// <summary>Spares the next start of this build the changes that the checks have compared.</summary>
     public async ValueTask RecordChecksAsync(IndexId id, CancellationToken cancellation)
     {
-        ComparedBuild[] builds = HasOtherWriters ? await ReadBuildsAsync(id, cancellation) : [];
-        if (Array.Find(builds, IsOwn) is { } own && ThroughOf(id) is var through && through > own.Through)
+        // A restore or later builds may have removed its record. The next start then compares from the first name.
+        ComparedBuild? Advance(ComparedBuild? own) => own is null
+            ? new ComparedBuild(_build, ThroughOf(id), Next: default(Bytes))
+            : ThroughOf(id) is var through && through > own.Through ? own with { Through = through } : null;
+        if (HasOtherWriters)
         {
-            await WriteAsync(id, builds, own with { Through = through }, cancellation);
+            await WriteAsync(id, Advance, cancellation);
         }
     }
 
@@ -113,9 +130,10 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         && index.FindKeys(new StoredItem(item!)) is var keys
         && !IndexKeys.AreUnknown(keys) && !new HashSet<Bytes>(keys).SetEquals(stored.Keys);
 
-    /// <summary>Whether another build can have written an entry, so that the selector is not at fault.</summary>
-    public async ValueTask<bool> IsSharedAsync(IndexId id, CancellationToken cancellation) =>
-        !Array.TrueForAll(await ReadBuildsAsync(id, cancellation), IsOwn);
+    /// <summary>Gives up a stored index for an item that differs.</summary>
+    /// <returns>False if the selector is at fault, because no other build can have written the entry.</returns>
+    public async ValueTask<bool> TryLeaveAsync(IndexId id, Bytes name, CancellationToken cancellation) =>
+        index.Binding.TryLeave(id, name, (await ReadAsync(id, cancellation)).Builds is not [var only] || !IsOwn(only));
 
     /// <summary>If one of the remaining items differs, the next use of the index builds a new one.</summary>
     public void FinishLater(IndexId id, QueryRange? rest)
@@ -145,7 +163,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         Operation.Put(Layout.BuildsOf(id.Number), ComparedBuild.Encode([new(_build, Through: default)]));
 
     /// <summary>The items that this build has yet to compare; null if there are none.</summary>
-    private QueryRange? FindLeft(ComparedBuild[] builds) => Array.Find(builds, IsOwn) switch
+    private QueryRange? FindLeft(ComparedBuild? own) => own switch
     {
         null => AllItems,
         { Next: { } next } => AllItems.From(Layout.ItemOf(next)),
@@ -165,7 +183,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
                 (Bytes? differing, rest) = await CompareItemsAsync(id, range, ListedKeysMax, CancellationToken.None);
                 if (differing is { } name)
                 {
-                    index.Binding.TryLeave(id, name);
+                    await TryLeaveAsync(id, name, CancellationToken.None);
                 }
             }
             catch (StoreException failure) when (failure.IsTransient)
@@ -187,7 +205,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
                 await PointReads.ListAsync(index.Store, range, ListedKeysMax, revision: null, cancellation);
             foreach (Bytes[] names in keys.Select(Layout.NameOfItem).Chunk(IndexRepair.ItemsMax))
             {
-                if (await CompareAsync(id.Number, names, revision: null, cancellation) is { } differing)
+                if (await CompareAsync(id, names, revision: null, cancellation) is { } differing)
                 {
                     return (differing, null);
                 }
@@ -211,55 +229,68 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         return (null, range);
     }
 
-    private async ValueTask<ComparedBuild[]> ReadBuildsAsync(IndexId id, CancellationToken cancellation)
+    private async ValueTask<(ComparedBuild[] Builds, Revision Modified)> ReadAsync(
+        IndexId id, CancellationToken cancellation)
     {
         Bytes[] key = [Layout.BuildsOf(id.Number)];
-        KeyValue?[] found = (await PointReads.ReadAsync(index.Store, key, revision: null, cancellation)).Found;
-        ComparedBuild[] builds = ComparedBuild.Read(found[0]);
-        return HasOtherWriters || Array.TrueForAll(builds, IsOwn) ? builds : [];
+        KeyValue? found = (await PointReads.ReadAsync(index.Store, key, revision: null, cancellation)).Found[0];
+        ComparedBuild[] builds = ComparedBuild.Read(found);
+        return (HasOtherWriters || Array.TrueForAll(builds, IsOwn) ? builds : [], found?.ModRevision ?? default);
     }
 
     /// <param name="left">The items that are not compared yet; null for none.</param>
-    private async ValueTask RecordAsync(IndexId id, QueryRange? left, CancellationToken cancellation)
+    private ValueTask RecordAsync(IndexId id, QueryRange? left, CancellationToken cancellation)
     {
-        ComparedBuild[] builds = await ReadBuildsAsync(id, cancellation);
+        Bytes? next = left is { Start: var start } ? Layout.NameOfItem(start) : default(Bytes?);
 
         // Another instance of this build may have come further.
-        if (FindLeft(builds) is { } recorded && (left is not { } own || recorded.Contains(own.Start)))
-        {
-            Bytes? next = left is { Start: var start } ? Layout.NameOfItem(start) : default(Bytes?);
-            await WriteAsync(id, builds, new ComparedBuild(_build, ThroughOf(id), next), cancellation);
-        }
+        ComparedBuild? Advance(ComparedBuild? own) =>
+            FindLeft(own) is { } recorded && (left is not { } rest || recorded.Contains(rest.Start))
+                ? new ComparedBuild(_build, ThroughOf(id), next)
+                : null;
+        return WriteAsync(id, Advance, cancellation);
     }
 
-    /// <summary>If the record is lost or refused, the next start only compares again.</summary>
+    /// <summary>Other builds rely on the record to know of this one, so a write that conflicts is repeated.</summary>
+    /// <param name="advance">Gets this build's record, if it has one. It returns null to leave that as it is.</param>
     private async ValueTask WriteAsync(
-        IndexId id, ComparedBuild[] builds, ComparedBuild own, CancellationToken cancellation)
+        IndexId id, Func<ComparedBuild?, ComparedBuild?> advance, CancellationToken cancellation)
     {
-        if (index.Set.Catalog is not { } catalog || !catalog.Has(id))
+        Bytes key = Layout.BuildsOf(id.Number);
+        while ((await index.Set.ReadAsync(revision: null, cancellation)).Catalog is { } catalog && catalog.Has(id))
         {
-            return;
-        }
+            (ComparedBuild[] builds, Revision modified) = await ReadAsync(id, cancellation);
+            if (advance(Array.Find(builds, IsOwn)) is not { } own)
+            {
+                return;
+            }
 
-        Bytes value = ComparedBuild.Encode(builds.Where(build => !IsOwn(build)).Prepend(own).Take(BuildsMax));
-        var write = new Transaction
-        {
-            When = [Condition.Unchanged(Layout.Catalog, catalog.Modified)],
-            Then = [Operation.Put(Layout.BuildsOf(id.Number), value)],
-        };
-        try
-        {
-            await index.Store.TransactAsync(write, cancellation);
-        }
-        catch (StoreException refusal) when (refusal.IsWriteRefused)
-        {
-            // A program that may only read compares at each start.
+            Bytes value = ComparedBuild.Encode(builds.Where(build => !IsOwn(build)).Prepend(own).Take(BuildsMax));
+            var write = new Transaction
+            {
+                When = [Condition.Unchanged(Layout.Catalog, catalog.Modified), Condition.Unchanged(key, modified)],
+                Then = [Operation.Put(key, value)],
+            };
+            try
+            {
+                if ((await index.Store.TransactAsync(write, cancellation)).Succeeded)
+                {
+                    _isRefused = false;
+                    return;
+                }
+            }
+            catch (StoreException refusal) when (refusal.IsWriteRefused)
+            {
+                // A program that may only read compares at each start.
+                _isRefused = true;
+                return;
+            }
         }
     }
 
     /// <returns>The name of a sample for which the stored index has other keys; null if there is none.</returns>
     private async ValueTask<Bytes?> CompareSamplesAsync(
-        int number, Bytes[] known, Revision revision, CancellationToken cancellation)
+        IndexId id, Bytes[] known, Revision revision, CancellationToken cancellation)
     {
         HashSet<Bytes> names = [.. known];
         var receipts = QueryRange.OfPrefix(Layout.Receipts);
@@ -274,7 +305,7 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
         }
 
         // A rare key, such as a status that few items have, is as likely to change as a common one.
-        Bytes entries = Layout.EntriesOf(number);
+        Bytes entries = Layout.EntriesOf(id.Number);
         QueryRange rest = IndexKeys.Known.Below(entries);
         for (int count = 0; count < Samples
             && (await PointReads.ListAsync(index.Store, rest, 1, revision, cancellation)).Keys is [var entry]; count++)
@@ -284,21 +315,29 @@ internal sealed class SelectorComparison(DeclaredIndex index, Delegate selector)
             rest = rest.From(QueryRange.OfPrefix(IndexLayout.Concat(entries, key)).End);
         }
 
-        return await CompareAsync(number, [.. names], revision, cancellation);
+        return await CompareAsync(id, [.. names], revision, cancellation);
     }
 
     /// <inheritdoc cref="CompareSamplesAsync"/>
     /// <param name="revision">Null for the newest.</param>
     private async ValueTask<Bytes?> CompareAsync(
-        int number, Bytes[] samples, Revision? revision, CancellationToken cancellation)
+        IndexId id, Bytes[] samples, Revision? revision, CancellationToken cancellation)
     {
         Bytes[] read = [.. Array.ConvertAll(samples, Layout.ItemOf), .. Array.ConvertAll(samples, Layout.ReceiptOf)];
         KeyValue?[] found = (await PointReads.ReadAsync(index.Store, read, revision, cancellation)).Found;
         for (int at = 0; at < samples.Length; at++)
         {
-            if (Differs(found[at], Receipt.Read(found[at], found[samples.Length + at]).Of(number)))
+            ReceiptPart stored = Receipt.Read(found[at], found[samples.Length + at]).Of(id.Number);
+            if (Differs(found[at], stored))
             {
                 return samples[at];
+            }
+
+            // An item that another build could not place may be older than the mark, and get its entries from a third.
+            if (found[at] is { } item && IndexKeys.AreUnknown(stored.Keys) && item.ModRevision <= ThroughOf(id)
+                && !IndexKeys.AreUnknown(index.FindKeys(new StoredItem(item))))
+            {
+                _agreement = new Agreement(id, item.ModRevision - 1);
             }
         }
 

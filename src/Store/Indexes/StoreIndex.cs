@@ -59,7 +59,7 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
                 return;
             }
 
-            if (!index.Binding.TryLeave(built.State.Id, name))
+            if (!await index.Comparison.TryLeaveAsync(built.State.Id, name, cancellationToken))
             {
                 throw index.Binding.Mismatch(name);
             }

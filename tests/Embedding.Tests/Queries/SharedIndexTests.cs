@@ -94,6 +94,34 @@ public sealed class SharedIndexTests : StoreFixture
     }
 
     [Test]
+    public async Task Build_ThatMovesToAThirdBuildsIndex_LeavesItForALateItem([Values] bool isAsked)
+    {
+        StoreCollection<int> Open() => Elsewhere().GetCollection<int>("n/");
+        Program Third()
+        {
+            const int Limit = 60;
+            StoreCollection<int> numbers = Open();
+            return new(numbers, numbers.AddIndex("large", static value => value > Limit));
+        }
+
+        // The first use of an index does not wait for the comparison of the last item.
+        await Open().LoadAsync(Enumerable.Range(0, 10_100).Select(static at => -at), static value => $"{-value:00000}");
+        (Program older, Program newer) = (Older(Elsewhere()), Newer(Elsewhere()));
+        await older.Large.BuildAsync();
+        await newer.Large.BuildAsync();
+        await older.Numbers.PutAsync("!", 70);
+        await older.Numbers.PutAsync("10050", 55);
+        await Third().Large.BuildAsync();
+
+        if (isAsked)
+        {
+            await newer.Large.BuildAsync();
+        }
+
+        await Patience.UntilAsync(() => newer.CountAsync().Result == 2);
+    }
+
+    [Test]
     public async Task EmbeddedStore_IsComparedAgain_AfterARollback()
     {
         string folder = Directory.CreateTempSubdirectory().FullName;

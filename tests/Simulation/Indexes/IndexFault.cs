@@ -16,7 +16,7 @@ public enum IndexFault
     /// <summary>A program trusts its last check although the store was restored since.</summary>
     MemoryOutlivesRestore,
 
-    /// <summary>The mark names the store's newest revision, and not the one that was checked.</summary>
+    /// <summary>The mark and a build's record name the store's newest revision, not the checked one.</summary>
     MarkRunsAhead,
 
     /// <summary>A repair is written although its item has changed again.</summary>

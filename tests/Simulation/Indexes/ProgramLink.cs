@@ -4,6 +4,7 @@ using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Store;
+using Keelson.Store.Indexes.Layout;
 using Keelson.Workshop;
 using KeyValue = Keelson.Store.KeyValue;
 
@@ -23,6 +24,9 @@ internal sealed class ProgramLink(IndexRun run) : IServerStore
 
     /// <summary>The program was killed, so nothing more of it arrives.</summary>
     public bool IsCut { get; set; }
+
+    /// <summary>Its user has no right to write.</summary>
+    public bool IsReadOnly { get; set; }
 
     /// <summary>For scenarios: what happens just before each request arrives.</summary>
     public Func<Task>? Arriving { get; set; }
@@ -46,7 +50,9 @@ internal sealed class ProgramLink(IndexRun run) : IServerStore
         transaction.Write(encoded);
         TxnRequest request = TxnRequest.Parser.ParseFrom(encoded.Written);
         encoded.Release();
-        return CallAsync(() => run.Timeline.Execute(run.Fault == IndexFault.None ? request : Alter(request)));
+        return CallAsync(() => IsReadOnly && request.Success.Any(static each => each.RequestRange is null)
+            ? throw new StoreException(StoreError.PermissionDenied)
+            : run.Timeline.Execute(run.Fault == IndexFault.None ? request : Alter(request)));
     }
 
     public IAsyncEnumerable<WatchBatch> WatchAsync(
@@ -142,6 +148,13 @@ internal sealed class ProgramLink(IndexRun run) : IServerStore
             else if (run.Fault == IndexFault.MarkRunsAhead && IsOfIndex(put.Key, "~m"))
             {
                 put.Value = ByteString.CopyFromUtf8($"{run.Timeline.Revision}");
+            }
+            else if (run.Fault == IndexFault.MarkRunsAhead && IsOfIndex(put.Key, "%"))
+            {
+                var record = new KeyValue { Key = put.Key.ToByteArray(), Value = put.Value.ToByteArray() };
+                ComparedBuild[] builds = ComparedBuild.Read(record);
+                builds[0] = builds[0] with { Through = run.Timeline.Revision };
+                put.Value = ByteString.CopyFrom(ComparedBuild.Encode(builds).Span);
             }
         }
 

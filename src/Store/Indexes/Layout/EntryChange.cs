@@ -87,11 +87,13 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
             return new ReceiptPart(before.Index, [], IsCurrent: false);
         }
 
-        // What one reader has made of an item counts more than another's failure to read it.
+        // Current keys stay, because other builds may have compared them, and do so again only if the item changes.
+        // But what one reader has made of an item counts more than another's failure to read it.
         ReceiptPart chosen = ChangesItem ? before with { IsCurrent = false } : before;
         foreach (ReceiptPart wanted in Wanted)
         {
-            if (wanted.Index == before.Index && !(chosen.IsCurrent && IndexKeys.AreUnknown(wanted.Keys)))
+            if (wanted.Index == before.Index
+                && (!chosen.IsCurrent || (IndexKeys.AreUnknown(chosen.Keys) && !IndexKeys.AreUnknown(wanted.Keys))))
             {
                 chosen = wanted;
             }
