@@ -8,11 +8,13 @@ using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
+using Keelson.Machines.Checks;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Settings;
 using Keelson.Machines.Status;
 using Keelson.Machines.Upgrades;
+using Keelson.NodeAgent.Checks;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
@@ -30,9 +32,6 @@ internal sealed class MachineService : INodeAdministration
 
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>A status asks every machine, so any number of dashboards share one.</summary>
-    private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(5);
-
     /// <summary>A restore that is killed before it holds this master must not leave it without writes.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
@@ -43,7 +42,8 @@ internal sealed class MachineService : INodeAdministration
     private readonly MachineRole _role;
     private readonly HostContext _context;
     private readonly SharedWork<MachineReport> _report;
-    private readonly SharedWork<byte[]> _status;
+    private readonly SharedWork<CheckPage> _apiCheck;
+    private readonly SharedWork<CheckPage> _workCheck;
     private readonly UpgradeFollower _upgrades;
     private readonly SettingsFollower? _settings;
     private volatile StoreNode? _store;
@@ -57,8 +57,18 @@ internal sealed class MachineService : INodeAdministration
         _upgrades = new UpgradeFollower(program, directory, name, role, context);
         (_directory, _name, _role, _context) = (directory, name, role, context);
         _report = new(ReadReportAsync, TimeSpan.Zero, context.Time);
-        _status = new(ReadStatusAsync, StatusAgeMax, context.Time);
+        _apiCheck = new(async () => CheckPage.Of(await Checks.TryApiAsync()), TimeSpan.Zero, context.Time);
+        _workCheck = new(
+            async () => CheckPage.Of(await Checks.TryWorkAsync(MachineDirectory.ReadSettings(directory))),
+            TimeSpan.Zero,
+            context.Time);
+        Status = new StatusSource(
+            new MachineSurvey(directory, SurveyTimeout, context.Time) { IsInside = true }.RunAsync,
+            facts => new CheckSurvey(facts, context.Time).RunAsync(),
+            context.Time);
     }
+
+    public StatusSource Status { get; }
 
     /// <summary>Whether the machine has a store member, started or not.</summary>
     public bool HasMember { get; init; }
@@ -91,6 +101,8 @@ internal sealed class MachineService : INodeAdministration
 
     /// <summary>Null where <see cref="Admin"/> is.</summary>
     public Func<IReadOnlyList<string>>? ListTunnels { get; set; }
+
+    private MasterChecks Checks => new(Admin ?? throw new IOException("it is starting"), _name, _context.Time);
 
     public bool AreWritesPaused() =>
         Volatile.Read(ref _pausedAt) is not 0 and var since && _context.Time.GetElapsedTime(since) < PauseMax;
@@ -149,7 +161,9 @@ internal sealed class MachineService : INodeAdministration
     public async Task<byte[]?> RespondToClientAsync(string path, CancellationToken cancellation) =>
         path.Split('/') switch
         {
-            [StatusPage.Path] => await _status.GetAsync(cancellation),
+            [StatusPage.Path] => Encoding.UTF8.GetBytes((await Status.ReadAsync(cancellation)).ToJson()),
+            [CheckPages.Root, CheckPages.Api] => CheckPages.Write(await _apiCheck.GetAsync(cancellation)),
+            [CheckPages.Root, CheckPages.Work] => CheckPages.Write(await _workCheck.GetAsync(cancellation)),
             _ => await RespondToAnyAsync(path, cancellation),
         };
 
@@ -273,12 +287,5 @@ internal sealed class MachineService : INodeAdministration
         }
 
         return _store is { } store ? await store.FindVoteObstacleAsync() : "it is starting, or waits for a majority";
-    }
-
-    private async Task<byte[]> ReadStatusAsync()
-    {
-        var survey = new MachineSurvey(_directory, SurveyTimeout, _context.Time) { IsInside = true };
-        MachineFacts facts = await survey.RunAsync();
-        return Encoding.UTF8.GetBytes(new StatusPage(facts, MachineDiagnosis.Of(facts)).ToJson());
     }
 }

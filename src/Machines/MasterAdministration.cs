@@ -78,6 +78,7 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
     public void Attach(ControlPlaneHost master)
     {
         _service?.Admin = master.Admin;
+        _service?.Status.AddTo(master.Server.Meter);
         _service?.ListTunnels = master.Server.Tunnels.ListNodes;
     }
 

@@ -1,6 +1,7 @@
 using Keelson.Base;
 using Keelson.Client;
 using Keelson.Client.Events;
+using Keelson.NodeAgent.Checks;
 using Keelson.NodeAgent.Clocks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Devices;
@@ -92,7 +93,10 @@ public sealed class NodeAgentHost : IAsyncDisposable
             Addresses = options.Node.Addresses,
         };
         _workers = new PodWorkers(_agent);
+        Checks = new NodeChecks(_agent, _workers, options.Network);
     }
+
+    internal NodeChecks Checks { get; }
 
     internal IContainerRuntime Runtime => _options.Runtime;
 
@@ -226,6 +230,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
             await _server.DisposeAsync();
         }
 
+        await Checks.DisposeAsync();
         await _workers.DisposeAsync();
     }
 
@@ -295,7 +300,7 @@ public sealed class NodeAgentHost : IAsyncDisposable
     {
         if (_server is null && _options.Server is { } serving)
         {
-            var server = new NodeServer(_agent, _workers, serving) { Metrics = _options.Metrics };
+            var server = new NodeServer(_agent, _workers, serving) { Metrics = _options.Metrics, Checks = Checks };
             try
             {
                 await server.StartAsync(cancellation);

@@ -36,8 +36,20 @@ internal static class WellKnown
     /// <summary>The type of Keelson's own CNI plugin, as <see cref="NetworkPluginAnnotation"/> has it.</summary>
     public const string OwnNetworkPlugin = "keelson";
 
+    /// <summary>Where the Ingress controller runs that the masters install.</summary>
+    public const string IngressNamespace = "ingress";
+    public const string IngressService = "traefik";
+
+    /// <summary>Where the objects are that a master creates for a moment, to check the cluster.</summary>
+    public const string CheckNamespace = "kube-system";
+    public const string CheckPrefix = "keelson-check-";
+
     public const string PodResizeFeature = "InPlacePodLevelResourcesVerticalScaling";
     public const string InitContainerResizeFeature = "InPlacePodVerticalScalingInitContainers";
 
     public const string ClaimFinalizer = "kubernetes.io/pvc-protection";
+
+    /// <summary>Whether an object is a check's, which leaves neither events nor records of changes behind.</summary>
+    public static bool IsOfCheck(string space, string name) =>
+        space == CheckNamespace && name.StartsWith(CheckPrefix, StringComparison.Ordinal);
 }

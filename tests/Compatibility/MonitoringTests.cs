@@ -40,7 +40,8 @@ public sealed partial class MonitoringTests
         string[] named = [.. MetricName().Matches(await File.ReadAllTextAsync(Path.Combine(Folder, file)))
             .Select(static match => match.Value).Distinct()];
         Assert.That(named, Has.Length.GreaterThan(8));
-        Assert.That(named.Except(exported), Is.Empty);
+        // Only a master has a status. CheckedClusterTests covers those metrics.
+        Assert.That(named.Except(exported), Has.All.StartWith("keelson_status_"));
     }
 
     [Test]

@@ -211,3 +211,33 @@ groups:
         annotations:
           summary: Open files run out; then new connections wait.
           description: '{{ $labels.instance }}: {{ $value | humanizePercentage }} are used. Raise the limit (LimitNOFILE).'
+
+  # From the masters' API servers, under any job name.
+  - name: keelson-status
+    rules:
+      - alert: keelsonStatusHasFault
+        expr: max by (job, topic) (keelson_status_findings{severity="fault"}) > 0
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: Something that users need does not work.
+          description: '`keelson status` on a master shows the fault in "{{ $labels.topic }}", and what to do.'
+
+      - alert: keelsonStatusHasWarning
+        expr: max by (job, topic) (keelson_status_findings{severity="warning"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: Everything works, but somebody should act.
+          description: '`keelson status` on a master shows the warning in "{{ $labels.topic }}", and what to do.'
+
+      - alert: keelsonStatusIsUnknown
+        expr: time() - max by (job) (keelson_status_timestamp_seconds) > 3600
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: No master has diagnosed the cluster for an hour.
+          description: 'Run `keelson status` on a master.'

@@ -49,7 +49,7 @@ internal static class ChangeRules
     public static bool IsFollowed(KubernetesObject value) => value is Endpoints or EndpointSlice
         ? value.Metadata.OwnerReferences is not { Count: > 0 }
             && !IsMadeForService(label => value.Metadata.Labels?.GetValueOrDefault(label))
-        : value is not (Lease or Event);
+        : value is not (Lease or Event) && !WellKnown.IsOfCheck(value.Metadata.Namespace, value.Metadata.Name);
 
     public static bool IsNeverRecorded(string resource) =>
         resource is "events" or "events.events.k8s.io" or "leases.coordination.k8s.io";

@@ -43,6 +43,33 @@ internal static class TcpDialer
         };
     }
 
+    /// <summary>For a socket that has to be made on a certain thread, such as one in a pod's network.</summary>
+    public static Socket CreateSocket(IPEndPoint target) =>
+        // Nagle's algorithm would delay small messages.
+        new(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+
+    /// <summary>Connects a socket of <see cref="CreateSocket"/>, and disposes of it if that fails.</summary>
+    /// <inheritdoc cref="OpenAsync"/>
+    public static async Task<Socket> ConnectAsync(
+        Socket socket, IPEndPoint target, IPAddress? source, CancellationToken cancellation)
+    {
+        try
+        {
+            if (source is not null)
+            {
+                socket.Bind(new IPEndPoint(source, 0));
+            }
+
+            await socket.ConnectAsync(target, cancellation);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>The families take turns (RFC 8305, section 4). A source rules out the other family.</summary>
     internal static IPAddress[] Order(IEnumerable<IPAddress> addresses, IPAddress? source) =>
     [
@@ -68,24 +95,6 @@ internal static class TcpDialer
             or SocketError.AddressFamilyNotSupported,
     })!;
 
-    private static async Task<Socket> AttemptAsync(IPEndPoint target, IPAddress? source, CancellationToken cancellation)
-    {
-        // Nagle's algorithm would delay small messages.
-        var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            if (source is not null)
-            {
-                socket.Bind(new IPEndPoint(source, 0));
-            }
-
-            await socket.ConnectAsync(target, cancellation);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private static async Task<Socket> AttemptAsync(IPEndPoint target, IPAddress? source, CancellationToken end) =>
+        await ConnectAsync(CreateSocket(target), target, source, end);
 }

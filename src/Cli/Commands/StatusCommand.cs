@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+using Keelson.Machines.Checks;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Status;
 using Keelson.Tools.Setup;
@@ -12,6 +14,9 @@ internal static class StatusCommand
 
     /// <summary>Long enough for an election.</summary>
     private static readonly TimeSpan RepeatDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>Longer than the checks of a small cluster that works.</summary>
+    private static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(5);
 
     public static Command Create()
     {
@@ -58,9 +63,28 @@ internal static class StatusCommand
             facts = await new MachineSurvey(directory, PatientTimeout, TimeProvider.System).RunAsync();
         }
 
+        facts = facts with
+        {
+            Checks = await CheckAsync(facts),
+            LastError = facts is { IsInstalled: true, Runs: false }
+                ? await new Systemctl(TimeProvider.System).FindLastErrorAsync(ServiceStart.Unit)
+                : null,
+        };
         Finding[] settings = FormerMachine.In(directory).Unit is { } unit
             ? OverriddenKeys.Find(unit, flag => options.FindNamed(flag)?.FindPathKind())
             : [];
         return new StatusPage(facts, [.. MachineDiagnosis.Of(facts), .. settings]);
+    }
+
+    private static async Task<CheckFacts?> CheckAsync(MachineFacts facts)
+    {
+        Task<CheckFacts?> checking = new CheckSurvey(facts, TimeProvider.System).RunAsync();
+        await checking.WaitAtMost(QuietTime, TimeProvider.System);
+        if (!checking.IsCompleted)
+        {
+            await Console.Error.WriteLineAsync("the machines are still trying the cluster's functions");
+        }
+
+        return await checking;
     }
 }

@@ -18,12 +18,12 @@ internal static class MasterTaskFlags
         "--manifests-dir", "Directory of manifests to apply. Defaults to manifests in the data directory.");
 
     private static readonly Option<string> Ingress = Define.Text(
-        "--ingress-controller", "none", "Ingress controller to run on ports 80 and 443 of every node: traefik or none.")
+        FlagNames.Ingress, "none", "Ingress controller to run on ports 80 and 443 of every node: traefik or none.")
         .Accepting(static name => name is "traefik" or "none", "traefik or none")
         .Shared(FlagSharing.Masters);
 
     private static readonly Option<bool> Gateways = Define.Flag<bool>(
-        "--gateway-api", "Run Traefik on ports 80 and 443 of every node, for Gateways as well as Ingresses.")
+        FlagNames.GatewayApi, "Run Traefik on ports 80 and 443 of every node, for Gateways as well as Ingresses.")
         .Shared(FlagSharing.ComparedValue);
 
     private static readonly Option<string> VirtualAddress = Define.Flag<string>(

@@ -84,6 +84,11 @@ public sealed class EventRecorder : IAsyncDisposable
     /// <param name="message">For people.</param>
     public void Record(ObjectReference about, string type, string reason, string message)
     {
+        if (WellKnown.IsOfCheck(about.Namespace, about.Name))
+        {
+            return;
+        }
+
         DateTimeOffset now = _time.GetUtcNow();
         var value = new Event
         {

@@ -33,6 +33,8 @@ internal sealed record ClusterSettings(FlagSet Flags)
 
     public bool HasScheduler => !Flags.IsOn(FlagNames.DisableScheduler);
 
+    public bool HasIngress => Flags.Find(FlagNames.Ingress) is not (null or "none") || Flags.IsOn(FlagNames.GatewayApi);
+
     /// <summary>The URLs of an external store; null if each master runs a store member.</summary>
     public string? StoreUrls => Flags.Find(FlagNames.StoreUrls);
 

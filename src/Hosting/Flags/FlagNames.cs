@@ -14,6 +14,8 @@ internal static class FlagNames
     public const string DisableControllers = "--disable-controllers";
     public const string DisableScheduler = "--disable-scheduler";
     public const string EncryptionFile = "--encryption-provider-config";
+    public const string GatewayApi = "--gateway-api";
+    public const string Ingress = "--ingress-controller";
     public const string KeepPods = "--keep-pods";
     public const string NetworkPolicy = "--network-policy";
     public const string NodeIP = "--node-ip";

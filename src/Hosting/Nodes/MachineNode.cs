@@ -41,6 +41,7 @@ internal sealed class MachineNode : IAsyncDisposable
     private readonly OfflineObjects? _stored;
     private NodeNetwork? _network;
     private NodeAgentHost? _agent;
+    private CheckSocket? _checks;
     private bool _hasEnded;
 
     private MachineNode(MachineNodeOptions options, HostContext context)
@@ -119,6 +120,7 @@ internal sealed class MachineNode : IAsyncDisposable
                 Logger = node._logger,
             };
             node._agent = await NodeAgentHost.StartAsync(agent, CancellationToken.None);
+            await node.OpenChecksAsync(options.DataDirectory);
             return node;
         }
         catch (Exception exception)
@@ -157,6 +159,11 @@ internal sealed class MachineNode : IAsyncDisposable
 
         _hasEnded = true;
         await _sandboxes.DisposeAsync();
+        if (_checks is not null)
+        {
+            await _checks.DisposeAsync();
+        }
+
         bool comesBack = false;
         if (_agent is not null)
         {
@@ -187,6 +194,21 @@ internal sealed class MachineNode : IAsyncDisposable
         _prober.Dispose();
         _runtime.Dispose();
         _metrics.Dispose();
+    }
+
+    /// <summary>A master asks its own node at its port. A full disk must not keep a node from starting.</summary>
+    private async Task OpenChecksAsync(string directory)
+    {
+        try
+        {
+            _checks = directory.Length > 0 && MachineFile.Find(directory) is { IsMaster: false }
+                ? await CheckSocket.OpenAsync(directory, _agent!.Checks.RespondAsync)
+                : null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            _logger.LogWarnings([$"only a master can check this node: {exception.Message}"]);
+        }
     }
 
     private NodeDescription DescriptionOf(MachineNodeOptions options, string address)

@@ -92,6 +92,23 @@ internal sealed class Systemctl(TimeProvider time)
         }
     }
 
+    /// <summary>The last line of a unit whose process has exited with an error; null for any other unit.</summary>
+    public async Task<string?> FindLastErrorAsync(string unit)
+    {
+        try
+        {
+            string[] own = [$"_SYSTEMD_UNIT={unit}", "--lines", "1", "--output", "cat", "--quiet", "--no-pager"];
+            return await ShowAsync(unit, "Result") is "exit-code" or "start-limit-hit"
+                && (await new Tool("journalctl", time).RunAsync(own, CancellationToken.None)).Trim() is [_, ..] line
+                ? line
+                : null;
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>At each restart systemd writes six such lines for wireguard-go, which is meant to stay.</summary>
     private static bool IsAboutKeptProcess(string line) =>
         line.Contains("Found left-over process", StringComparison.Ordinal)

@@ -41,6 +41,7 @@ internal static class ClusterDiagnosis
                 Topic = same.Key.Topic == MachineDiagnosis.OwnTopic ? Topic : same.Key.Topic,
                 Text = $"on {Finding.List(same)}: {same.Key.Text}",
                 Advice = $"there: {same.Key.Advice}",
+                Machines = [.. same],
             };
         }
 
@@ -49,7 +50,7 @@ internal static class ClusterDiagnosis
             yield return Finding.Warn(
                 Topic,
                 $"the master {off.Name} does not run",
-                $"start it; if it is gone for good, {facts.Command("leave", off.Name)}");
+                $"start it; if it is gone for good, {facts.Command("leave", off.Name)}").About(off.Name);
         }
 
         IEnumerable<IGrouping<MachineResponse, string>> silent =
@@ -64,7 +65,7 @@ internal static class ClusterDiagnosis
                 same.Key.IsUnsupported
                     ? "stop it, and start this release there, as \"Upgrading\" in the manual says"
                     : "`keelson status` there shows it; if that is well, open the cluster's ports between the two"
-                        + facts.Reconnect());
+                        + facts.Reconnect()).About(same);
         }
     }
 

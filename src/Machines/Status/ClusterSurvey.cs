@@ -110,7 +110,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
             var machine = new ClusterMachine(node.Name, MachineRole.Node, known)
             {
                 IsDown = node.Error is not null,
-                IsKubelet = !node.Version.Contains("+keelson", StringComparison.Ordinal),
+                IsKubelet = node.IsKubelet,
             };
             if (machine.IsDown || machine.IsKubelet)
             {

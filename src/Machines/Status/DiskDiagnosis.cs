@@ -15,19 +15,21 @@ internal static class DiskDiagnosis
     {
         if (OfData(facts.Disk, facts.Now, isAlone: store.Members.Count <= 1) is { } data)
         {
-            yield return data;
+            yield return data.About(facts.OwnName);
         }
 
         if (store.NamesWith("disk:STALLED") is [_, ..] stalled)
         {
             yield return Finding.Error(
-                Topic, $"does not respond on {Finding.List(stalled)}", $"{Examine}; the store resumes by itself");
+                Topic, $"does not respond on {Finding.List(stalled)}", $"{Examine}; the store resumes by itself")
+                .About(stalled);
         }
 
         if (store.NamesWith("disk:SLOW") is [_, ..] slow)
         {
             yield return Finding.Warn(
-                Topic, $"writes are slow on {Finding.List(slow)}", "find what else uses the disk, or use a faster one");
+                Topic, $"writes are slow on {Finding.List(slow)}", "find what else uses the disk, or use a faster one")
+                .About(slow);
         }
     }
 

@@ -1,14 +1,29 @@
+using System.Text.Json.Serialization;
+
 namespace Keelson.Machines.Status;
 
 /// <summary>A line of <c>keelson status</c>.</summary>
 /// <param name="Severity">How bad it is.</param>
 /// <param name="Topic">What it is about.</param>
-/// <param name="Advice">The next thing to do; empty if the severity is Ok.</param>
+/// <param name="Advice">The next thing to do; empty unless it is a problem.</param>
 internal sealed record Finding(FindingSeverity Severity, string Topic, string Text, string Advice)
 {
     private const int NamedMax = 5;
 
+    /// <summary>
+    /// The machines that it is about; empty if it is about the whole cluster. A topic and a machine identify a problem
+    /// across time, while its text changes.
+    /// </summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> Machines { get; init; } = [];
+
+    /// <summary>Whether somebody has to act.</summary>
+    [JsonIgnore]
+    public bool IsProblem => Severity >= FindingSeverity.Warning;
+
     public static Finding Ok(string topic, string text) => new(FindingSeverity.Ok, topic, text, "");
+
+    public static Finding Unchecked(string topic, string text) => new(FindingSeverity.Unchecked, topic, text, "");
 
     public static Finding Warn(string topic, string text, string advice) =>
         new(FindingSeverity.Warning, topic, text, advice);
@@ -30,9 +45,17 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
 
     public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
+    public Finding About(params IEnumerable<string> machines) => this with { Machines = [.. machines.Distinct()] };
+
     public override string ToString()
     {
-        string mark = Severity == FindingSeverity.Ok ? "ok" : Severity == FindingSeverity.Warning ? "WARN" : "FAULT";
+        string mark = Severity switch
+        {
+            FindingSeverity.Ok => "ok",
+            FindingSeverity.Unchecked => "?",
+            FindingSeverity.Warning => "WARN",
+            _ => "FAULT",
+        };
         return $"{mark,-7}{Printable(Topic),-14}{Printable(Text)}"
             + (Advice.Length > 0 ? $"\n{"",-21}-> {Printable(Advice)}" : "");
     }
@@ -45,6 +68,9 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
 internal enum FindingSeverity
 {
     Ok,
+
+    /// <summary>It cannot be tried in this cluster, so it is neither known to work nor known to fail.</summary>
+    Unchecked,
 
     /// <summary>Everything works, but somebody should act.</summary>
     Warning,

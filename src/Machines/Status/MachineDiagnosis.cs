@@ -25,7 +25,7 @@ internal static class MachineDiagnosis
     /// <summary>What a machine that stays out knows of its former cluster would only mislead.</summary>
     public static IReadOnlyList<Finding> Of(MachineFacts facts) => facts switch
     {
-        { HeldBy: { } restorer } => [OfHold(restorer, facts)],
+        { HeldBy: { } restorer } => [OfHold(restorer, facts).About(facts.OwnName)],
         { Verdict.StaysOut: true } => [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)],
         _ => OfAll(facts),
     };
@@ -39,8 +39,7 @@ internal static class MachineDiagnosis
 
     private static Finding[] OfAll(MachineFacts facts) =>
     [
-        .. OfMachine(facts),
-        .. StoreDiagnosis.OfVerdict(facts),
+        .. AboutOwn(facts, [.. OfMachine(facts), .. StoreDiagnosis.OfVerdict(facts)]),
         // What a master knows of a store that it is locked out of would only mislead.
         .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
         .. DiskDiagnosis.OfLosses(facts),
@@ -57,13 +56,17 @@ internal static class MachineDiagnosis
         .. WireGuardDiagnosis.Of(facts),
         .. VxlanDiagnosis.Of(facts),
         .. facts.Policies?.Diagnose() ?? [],
+        .. CheckDiagnosis.Of(facts),
         .. VolumeDiagnosis.Of(facts),
-        .. TaskDiagnosis.Of(facts),
+        .. AboutOwn(facts, TaskDiagnosis.Of(facts)),
         .. ClusterDiagnosis.OfEncryption(facts),
         .. OfVersions(facts),
-        .. OfCertificates(facts),
+        .. AboutOwn(facts, OfCertificates(facts)),
         .. ClusterDiagnosis.OfOthers(facts),
     ];
+
+    private static IEnumerable<Finding> AboutOwn(MachineFacts facts, IEnumerable<Finding> findings) =>
+        findings.Select(finding => finding.About(facts.OwnName));
 
     /// <summary>The problems that a machine sees in its own files, for its <see cref="MachineReport"/>.</summary>
     public static Finding[] OfOwn(MachineFacts facts)
@@ -75,7 +78,7 @@ internal static class MachineDiagnosis
             .. TaskDiagnosis.Of(facts),
             .. OfCertificates(facts),
         ];
-        return [.. all.OfType<Finding>().Where(static finding => finding.Severity != FindingSeverity.Ok)];
+        return [.. all.OfType<Finding>().Where(static finding => finding.IsProblem)];
     }
 
     /// <summary>Whether load alone could explain an error: a timeout, or an election.</summary>
@@ -83,7 +86,7 @@ internal static class MachineDiagnosis
         && (facts.Store is { Leader: null or "" }
             || facts.Machines.Any(static machine => machine.Report?.VoteObstacle is not null)
             || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
-            || facts.Leases.Any(lease => OfLease(lease, facts.Now).Severity != FindingSeverity.Ok)
+            || facts.Leases.Any(lease => OfLease(lease, facts.Now).IsProblem)
             || facts.Machines.Any(static machine => machine.Report is { HasRuntimeTimedOut: true })
             || FailuresOf(facts).Any(static failure => failure?.Kind == FailureKind.TimedOut));
 
@@ -91,9 +94,14 @@ internal static class MachineDiagnosis
     {
         int errors = findings.Count(static finding => finding.Severity == FindingSeverity.Fault);
         int warnings = findings.Count(static finding => finding.Severity == FindingSeverity.Warning);
-        return errors + warnings == 0
-            ? "All is well."
-            : $"{Finding.Count(errors, "fault")}, {Finding.Count(warnings, "warning")}.";
+        if (errors + warnings > 0)
+        {
+            return $"{Finding.Count(errors, "fault")}, {Finding.Count(warnings, "warning")}.";
+        }
+
+        return findings.Any(static finding => finding.Severity == FindingSeverity.Unchecked)
+            ? "No problem was found, but not everything could be checked."
+            : "All is well.";
     }
 
     private static QueryFailure?[] FailuresOf(MachineFacts facts) =>
@@ -116,6 +124,10 @@ internal static class MachineDiagnosis
             null when facts.Runs => Finding.Ok(Topic, $"{who} runs"),
             null when facts.IsCopy =>
                 Finding.Error(Topic, CopiedNode.Describe(facts.Machine!.Name), CopiedNode.Advise(facts.Directory)),
+            null when facts.LastError is { } last => Finding.Error(
+                Topic,
+                $"{who} does not run, and has ended with: {last}",
+                $"correct that, and run {facts.Start()}; for more, {facts.ReadLog()}"),
             null => Finding.Error(Topic, $"{who} does not run", facts.Start()),
             { IsPaused: true } process => Finding.Error(
                 Topic, $"{who} is paused", $"`kill -CONT {process.Id}` resumes it"),
@@ -184,7 +196,7 @@ internal static class MachineDiagnosis
 
         foreach (ServerFacts server in facts.Servers.Where(static server => !server.IsReady))
         {
-            yield return server switch
+            Finding finding = server switch
             {
                 // A node behind a router may never reach that address. The masters say whether one of them is down.
                 { Error: { } error, IsStranger: false } when facts.IsNode && ready.Length > 0 => Finding.Warn(
@@ -201,6 +213,7 @@ internal static class MachineDiagnosis
                     $"{server.Address} responds, but its store does not",
                     facts.IsNode ? "`keelson status` on that master shows why" : "fix the store first"),
             };
+            yield return finding.About(facts.NameOf(server));
         }
     }
 
@@ -250,11 +263,20 @@ internal static class MachineDiagnosis
                 $"the cluster has no node {facts.Machine!.Name}",
                 $"a restart registers it; if it has left, stop it, and {facts.Command("leave", "--force")} clears it");
         }
-        else if (ready.Length > 0 || facts.Nodes.Count == 0)
+        else if (facts.Nodes.Count == 0)
         {
-            string text = facts.IsNode ? "this one is ready"
-                : ready.Length == 0 ? "none"
-                : $"{ready.Length} of {facts.Nodes.Count} ready";
+            yield return Finding.Unchecked(Topic, "none, so no pod can run");
+        }
+        else if (!facts.IsNode && ready.Length > 0 && Array.TrueForAll(ready, static node => node.IsCordoned))
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"no new pod can run, because every ready node is cordoned: {cordoned}",
+                $"{facts.Kubectl("uncordon", ready[0].Name)} opens one again");
+        }
+        else if (ready.Length > 0)
+        {
+            string text = facts.IsNode ? "this one is ready" : $"{ready.Length} of {facts.Nodes.Count} ready";
             yield return Finding.Ok(Topic, text + (cordoned.Length > 0 ? $"; cordoned: {cordoned}" : ""));
         }
 
@@ -266,7 +288,8 @@ internal static class MachineDiagnosis
                 $"not ready: {Finding.List(same.Select(static node => node.Name))} ({same.Key})",
                 same.All(node => node.Name == facts.Machine?.Name) || facts.Machine is null ? facts.ReadLog()
                     : $"`keelson status` there shows why{facts.Reconnect()}; if it is lost, "
-                        + facts.Command("leave", same.First(node => node.Name != facts.Machine.Name).Name));
+                        + facts.Command("leave", same.First(node => node.Name != facts.Machine.Name).Name))
+                .About(same.Select(static node => node.Name));
         }
 
         foreach (IGrouping<string, string> same in
@@ -275,7 +298,7 @@ internal static class MachineDiagnosis
             yield return Finding.Warn(
                 Topic,
                 $"{same.Key}: {Finding.List(same)}",
-                $"{facts.Kubectl("describe", "node", same.First())} shows details");
+                $"{facts.Kubectl("describe", "node", same.First())} shows details").About(same);
         }
     }
 

@@ -1,6 +1,7 @@
 using Keelson.Base.Identity;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Manifests;
+using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.Objects;
@@ -25,6 +26,9 @@ internal sealed record MachineFacts
 
     /// <summary>Whether systemd runs this directory.</summary>
     public bool IsInstalled { get; init; }
+
+    /// <summary>What the service printed last before it failed; null unless it is known to have failed.</summary>
+    public string? LastError { get; init; }
 
     /// <summary>The arguments of the last start; empty if they are not known.</summary>
     public IReadOnlyList<string> StartArguments { get; init; } = [];
@@ -116,6 +120,12 @@ internal sealed record MachineFacts
 
     public BackupLag? ContinuousBackup { get; init; }
 
+    /// <summary>Null if nothing was tried.</summary>
+    public CheckFacts? Checks { get; init; }
+
+    /// <summary>A cluster of one machine learns its name from its own report.</summary>
+    public string OwnName => Machine?.Name ?? Machines.FirstOrDefault(IsOwn)?.Name ?? "this machine";
+
     public bool IsNode => Machine is { Role: MachineRole.Node };
 
     public bool IsArbiter => Machine is { IsArbiter: true };
@@ -157,6 +167,15 @@ internal sealed record MachineFacts
     /// <summary>A cluster of one machine has one master, and so needs no name for it.</summary>
     public bool IsOwn(ClusterMachine other) => other.Role == (Machine?.Role ?? MachineRole.Master)
         && (Machine is null || other.Name == Machine.Name);
+
+    /// <summary>The name of the master that runs an API server, or else the server's address.</summary>
+    public string NameOf(ServerFacts server)
+    {
+        string host = new Uri($"https://{server.Address}").Host;
+        string? known = Store?.Masters?.FirstOrDefault(master => master.Value == server.Address).Key
+            ?? Store?.Members.FirstOrDefault(member => member.Url.Length > 0 && new Uri(member.Url).Host == host)?.Name;
+        return server.IsOwn ? OwnName : known ?? server.Address;
+    }
 
     /// <summary>Null if the machine has no store member.</summary>
     public StoreMemberFacts? MemberOf(ClusterMachine machine)
@@ -285,6 +304,10 @@ internal sealed record NodeFacts(string Name, string Version)
     public bool IsCordoned { get; init; }
 
     public bool IsSimulated { get; init; }
+
+    public bool IsKubelet => !IsSimulated && !Version.Contains("+keelson", StringComparison.Ordinal);
+
+    public IReadOnlyList<string> PodRanges { get; init; } = [];
 
     /// <summary>The type of the CNI plugin that connects its pods; empty if it has named none.</summary>
     public string NetworkPlugin { get; init; } = "";

@@ -75,10 +75,22 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     public required IReadOnlyList<Finding> Findings { get; init; }
 
     /// <exception cref="JsonException">The bytes are no report.</exception>
-    public static MachineReport Parse(byte[] page) =>
-        JsonSerializer.Deserialize(page, StatusJson.Default.MachineReport) ?? throw new JsonException("it is null");
+    public static MachineReport Parse(byte[] page)
+    {
+        // The serializer refuses null for a property, but not for an item of a list or of a map.
+        MachineReport? report = JsonSerializer.Deserialize(page, StatusJson.Default.MachineReport);
+        return report is null || report.ListItems().Contains(null)
+            ? throw new JsonException("its report has a null in place of a value")
+            : report;
+    }
 
     public byte[] ToPage() => JsonSerializer.SerializeToUtf8Bytes(this, StatusJson.Default.MachineReport);
+
+    private object?[] ListItems() =>
+    [
+        .. Peers, .. Findings, .. Tunnels ?? [], .. Revoked ?? [], .. Volumes?.Names ?? [], .. Volumes?.Released ?? [],
+        .. WireGuard?.Silent ?? [], .. WireGuard?.Relayed.Values ?? [], .. Vxlan?.Silent ?? [], .. Vxlan?.Cut ?? [],
+    ];
 }
 
 /// <summary>Generated, as the native program has no reflection.</summary>

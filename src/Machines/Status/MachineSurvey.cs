@@ -21,7 +21,7 @@ using Keelson.Objects.MetaV1;
 
 namespace Keelson.Machines.Status;
 
-/// <summary>Collects the facts about a machine and its cluster. It changes nothing, and no error stops it.</summary>
+/// <summary>Collects the facts about a machine and its cluster. No error stops it.</summary>
 /// <param name="timeout">The time limit of each query. Independent queries run concurrently.</param>
 internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
@@ -37,6 +37,9 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     /// <summary>Nodes that it rejects are left out of the machines.</summary>
     public Func<string, bool> AsksNode { get; init; } = static _ => true;
+
+    /// <summary>Whether the machines also try what users need, which starts a sandbox on each node.</summary>
+    public bool Checks { get; init; }
 
     /// <summary>The facts that the machine's own files and sockets give.</summary>
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
@@ -78,6 +81,13 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     /// <exception cref="IOException">The directory does not belong to a machine.</exception>
     public async Task<MachineFacts> RunAsync()
+    {
+        MachineFacts facts = await AskAsync();
+        var checks = new CheckSurvey(facts, time) { AsksNode = AsksNode };
+        return Checks ? facts with { Checks = await checks.RunAsync() } : facts;
+    }
+
+    private async Task<MachineFacts> AskAsync()
     {
         MachineFacts facts = await ReadOwnAsync();
         ClusterSettings cluster = MachineDirectory.ReadSettings(directory);
@@ -279,6 +289,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
             Address = node.Status.Addresses?.Find(
                 static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",
+            PodRanges = node.Spec.PodCIDRs ?? [],
             MissingVolumes = MissingVolume.ReportedBy(node),
         };
     }

@@ -21,5 +21,5 @@ internal sealed record MissingVolume(string Machine, string Claim, string Path)
         "volumes",
         $"the directory of claim {Claim} has vanished from {Machine}, so its containers cannot start",
         $"on {Machine}, put its data back at {Path}, or start empty with "
-            + $"`{ShellLine.Of(["mkdir", "-p", "-m", "777", Path])}`");
+            + $"`{ShellLine.Of(["mkdir", "-p", "-m", "777", Path])}`").About(Machine);
 }

@@ -22,7 +22,19 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
     private readonly ILookup<string, NodeFacts> _nodes = facts.Nodes.ToLookup(static node => node.Name);
     private readonly NodeWays _ways = new(facts.Machines);
 
-    public bool IsHealthy => findings.All(static finding => finding.Severity == FindingSeverity.Ok);
+    private readonly ILookup<string, FindingSeverity> _severities = findings
+        .SelectMany(static finding => finding.Machines, static (finding, name) => (Name: name, finding.Severity))
+        .ToLookup(static each => each.Name, static each => each.Severity);
+
+    public bool IsHealthy => !findings.Any(static finding => finding.IsProblem);
+
+    public IReadOnlyList<Finding> Findings => findings;
+
+    public DateTimeOffset Time => facts.Now;
+
+    public int MasterCount => facts.Servers.Count;
+
+    public static string WordOf(FindingSeverity severity) => severity.ToString().ToLowerInvariant();
 
     public string ToText() =>
         (facts.Machines.Count > 1 ? $"{DescribeMachines()}\n\n" : "")
@@ -32,6 +44,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
     public string ToJson() => new JsonObject
     {
         ["healthy"] = IsHealthy,
+        ["summary"] = MachineDiagnosis.Summarize(findings),
         ["machines"] = new JsonArray([.. facts.Machines.Select(ToJson)]),
         ["findings"] = new JsonArray([.. findings.Select(ToJson)]),
     }.ToJsonString(new JsonSerializerOptions
@@ -46,6 +59,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["topic"] = finding.Topic,
         ["text"] = finding.Text,
         ["advice"] = finding.Advice,
+        ["machines"] = new JsonArray([.. finding.Machines.Select(static name => JsonValue.Create(name))]),
     };
 
     private static JsonObject ToJson(ReleasedDirectory released) => new()
@@ -55,8 +69,6 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["until"] = released.Until,
         ["path"] = released.Path,
     };
-
-    private static string WordOf(FindingSeverity severity) => severity.ToString().ToLowerInvariant();
 
     private JsonObject ToJson(ClusterMachine machine) => new()
     {
@@ -136,7 +148,9 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
             && _nodes[machine.Name].Any(static node => node.Error is not null);
         return report.VoteObstacle is not null || isNodeDown
             ? WordOf(FindingSeverity.Fault)
-            : WordOf(report.Findings.Select(static finding => finding.Severity).DefaultIfEmpty().Max());
+            : WordOf(report.Findings.Select(static finding => finding.Severity)
+                .Concat(_severities[machine.Name].Where(static each => each != FindingSeverity.Unchecked))
+                .DefaultIfEmpty().Max());
     }
 
     private string? VersionOf(ClusterMachine machine) =>

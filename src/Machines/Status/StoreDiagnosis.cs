@@ -72,19 +72,21 @@ internal static class StoreDiagnosis
                     : hasMajority
                         ? $"start it; if it is lost, {facts.OnMaster("leave", member.Name)} and join another "
                             + (member.IsArbiter ? "arbiter" : "master")
-                    : "start it, or fix the network between the masters");
+                    : "start it, or fix the network between the masters").About(member.Name);
             }
             else if (member.IsLearner)
             {
                 yield return Finding.Warn(
-                    Topic, $"{member.Name} is catching up, and does not vote yet", "wait; it is promoted by itself");
+                    Topic, $"{member.Name} is catching up, and does not vote yet", "wait; it is promoted by itself")
+                    .About(member.Name);
             }
             else if (hasMajority && store.Leader is not "" && member.Response?.Report?.VoteObstacle is { } obstacle)
             {
                 yield return Finding.Error(
                     Topic,
                     $"the vote of {member.Name} does not count: {obstacle}",
-                    $"check again; if it lasts, `keelson status` and the log of {member.Name} say more");
+                    $"check again; if it lasts, `keelson status` and the log of {member.Name} say more")
+                    .About(member.Name);
             }
         }
     }
@@ -215,7 +217,8 @@ internal static class StoreDiagnosis
         string low = Finding.List(store.NamesWith("disk:LOW"));
         if (low.Length > 0)
         {
-            yield return Finding.Error(Space, $"the disk is nearly full on {low}", "free space there");
+            yield return Finding.Error(Space, $"the disk is nearly full on {low}", "free space there")
+                .About(store.NamesWith("disk:LOW"));
         }
 
         if (HasAlarm(store, "NOSPACE"))

@@ -27,27 +27,29 @@ internal static class WireGuardDiagnosis
                 Topic,
                 $"it is not used by {NamesOf(plain)}, whose pods cannot talk to those of "
                     + NamesOf(facts.Nodes.Where(static node => node.HasWireGuard)),
-                "give all machines the same --pod-network, as with `keelson config set pod-network=wireguard`");
+                "give all machines the same --pod-network, as with `keelson config set pod-network=wireguard`")
+                .About(plain.Select(static node => node.Name));
         }
 
         (string Name, PeerReport Peers)[] reports = [.. ReportsOf(facts)];
         HashSet<string> ready = [.. running.Select(static node => node.Name)];
         // A machine that is off counts as ready for most of a minute, and no firewall is to blame for it.
         ready.ExceptWith(from machine in facts.Machines where machine.Report is null select machine.Name);
-        string[] silent =
+        string[][] silent =
         [
-            .. (from report in reports
-                from peer in report.Peers.Silent
-                where facts.IsNode || ready.Contains(peer)
-                select Finding.Pair(report.Name, peer)).Distinct(),
+            .. from report in reports
+               from peer in report.Peers.Silent
+               where facts.IsNode || ready.Contains(peer)
+               select (string[])[report.Name, peer],
         ];
         if (silent.Length > 0)
         {
+            string pairs = Finding.List(silent.Select(static ends => Finding.Pair(ends[0], ends[1])).Distinct());
             yield return new Finding(
                 facts.IsNode ? FindingSeverity.Warning : FindingSeverity.Fault,
                 Topic,
-                $"these nodes cannot talk: {Finding.List(silent)}",
-                $"{(facts.IsNode ? "if both run: " : "")}{Advice}");
+                $"these nodes cannot talk: {pairs}",
+                $"{(facts.IsNode ? "if both run: " : "")}{Advice}").About(silent.SelectMany(static ends => ends));
         }
 
         string[] relayed =

@@ -42,7 +42,7 @@ internal sealed class Tool(string name, TimeProvider time)
         string reason = (await errors).Trim();
         cancellation.ThrowIfCancellationRequested();
         return process.ExitCode == 0 ? await output : throw new IOException(
-            $"{name} exited with code {process.ExitCode}: {reason[..Math.Min(reason.Length, ReasonLengthMax)]}",
+            $"{name} exited with code {process.ExitCode}: {Shorten(reason)}",
             process.ExitCode);
     }
 
@@ -70,6 +70,11 @@ internal sealed class Tool(string name, TimeProvider time)
             // The program has ended without reading its input, and its exit code and output say more.
         }
     }
+
+    /// <summary>Some programs name the cause first, and others only after a banner, as wireguard-go does.</summary>
+    private static string Shorten(string reason) => reason.Length <= ReasonLengthMax
+        ? reason
+        : $"{reason[..(ReasonLengthMax / 2)]} … {reason[^(ReasonLengthMax / 2)..]}";
 
     private Process Start(string[] arguments)
     {

@@ -89,6 +89,8 @@ public sealed class NodeNetwork : IAsyncDisposable
     /// <summary>Where the node serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
 
+    internal bool HasServices => _options.HasServices;
+
     /// <summary>The meter behind the network's page /metrics.</summary>
     public System.Diagnostics.Metrics.Meter Meter => _metrics.Meter;
 

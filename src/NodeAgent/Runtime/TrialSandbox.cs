@@ -14,17 +14,8 @@ internal static class TrialSandbox
     {
         try
         {
-            await RemoveAsync(runtime, cancellation);
-            var config = new PodSandboxConfig
-            {
-                Pod = new PodIdentity("kube-system", Uid, Uid),
-                Labels = new Dictionary<string, string> { [ContainerLabels.PodUid] = Uid },
-                // The pod network comes later, and the node's readiness covers it.
-                Namespaces = new PodNamespaces { UsesHostNetwork = true },
-                // These groups exist, so none is left behind.
-                CgroupParent = (await runtime.ReadSupportAsync(cancellation)).UsesSystemd ? "/system.slice" : "/",
-            };
-            await runtime.RunPodSandboxAsync(config, cancellation);
+            // The pod network comes later, and the node's readiness covers it.
+            await StartAsync(runtime, usesHostNetwork: true, cancellation);
             await RemoveAsync(runtime, CancellationToken.None);
             return null;
         }
@@ -34,7 +25,27 @@ internal static class TrialSandbox
         }
     }
 
-    private static async Task RemoveAsync(IContainerRuntime runtime, CancellationToken cancellation)
+    /// <returns>The sandbox's ID.</returns>
+    public static async Task<string> StartAsync(
+        IContainerRuntime runtime, bool usesHostNetwork, CancellationToken cancellation)
+    {
+        await RemoveAsync(runtime, cancellation);
+        var config = new PodSandboxConfig
+        {
+            Pod = new PodIdentity("kube-system", Uid, Uid),
+            Labels = new Dictionary<string, string> { [ContainerLabels.PodUid] = Uid },
+            Namespaces = new PodNamespaces { UsesHostNetwork = usesHostNetwork },
+            // These groups exist, so none is left behind.
+            CgroupParent = (await runtime.ReadSupportAsync(cancellation)).UsesSystemd ? "/system.slice" : "/",
+        };
+        return await runtime.RunPodSandboxAsync(config, cancellation);
+    }
+
+    /// <summary>The sandbox as network policies see it. It is in no namespace, so none of them selects it.</summary>
+    public static Pod AsPod(string node) =>
+        new() { Metadata = new() { Name = Uid, Uid = Uid }, Spec = new() { NodeName = node } };
+
+    public static async Task RemoveAsync(IContainerRuntime runtime, CancellationToken cancellation)
     {
         foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync(Uid, cancellation))
         {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Client;
+using Keelson.NodeAgent.Checks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
@@ -50,6 +51,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
     /// <summary>What is counted rather than read at a scrape; null for nothing.</summary>
     public ComponentMetrics? Metrics { get; init; }
 
+    public required NodeChecks Checks { get; init; }
+
     /// <summary>Where the server listens, once it has started.</summary>
     public IPEndPoint EndPoint => (IPEndPoint)_server.EndPoints[0];
 
@@ -68,7 +71,7 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
         string[] path = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         try
         {
-            if (path is ["keelson", .. var rest] && _machine is not null && _access?.IsMaster(context) == true)
+            if (path is ["keelson", .. var rest] && _access?.IsMaster(context) == true)
             {
                 await RespondAsMachineAsync(context, string.Join('/', rest), linked.Token);
                 return;
@@ -130,7 +133,8 @@ internal sealed class NodeServer : IHttpApplication<HttpContext>, IAsyncDisposab
             // The proxy of every API server adds this header, and its client cannot prevent that.
             bool isDirect = !context.Request.Headers.ContainsKey("X-Forwarded-Uri");
             page = isDirect && _orders is not null ? await _orders(path) : null;
-            page ??= await _machine!(path, cancellation);
+            page ??= await Checks.RespondAsync(path, cancellation);
+            page ??= _machine is null ? null : await _machine(path, cancellation);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -74,6 +74,16 @@ internal sealed class DiagnosisTests
     }
 
     [Test]
+    public void Cluster_WithoutNodes_IsNotCalledWell() => Assert.That(
+        new StatusPage(Well, MachineDiagnosis.Of(Well with { Nodes = [] })).ToText(),
+        Does.Contain("?      nodes         none, so no pod can run").And.EndWith("not everything could be checked."));
+
+    [Test]
+    public void Service_ThatHasFailed_ShowsItsLastError() => Assert.That(
+        MachineDiagnosis.Of(Well with { Process = null, Servers = [], LastError = "config.yaml: line 3" })[0].Text,
+        Does.EndWith("does not run, and has ended with: config.yaml: line 3"));
+
+    [Test]
     public void Volume_ThatHasVanished_IsAFault_WithMachineAndClaim()
     {
         var node = new Objects.CoreV1.Node { Metadata = { Name = "n1" } };
@@ -226,7 +236,10 @@ internal sealed class DiagnosisTests
             "FAULT*11 s ago*clocks*"),
         Case("left volume", Well with { BoundDirectories = [new("shop/db", "n2"), new("shop/web", "n1")] },
             "WARN*pods that use shop/db stay Pending: the data is on n2*join that machine again as n2*"),
-        Case("no nodes", Well with { Nodes = [] }),
+        Case(
+            "all nodes cordoned",
+            Well with { Nodes = [new("m1", Version) { IsCordoned = true }] },
+            "WARN*no new pod can run*m1*`kubectl * uncordon m1`*"),
         Case(
             "many nodes",
             Well with

@@ -35,12 +35,13 @@ internal static class ResolverExchange
         }
     }
 
-    private static ushort CreateId() => (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1);
+    public static ushort CreateId() => (ushort)RandomNumberGenerator.GetInt32(ushort.MaxValue + 1);
 
-    private static async Task<DnsMessage> QueryUdpAsync(
-        IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
+    /// <param name="socket">A new one.</param>
+    /// <exception cref="SocketException">The resolver cannot be reached.</exception>
+    public static async Task<DnsMessage> QueryUdpAsync(
+        Socket socket, IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
     {
-        using var socket = new Socket(resolver.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
         await socket.ConnectAsync(resolver, cancellation);
         byte[] buffer = new byte[Responses.DatagramBytesMax];
         await socket.SendAsync(buffer.AsMemory(0, DnsWriter.Write(query, buffer)), cancellation);
@@ -53,6 +54,13 @@ internal static class ResolverExchange
                 return response;
             }
         }
+    }
+
+    private static async Task<DnsMessage> QueryUdpAsync(
+        IPEndPoint resolver, DnsMessage query, CancellationToken cancellation)
+    {
+        using var socket = new Socket(resolver.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        return await QueryUdpAsync(socket, resolver, query, cancellation);
     }
 
     private static async Task<DnsMessage?> QueryTcpAsync(

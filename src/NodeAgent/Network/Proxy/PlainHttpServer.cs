@@ -12,14 +12,18 @@ internal sealed class PlainHttpServer : IHttpApplication<HttpContext>, IAsyncDis
     private readonly HttpServer _server;
     private readonly RequestDelegate _response;
 
-    private PlainHttpServer(IPEndPoint address, RequestDelegate response)
+    private PlainHttpServer(ListenAddress address, RequestDelegate response)
     {
-        _server = new HttpServer(new HttpServerOptions { Listen = [ListenAddress.Tcp(address)] });
+        _server = new HttpServer(new HttpServerOptions { Listen = [address] });
         _response = response;
     }
 
     /// <exception cref="IOException">The address is in use.</exception>
-    public static async Task<IAsyncDisposable> StartAsync(IPEndPoint address, RequestDelegate response)
+    public static Task<IAsyncDisposable> StartAsync(IPEndPoint address, RequestDelegate response) =>
+        StartAsync(ListenAddress.Tcp(address), response);
+
+    /// <exception cref="IOException">The address is in use.</exception>
+    public static async Task<IAsyncDisposable> StartAsync(ListenAddress address, RequestDelegate response)
     {
         var pages = new PlainHttpServer(address, response);
         try

@@ -1,5 +1,6 @@
 using Keelson.Client;
 using Keelson.Client.Caches;
+using Keelson.NodeAgent.Runtime;
 
 namespace Keelson.NodeAgent.Network.Proxy;
 
@@ -26,7 +27,10 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
                 _assignments.RemoveAll(assignment =>
                     assignment.Uid == pod.Metadata.Uid || assignment.Addresses.Intersect(addresses).Any()
                     || Find(assignment) is null);
-                _assignments.Add(assignment = new Assignment(ObjectKey.Of(pod), pod.Metadata.Uid, addresses));
+                _assignments.Add(assignment = new Assignment(ObjectKey.Of(pod), pod.Metadata.Uid, addresses)
+                {
+                    Unlisted = pod.Metadata.Uid == TrialSandbox.Uid ? pod : null,
+                });
             }
 
             return assignment.Written.Task;
@@ -69,10 +73,13 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
 
     private Pod? Find(Assignment assignment) =>
         pods.Find(assignment.Key.Namespace, assignment.Key.Name) is { } pod && pod.Metadata.Uid == assignment.Uid
-            ? pod : null;
+            ? pod : assignment.Unlisted;
 
     private sealed record Assignment(ObjectKey Key, string Uid, IReadOnlyList<string> Addresses)
     {
+        /// <summary>The pod of a check's sandbox, which the API does not have; null for any other.</summary>
+        public Pod? Unlisted { get; init; }
+
         public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -1,0 +1,38 @@
+using Keelson.Hosting.Local;
+using Keelson.NodeAgent.Checks;
+
+namespace Keelson.Machines.Checks;
+
+/// <summary>What came of trying a cluster's functions, before it is diagnosed.</summary>
+internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOnlyList<CheckedMachine> Nodes)
+{
+    /// <summary>Whether the masters' settings ask for an Ingress controller.</summary>
+    public bool WantsIngress { get; init; }
+}
+
+internal sealed record CheckedMachine(string Name)
+{
+    public IReadOnlyList<CheckResult> Results { get; init; } = [];
+
+    /// <summary>Why results are missing; null if none are.</summary>
+    public QueryFailure? Error { get; init; }
+
+    /// <inheritdoc cref="CheckPage.Echoes"/>
+    public IReadOnlyList<string> Echoes { get; init; } = [];
+
+    /// <summary>Null unless they were compared with the API's.</summary>
+    public IReadOnlyList<RunningPod>? Pods { get; init; }
+
+    /// <summary>Those that have lasted.</summary>
+    public IReadOnlyList<PodDifference> Differences { get; init; } = [];
+
+    public bool HasSandbox =>
+        Error is null && Results.Any(static each => each is { Kind: CheckKinds.Sandbox, Outcome: CheckOutcome.Passed });
+
+    public CheckedMachine With(CheckPage? page, QueryFailure? error) => this with
+    {
+        Results = [.. Results, .. page?.Results ?? []],
+        Echoes = [.. Echoes, .. page?.Echoes ?? []],
+        Error = Error ?? error,
+    };
+}

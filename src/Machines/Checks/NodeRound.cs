@@ -1,0 +1,107 @@
+using Keelson.Base;
+using Keelson.Hosting.Local;
+using Keelson.NodeAgent.Checks;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Machines.Checks;
+
+/// <summary>
+/// Checks nodes together, since each needs sandboxes on others to talk to. A node talks to a few only, so the work
+/// grows with the number of nodes, and not with that of their pairs.
+/// </summary>
+/// <param name="ask">Asks a node for a path. It returns null if the node does not know the path.</param>
+internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byte[]?>> ask, TimeProvider time)
+{
+    /// <summary>With these, all pairs of up to nine nodes are tried.</summary>
+    public const int PeersMax = 4;
+
+    private static readonly QueryFailure Unsupported = new("its release has no checks", FailureKind.Unsupported);
+
+    private readonly string _id = Guid.NewGuid().ToString("N");
+
+    /// <summary>Lists the API's pods of a node; null to compare none.</summary>
+    public Func<string, CancellationToken, Task<List<Pod>>>? ListPods { get; init; }
+
+    /// <summary>A machine needs its own time limit to find a failure, and then a little to respond.</summary>
+    private static TimeSpan RequestTimeout => CheckPages.Patience * 2;
+
+    public static async Task<(CheckPage? Page, QueryFailure? Error)> AskAsync(
+        Func<CancellationToken, Task<byte[]?>> ask, TimeProvider time)
+    {
+        (CheckPage? page, QueryFailure? error) = await TimedQuery.RunAsync(
+            RequestTimeout, time, async end => await ask(end) is { } bytes ? CheckPages.Read(bytes) : null);
+        return (page, page is null ? error ?? Unsupported : null);
+    }
+
+    /// <summary>The nodes that follow one in a ring of all.</summary>
+    public static IEnumerable<T> PeersOf<T>(IReadOnlyList<T> ring, int index) =>
+        Enumerable.Range(index + 1, Math.Min(PeersMax, ring.Count - 1)).Select(next => ring[next % ring.Count]);
+
+    /// <param name="names">The nodes to check.</param>
+    /// <param name="partners">Further nodes, which only answer those.</param>
+    /// <returns>Both kinds of nodes. A partner has no results.</returns>
+    public async Task<CheckedMachine[]> RunAsync(IReadOnlyList<string> names, IReadOnlyList<string> partners)
+    {
+        CheckedMachine[] begun = await ManyMachines.AskAsync(
+            [.. names, .. partners], name => AskAsync(new CheckedMachine(name), CheckPages.Begin, _id));
+        CheckedMachine[] ring = Array.FindAll(begun, static node => node.Echoes.Count > 0);
+        Dictionary<string, string[]> echoes = ring.Index().ToDictionary(
+            static each => each.Item.Name,
+            each => PeersOf(ring, each.Index).SelectMany(static peer => peer.Echoes).ToArray());
+        CheckedMachine[] done = await ManyMachines.AskAsync(
+            begun[..names.Count], node => CheckAsync(node, echoes.GetValueOrDefault(node.Name, [])));
+        // A node that does not get this removes its sandbox a little later.
+        await ManyMachines.AskAsync(
+            Array.FindAll(begun, static node => node.Error is null), node => AskAsync(node, CheckPages.End, _id));
+        return [.. done, .. begun[names.Count..].Select(static node => node with { Results = [], Error = null })];
+    }
+
+    private async Task<CheckedMachine> CheckAsync(CheckedMachine node, string[] echoes)
+    {
+        if (node.Error is not null)
+        {
+            return node;
+        }
+
+        Task<CheckedMachine> comparing = ListPods is null ? Task.FromResult(node) : CompareAsync(node);
+        CheckedMachine tried = node.HasSandbox ? await AskAsync(node, [CheckPages.Run, _id, .. echoes]) : node;
+        CheckedMachine compared = await comparing;
+        return compared with { Results = tried.Results, Error = tried.Error ?? compared.Error };
+    }
+
+    /// <summary>Looks again until no difference of the first look is left, or they have lasted too long.</summary>
+    private async Task<CheckedMachine> CompareAsync(CheckedMachine node)
+    {
+        long started = time.GetTimestamp();
+        PodDifference[]? lasting = null;
+        while (true)
+        {
+            (CheckPage? page, QueryFailure? error) = await QueryAsync(node.Name, CheckPages.Pods);
+            (List<Pod>? shown, error) = page is null
+                ? (null, error)
+                : await TimedQuery.RunAsync(RequestTimeout, time, end => ListPods!(node.Name, end));
+            if (shown is null)
+            {
+                return node with { Error = error };
+            }
+
+            PodDifference[] now = PodTruth.Compare(shown, page!.Pods);
+            lasting = [.. lasting?.Intersect(now) ?? now];
+            if (lasting.Length == 0 || time.GetElapsedTime(started) > CheckPages.Patience)
+            {
+                return node with { Pods = page.Pods, Differences = lasting };
+            }
+
+            await Task.Delay(RetryDelays.AfterFailure, time);
+        }
+    }
+
+    private async Task<CheckedMachine> AskAsync(CheckedMachine node, params string[] path)
+    {
+        (CheckPage? page, QueryFailure? error) = await QueryAsync(node.Name, path);
+        return node.With(page, error);
+    }
+
+    private Task<(CheckPage? Page, QueryFailure? Error)> QueryAsync(string node, params string[] path) => AskAsync(
+        end => ask(node, string.Join('/', [CheckPages.Root, .. path.Select(Uri.EscapeDataString)]), end), time);
+}

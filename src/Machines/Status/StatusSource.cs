@@ -1,0 +1,102 @@
+using System.Diagnostics.Metrics;
+using Keelson.Base.Tasks;
+using Keelson.Machines.Checks;
+
+namespace Keelson.Machines.Status;
+
+/// <summary>
+/// The diagnosis of a running master, for its API and its metrics. It works only while somebody asks, and all who ask
+/// share that work.
+/// </summary>
+/// <param name="survey">Collects the facts, without the checks.</param>
+/// <param name="check">Tries the functions of the cluster that the facts describe.</param>
+internal sealed class StatusSource(
+    Func<Task<MachineFacts>> survey, Func<MachineFacts, Task<CheckFacts?>> check, TimeProvider time)
+{
+    private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(5);
+
+    /// <summary>Checks start a sandbox on each node, so a dashboard that stays open gets them less often.</summary>
+    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
+
+    /// <summary>For each master, so that a cluster whose masters are all scraped is checked this often.</summary>
+    private static readonly TimeSpan MetricPeriod = TimeSpan.FromMinutes(5);
+
+    /// <summary>An alert should end soon after its cause.</summary>
+    private static readonly TimeSpan MetricPeriodWithFault = TimeSpan.FromMinutes(1);
+
+    private volatile Dated<CheckFacts?>? _checked;
+    private volatile Dated<StatusPage>? _page;
+
+    private SharedWork<StatusPage> Pages =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseAsync, StatusAgeMax, time));
+
+    private SharedWork<Dated<CheckFacts?>> Checks =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(CheckAsync, TimeSpan.Zero, time));
+
+    public Task<StatusPage> ReadAsync(CancellationToken cancellation) => Pages.GetAsync(cancellation);
+
+    /// <summary>A scrape gets the latest diagnosis at once, and starts the next if that is due.</summary>
+    public void AddTo(Meter meter)
+    {
+        meter.CreateObservableGauge(
+            "keelson_status_findings",
+            CountFindings,
+            null,
+            "The lines of `keelson status` that are not ok, at the latest diagnosis.");
+        meter.CreateObservableGauge(
+            "keelson_status_timestamp_seconds",
+            () => _page?.Value.Time.ToUnixTimeSeconds() ?? 0,
+            null,
+            "When the latest diagnosis began, in Unix time; 0 before the first.");
+    }
+
+    private IEnumerable<Measurement<long>> CountFindings()
+    {
+        Dated<StatusPage>? last = _page;
+        if (last is null || time.GetElapsedTime(last.Timestamp) >= PeriodAfter(last.Value))
+        {
+            // A diagnosis that fails leaves the timestamp behind, for which there is an alert.
+            _ = ReadAsync(CancellationToken.None).IgnoreFailure();
+        }
+
+        return from finding in last?.Value.Findings ?? []
+               where finding.Severity != FindingSeverity.Ok
+               group finding by (finding.Severity, finding.Topic) into same
+               select new Measurement<long>(
+                   same.Count(),
+                   new("severity", StatusPage.WordOf(same.Key.Severity)),
+                   new("topic", same.Key.Topic));
+    }
+
+    private static TimeSpan PeriodAfter(StatusPage page) =>
+        page.Findings.Any(static finding => finding.Severity == FindingSeverity.Fault)
+            ? MetricPeriodWithFault
+            : MetricPeriod * Math.Max(1, page.MasterCount);
+
+    /// <summary>Recent checks are used while the next ones run, so that a lost majority shows at once.</summary>
+    private async Task<StatusPage> DiagnoseAsync()
+    {
+        MachineFacts facts = await survey();
+        Dated<CheckFacts?>? known = _checked;
+        TimeSpan age = known?.Value is null ? TimeSpan.MaxValue : time.GetElapsedTime(known.Timestamp);
+        if (age >= CheckPeriod && facts.Unknown is null)
+        {
+            Task<Dated<CheckFacts?>> next = Checks.GetAsync(CancellationToken.None);
+            if (age >= CheckPeriod * 2)
+            {
+                known = await next;
+            }
+        }
+
+        facts = facts with { Checks = facts.Unknown is null ? known?.Value : null };
+        return (_page = new(new StatusPage(facts, MachineDiagnosis.Of(facts)), time.GetTimestamp())).Value;
+    }
+
+    private async Task<Dated<CheckFacts?>> CheckAsync()
+    {
+        CheckFacts? checks = await check(await survey());
+        return _checked = new(checks, time.GetTimestamp());
+    }
+
+    private sealed record Dated<T>(T Value, long Timestamp);
+}

@@ -1,0 +1,36 @@
+namespace Keelson.NodeAgent.Checks;
+
+/// <summary>What came of trying one thing that users need (docs/formats/checks.md).</summary>
+/// <param name="Kind">One of <see cref="CheckKinds"/>. A later release may add kinds.</param>
+/// <param name="Target">What was tried, such as an address or a pod; empty if the kind says it all.</param>
+/// <param name="Detail">Why it failed or was skipped.</param>
+internal sealed record CheckResult(string Kind, CheckOutcome Outcome, string Target, string Detail)
+{
+    /// <param name="error">Null if it passed.</param>
+    public static CheckResult Of(string kind, string target, string? error) =>
+        new(kind, error is null ? CheckOutcome.Passed : CheckOutcome.Failed, target, error ?? "");
+
+    public static CheckResult Skip(string kind, string reason) => new(kind, CheckOutcome.Skipped, "", reason);
+}
+
+internal enum CheckOutcome
+{
+    Passed,
+    Skipped,
+    Failed,
+}
+
+internal static class CheckKinds
+{
+    public const string Write = "write";
+    public const string Admission = "admission";
+    public const string Controllers = "controllers";
+    public const string Scheduler = "scheduler";
+    public const string Sandbox = "sandbox";
+    public const string Dns = "dns";
+    public const string Service = "service";
+    public const string Ingress = "ingress";
+    public const string Pod = "pod";
+    public const string Connection = "connection";
+    public const string LargePackets = "largePackets";
+}

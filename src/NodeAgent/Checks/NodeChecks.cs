@@ -1,0 +1,125 @@
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.Network;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Workers;
+
+namespace Keelson.NodeAgent.Checks;
+
+/// <summary>Tries on request what the pods of this node need (docs/formats/checks.md).</summary>
+/// <param name="network">Null if the node provides no part of the network.</param>
+internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNetwork? network) : IAsyncDisposable
+{
+    private const int HttpPort = 80;
+
+    private readonly SharedSandbox _sandbox = new(agent, () => network?.FindPlugins()?.Used ?? "");
+
+    /// <summary>Null for an unknown path.</summary>
+    /// <exception cref="IOException">The runtime does not respond, or the agent is stopping.</exception>
+    public async Task<byte[]?> RespondAsync(string path, CancellationToken cancellation)
+    {
+        try
+        {
+            CheckPage? page = path.Split('/') switch
+            {
+                [CheckPages.Root, CheckPages.Begin, var id] => await BeginAsync(id, cancellation),
+                [CheckPages.Root, CheckPages.Run, var id, .. var echoes] => await RunAsync(id, echoes, cancellation),
+                [CheckPages.Root, CheckPages.End, var id] => await EndAsync(id, cancellation),
+                [CheckPages.Root, CheckPages.Pods] => new([], [], await new PodCensus(agent, cancellation).ListAsync()),
+                _ => null,
+            };
+            return page is null ? null : CheckPages.Write(page);
+        }
+        catch (RuntimeException exception)
+        {
+            throw new IOException(exception.Message, exception);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _sandbox.DisposeAsync();
+
+    private static IPEndPoint? FindAddress(Service? service, int port) =>
+        IPText.TryParse(service?.Spec.ClusterIP ?? "", out IPAddress? address)
+        && service!.Spec.Ports?.Exists(each => each.Port == port) == true
+            ? new IPEndPoint(address, port)
+            : null;
+
+    private static Task<CheckResult> Skip(string kind, string reason) =>
+        Task.FromResult(CheckResult.Skip(kind, reason));
+
+    private async Task<CheckPage> BeginAsync(string id, CancellationToken cancellation)
+    {
+        try
+        {
+            CheckSandbox sandbox = await _sandbox.UseAsync(id).WaitAsync(CheckPages.Patience, agent.Time, cancellation);
+            return new CheckPage([sandbox.Start], [.. sandbox.Echoes.Select(static echo => $"{echo}")], []);
+        }
+        catch (TimeoutException)
+        {
+            return CheckPage.Of(CheckResult.Of(
+                CheckKinds.Sandbox, "", $"the container runtime made none in {CheckPages.Patience.TotalSeconds} s"));
+        }
+    }
+
+    private async Task<CheckPage> EndAsync(string id, CancellationToken cancellation)
+    {
+        await _sandbox.EndAsync(id).WaitAsync(cancellation);
+        return CheckPage.Of();
+    }
+
+    private async Task<CheckPage> RunAsync(string id, string[] echoes, CancellationToken cancellation)
+    {
+        CheckSandbox sandbox = await _sandbox.UseAsync(id).WaitAsync(cancellation);
+        var calls = new PodCalls(sandbox.Open, agent.Time, cancellation);
+        Task<CheckResult[]> pods = sandbox.Obstacle is { } obstacle
+            ? Task.FromResult<CheckResult[]>([CheckResult.Skip(CheckKinds.Connection, obstacle)])
+            : new PodCensus(agent, cancellation).FindSilentAsync();
+        IEnumerable<Task<CheckResult>> exchanges =
+            from echo in echoes
+            let peer = IPText.TryParseEndPoint(echo, out IPEndPoint? parsed) ? parsed : null
+            where peer is not null && sandbox.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
+            select calls.ExchangeAsync(peer);
+        CheckResult[] results = await Task.WhenAll([.. CallServices(calls), .. CallIngress(calls), .. exchanges]);
+        return CheckPage.Of([.. results, .. await pods]);
+    }
+
+    private Task<CheckResult>[] CallServices(PodCalls calls)
+    {
+        const int HttpsPort = 443;
+        if (FindAddress(agent.Services?.Find("default", "kubernetes"), HttpsPort) is not { } api)
+        {
+            return [Task.FromResult(CheckResult.Of(CheckKinds.Service, "default/kubernetes", "it does not exist"))];
+        }
+
+        return
+        [
+            Addresses.ParseAll(agent.Settings.ClusterDns).FirstOrDefault() is { } server
+                ? calls.ResolveAsync(server, $"kubernetes.default.svc.{agent.Settings.ClusterDomain}", api.Address)
+                : Skip(CheckKinds.Dns, "pods get no name server of the cluster"),
+            network is { HasServices: true }
+                ? calls.CallApiAsync(api)
+                : Skip(CheckKinds.Service, "Keelson does not provide them"),
+        ];
+    }
+
+    /// <summary>Calls the controller's Service, and this machine's port if a pod of the controller has that.</summary>
+    private IEnumerable<Task<CheckResult>> CallIngress(PodCalls calls)
+    {
+        Service? service = agent.Services?.Find(WellKnown.IngressNamespace, WellKnown.IngressService);
+        if (network is not { HasServices: true } || FindAddress(service, HttpPort) is not { } address)
+        {
+            yield break;
+        }
+
+        yield return calls.CallIngressAsync(address);
+        bool hasPort = workers.List().Any(static worker =>
+            worker.Pod is { Metadata: { Namespace: WellKnown.IngressNamespace, DeletionTimestamp: null } } pod
+            && PodAddresses.PortsOf(pod).Any(static port => port.HostPort == HttpPort));
+        if (hasPort && Addresses.ParseAll(agent.Addresses).FirstOrDefault() is { } own)
+        {
+            yield return calls.CallIngressAsync(new IPEndPoint(own, HttpPort));
+        }
+    }
+}

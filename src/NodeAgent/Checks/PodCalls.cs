@@ -1,0 +1,145 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Keelson.Base;
+using Keelson.Base.Net;
+using Keelson.Base.Tasks;
+using Keelson.Network.Dns;
+using Keelson.NodeAgent.Network.Dns;
+
+namespace Keelson.NodeAgent.Checks;
+
+/// <summary>
+/// Uses the network as a pod does. It sends no pings, which firewalls treat differently from the traffic of pods.
+/// </summary>
+/// <param name="open">Runs its argument in the pod's network.</param>
+internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider time, CancellationToken cancellation)
+{
+    /// <summary>More than one packet of any MTU, and little for a slow line.</summary>
+    private const int ExchangeBytes = 16 << 10;
+
+    /// <summary>A Service may have one backend that has just ended, and rules follow a new sandbox.</summary>
+    private const int TriesMax = 3;
+
+    private const int DnsPort = 53;
+
+    /// <summary>Sends back what <see cref="ExchangeAsync"/> sends, until it is cancelled.</summary>
+    public static async Task EchoAsync(Socket listener, CancellationToken stop)
+    {
+        using Socket owned = listener;
+        while (true)
+        {
+            // The other side reports an exchange that fails.
+            _ = ReplyAsync(await listener.AcceptAsync(stop), stop).IgnoreFailure();
+        }
+    }
+
+    /// <param name="expected">The address that the name has.</param>
+    public async Task<CheckResult> ResolveAsync(IPAddress server, string name, IPAddress expected) =>
+        CheckResult.Of(CheckKinds.Dns, $"{server}", await FindErrorAsync(async deadline =>
+        {
+            using Socket socket = open(() => new Socket(server.AddressFamily, SocketType.Dgram, ProtocolType.Udp));
+            var wanted = ResourceRecord.Address(DomainName.Of(name), expected);
+            var question = new UpstreamQuery(wanted.Name, wanted.Type, WantsSignatures: false, IsUnchecked: false);
+            DnsMessage response = await ResolverExchange.QueryUdpAsync(
+                socket, new(server, DnsPort), question.ToQuery(ResolverExchange.CreateId(), hasEdns: false), deadline);
+            if (!response.Answers.Any(record => record.Head.AsSpan().SequenceEqual(wanted.Head)))
+            {
+                throw new IOException($"expected {expected} for {name}, and got {response.Code} without that address");
+            }
+        }));
+
+    /// <summary>
+    /// Calls the Service of the API servers. It sends no secret, so only the name in the certificate is checked: that
+    /// tells an API server from a pod that has taken its address.
+    /// </summary>
+    public async Task<CheckResult> CallApiAsync(IPEndPoint service) =>
+        CheckResult.Of(CheckKinds.Service, $"{service}", await FindErrorAsync(async deadline =>
+        {
+            await using var tls = new SslStream(await ConnectAsync(service, deadline));
+            var options = new SslClientAuthenticationOptions
+            {
+                TargetHost = $"{service.Address}",
+                CertificateChainPolicy = new()
+                {
+                    TrustMode = X509ChainTrustMode.CustomRootTrust,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                    DisableCertificateDownloads = true,
+                },
+                RemoteCertificateValidationCallback =
+                    static (_, _, _, errors) => errors == SslPolicyErrors.RemoteCertificateChainErrors,
+            };
+            await tls.AuthenticateAsClientAsync(options, deadline);
+        }));
+
+    /// <summary>The request names no host, so the controller refuses it, and no application sees it.</summary>
+    public async Task<CheckResult> CallIngressAsync(IPEndPoint address) =>
+        CheckResult.Of(CheckKinds.Ingress, $"{address}", await FindErrorAsync(async deadline =>
+        {
+            await using NetworkStream stream = await ConnectAsync(address, deadline);
+            await stream.WriteAsync("OPTIONS * HTTP/1.1\r\n\r\n"u8.ToArray(), deadline);
+            byte[] start = new byte["HTTP/"u8.Length];
+            await stream.ReadAtLeastAsync(start, start.Length, throwOnEndOfStream: false, deadline);
+            if (!start.AsSpan().SequenceEqual("HTTP/"u8))
+            {
+                throw new IOException("it accepts the connection, and gives no HTTP response");
+            }
+        }));
+
+    /// <summary>A connection needs only small packets, so one that then carries no data shows a wrong MTU.</summary>
+    public async Task<CheckResult> ExchangeAsync(IPEndPoint echo)
+    {
+        bool hasConnected = false;
+        string? error = await FindErrorAsync(async deadline =>
+        {
+            await using NetworkStream stream = await ConnectAsync(echo, deadline);
+            hasConnected = true;
+            byte[] bytes = new byte[ExchangeBytes];
+            await stream.WriteAsync(bytes, deadline);
+            await stream.ReadExactlyAsync(bytes, deadline);
+        });
+        return CheckResult.Of(hasConnected ? CheckKinds.LargePackets : CheckKinds.Connection, $"{echo}", error);
+    }
+
+    private static async Task ReplyAsync(Socket connection, CancellationToken stop)
+    {
+        await using var stream = new NetworkStream(connection, ownsSocket: true);
+        byte[] bytes = new byte[ExchangeBytes];
+        await stream.ReadExactlyAsync(bytes, stop);
+        await stream.WriteAsync(bytes, stop);
+    }
+
+    private async Task<NetworkStream> ConnectAsync(IPEndPoint target, CancellationToken deadline) => new(
+        await TcpDialer.ConnectAsync(open(() => TcpDialer.CreateSocket(target)), target, source: null, deadline),
+        ownsSocket: true);
+
+    /// <summary>The error of the last try; null if one succeeds.</summary>
+    private async Task<string?> FindErrorAsync(Func<CancellationToken, Task> call)
+    {
+        for (int count = 1; ; count++)
+        {
+            using var timeout = new CancellationTokenSource(CheckPages.Patience / TriesMax, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+            try
+            {
+                await call(either.Token);
+                return null;
+            }
+            catch (Exception exception) when (!cancellation.IsCancellationRequested
+                && exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
+            {
+                if (count == TriesMax)
+                {
+                    return timeout.IsCancellationRequested ? "no response" : exception.GetBaseException().Message;
+                }
+            }
+
+            if (!timeout.IsCancellationRequested)
+            {
+                await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
+            }
+        }
+    }
+}

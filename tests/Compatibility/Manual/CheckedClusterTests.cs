@@ -1,0 +1,99 @@
+using System.Text.RegularExpressions;
+
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Goal: when pods cannot do their work, <c>keelson status</c> names the machine and the cause.</summary>
+internal sealed partial class CheckedClusterTests : PageFixture
+{
+    /// <summary>
+    /// A stand-in for the Ingress controller, and a pod that never gets an address. Its policy makes the node drop the
+    /// packets of every sandbox that it does not know.
+    /// </summary>
+    private const string Objects = """
+        ---
+        {apiVersion: v1, kind: Namespace, metadata: {name: ingress}}
+        ---
+        {apiVersion: v1, kind: ServiceAccount, metadata: {name: web, namespace: ingress}}
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata: {name: traefik, namespace: ingress}
+        spec: {selector: {app: web}, ports: [{port: 80}]}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: web, namespace: ingress, labels: {app: web}}
+        spec:
+          nodeName: m2
+          serviceAccountName: web
+          terminationGracePeriodSeconds: 0
+          containers:
+          - {name: web, image: "localhost/shell:1", command: [httpd, -f], ports: [{containerPort: 80, hostPort: 80}]}
+        ---
+        apiVersion: networking.k8s.io/v1
+        kind: NetworkPolicy
+        metadata: {name: none}
+        spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: stuck}
+        spec:
+          nodeName: m2
+          volumes: [{name: absent, configMap: {name: absent}}]
+          containers: [{name: web, image: "localhost/shell:1", volumeMounts: [{name: absent, mountPath: /absent}]}]
+        """;
+
+    private PageMachine _master = null!;
+    private PageMachine _node = null!;
+
+    [Test]
+    public void Status_NamesWhatIsBroken_AndLeavesNothingBehind()
+    {
+        (_master, _node) = (BootForSetup(), BootForSetup());
+        _node.Run(JoinLine().Match(_master.Run("keelson setup")).Value);
+        _master.Write("objects.yaml", Objects);
+        _master.Await("kubectl get serviceaccount default");
+        _master.Run("kubectl apply -f objects.yaml", "kubectl wait -n ingress pod web --for condition=Ready");
+        _master.Await("keelson status");
+        Assert.That(
+            _master.Run("keelson status"),
+            Does.Contain("pods resolve a name on m1, m2").And.Contain("it responds on m1, m2")
+                .And.Contain("pass between 1 pair of nodes").And.Contain("true for 1 pod")
+                .And.EndWith("All is well.\n"));
+        Assert.That(_node.Run("keelson status"), Does.Contain("pods reach a Service on m2"));
+        _master.Run("! kubectl get pods,replicasets,leases,events -A | grep check", "! ip link | grep keel");
+
+        RequireFault("input", "udp dport 53 reject", "DNS +pods on m2 resolve no name");
+        RequireFault("forward", "tcp dport 6443 reject", "services +pods on m2 do not reach the API's Service");
+        RequireFault("forward", "meta length > 1300 drop", "pod network +pods connect, but full-size packets are lost");
+        RequireFault("forward", "tcp dport 80 reject", "Ingress +it does not respond at 10.0.0.2:80, as tried on m2");
+
+        _node.Run("ip link set $(ip -brief link | grep -oE '^keel[^@ ]*') down");
+        Assert.That(
+            _master.Try("keelson status").Output, Does.Match("FAULT +pod network +cut off .*: ingress/web on m2"));
+        _master.Await("kubectl get --raw /metrics | grep 'keelson_status_findings{severity=\"fault\"'");
+        _master.Run("kubectl delete namespace ingress --wait=false");
+        _master.Await("keelson status");
+
+        _node.Run("systemctl stop keelson", "mkdir -p /etc/keelson");
+        _node.Run("echo 'no-such-flag: 1' >>/etc/keelson/config.yaml");
+        _node.Try("systemctl start keelson");
+        _node.Await("(keelson status || true) | grep 'has ended with.*no-such-flag'");
+    }
+
+    [GeneratedRegex("keelson setup join .*")]
+    private static partial Regex JoinLine();
+
+    /// <summary>Adds a rule to the node's firewall for one run of the master's status.</summary>
+    private void RequireFault(string hook, string rule, string line)
+    {
+        _node.Run(
+            $"nft 'add table ip test; add chain ip test c {{ type filter hook {hook} priority -50; }}'",
+            $"nft 'add rule ip test c {rule}'");
+        ProcessResult status = _master.Try("keelson status");
+        Assert.That(status.Output, Does.Match($"FAULT +{line}"));
+        Assert.That(status.ExitCode, Is.EqualTo(1));
+        _node.Run("nft delete table ip test");
+    }
+}

@@ -1,0 +1,139 @@
+using System.Text;
+using System.Text.Json;
+using Keelson.Hosting.Local;
+using Keelson.Machines.Checks;
+using Keelson.Machines.Status;
+using Keelson.NodeAgent.Checks;
+
+namespace Keelson.Hosting.Tests.Status;
+
+/// <summary>Goal: a function that fails is blamed on the right machine, and an untried one is never well.</summary>
+internal sealed class CheckDiagnosisTests
+{
+    private static readonly string[] Names = ["m1", "n1", "n2", "n3"];
+
+    private static readonly MachineFacts Cluster = ClusterSample.Of(string.Join(' ', Names)) with
+    {
+        Nodes = [.. Names.Select(static name => new NodeFacts(name, "v1.34.0+keelson.1.0.0"))],
+    };
+
+    [Test]
+    public void Cluster_ThatWorks_IsWell() => Assert.That(
+        PageOf(Nodes()).ToText(),
+        Does.Contain("ok     DNS           pods resolve a name on m1, n1, n2, n3")
+            .And.Contain("full-size packets pass between 6 pairs of nodes").And.EndWith("All is well."));
+
+    [Test]
+    public void Node_ThatReachesNoOther_IsBlamedAlone()
+    {
+        StatusPage page = PageOf(Nodes(static (from, to) => from == "n2" || to == "n2" ? CheckKinds.Connection : null));
+
+        Finding fault = page.Findings.Single(static each => each.IsProblem);
+        Assert.That(fault.Text, Is.EqualTo("pods cannot connect between n2 and other nodes: no response"));
+        Assert.That(fault.Machines, Is.EqualTo(["n2"]));
+        Assert.That(page.ToText(), Does.Match(@"\nn2 +node +fault").And.Match(@"\nn1 +node +ok"));
+    }
+
+    [Test]
+    public void Path_ThatLosesLargePackets_IsNamedWithItsDirection()
+    {
+        StatusPage page =
+            PageOf(Nodes(static (from, to) => (from, to) is ("n1", "n3") ? CheckKinds.LargePackets : null));
+
+        Finding fault = page.Findings.Single(static each => each.IsProblem);
+        Assert.That($"{fault}", Does.Match("(?s)^FAULT.*full-size packets are lost from n1 to n3.*pod-mtu"));
+        Assert.That(fault.Machines, Is.EqualTo(["n1", "n3"]));
+    }
+
+    [TestCase(CheckKinds.Write, "API")]
+    [TestCase(CheckKinds.Sandbox, "new pods")]
+    [TestCase(CheckKinds.Dns, "DNS")]
+    [TestCase(CheckKinds.Service, "services")]
+    [TestCase(CheckKinds.Ingress, "Ingress")]
+    [TestCase(CheckKinds.Pod, "pod network")]
+    public void Failure_NamesItsMachine_AndItsCause(string kind, string topic)
+    {
+        CheckedMachine[] nodes = Nodes();
+        nodes[1] = nodes[1].With(CheckPage.Of(CheckResult.Of(kind, "a/b", "the cause")), error: null);
+
+        Finding fault = PageOf(nodes).Findings.Single(static each => each.IsProblem);
+        Assert.That((fault.Severity, fault.Topic), Is.EqualTo((FindingSeverity.Fault, topic)));
+        Assert.That(fault.Text, Does.Contain("n1").And.Contain("the cause"));
+        Assert.That(fault.Machines, Is.EqualTo(["n1"]));
+    }
+
+    [Test]
+    public void Pods_WithOneAddress_AreAFault()
+    {
+        CheckedMachine[] nodes = Nodes();
+        nodes[1] = nodes[1] with { Pods = [new("1", "shop/db", ["10.244.1.2"], [])] };
+        nodes[2] = nodes[2] with { Pods = [new("2", "blog/web", ["10.244.1.2"], [])] };
+
+        Assert.That(
+            PageOf(nodes).Findings.Single(static each => each.IsProblem).Text,
+            Does.StartWith("the pods shop/db on n1, blog/web on n2 have the same address, 10.244.1.2"));
+    }
+
+    [Test]
+    public void Ingress_ThatIsWanted_AndAbsent_IsAFault() => Assert.That(
+        MachineDiagnosis.Of(Cluster with { Checks = new([], Nodes()) { WantsIngress = true } })
+            .Single(static each => each.IsProblem).Text,
+        Is.EqualTo("the Service ingress/traefik does not exist"));
+
+    [TestCase(FailureKind.Unsupported, true)]
+    [TestCase(FailureKind.TimedOut, false)]
+    public void Node_WithoutResults_IsNeverWell(FailureKind kind, bool passes)
+    {
+        StatusPage page = PageOf([new CheckedMachine("n1") { Error = new("why", kind) }]);
+
+        Assert.That(page.ToText(), Does.Contain("not done on n1: why").And.Not.Contain("All is well"));
+        Assert.That(page.IsHealthy, Is.EqualTo(passes));
+    }
+
+    [TestCase("""{"results":[null],"echoes":[],"pods":[]}""")]
+    [TestCase("""{"results":[],"echoes":[],"pods":[{"uid":"","name":"","addresses":[null],"containers":[]}]}""")]
+    [TestCase("""{"results":null,"echoes":[],"pods":[]}""")]
+    [TestCase("null")]
+    public void Response_WithANull_IsRefused(string text) => Assert.That(
+        () => CheckPages.Read(Encoding.UTF8.GetBytes(text)),
+        Throws.InstanceOf<JsonException>());
+
+    [TestCase("\"findings\":[]", "\"findings\":[null]")]
+    [TestCase("\"peers\":[]", "\"peers\":[null]")]
+    [TestCase("\"tunnels\":null", "\"tunnels\":[null]")]
+    public async Task Report_WithANull_MakesOnlyItsMachineUnknown(string field, string damaged)
+    {
+        string text = Encoding.UTF8.GetString(ClusterSample.ReportOf("n1").ToPage());
+        byte[] page = Encoding.UTF8.GetBytes(text.Replace(field, damaged, StringComparison.Ordinal));
+
+        MachineResponse response = await MachineResponse.AskAsync(
+            Timeout.InfiniteTimeSpan, TimeProvider.System, _ => Task.FromResult<byte[]?>(page));
+
+        Assert.That(response.Error?.Text, Is.EqualTo("its report has a null in place of a value"));
+    }
+
+    private static StatusPage PageOf(CheckedMachine[] nodes)
+    {
+        MachineFacts facts = Cluster with { Checks = new([], nodes) };
+        return new StatusPage(facts, MachineDiagnosis.Of(facts));
+    }
+
+    /// <param name="failureOf">The kind with which an exchange fails; null if it passes.</param>
+    private static CheckedMachine[] Nodes(Func<string, string, string?>? failureOf = null) =>
+    [
+        .. from name in Names
+           select new CheckedMachine(name)
+           {
+               Echoes = [$"at-{name}"],
+               Results =
+               [
+                   CheckResult.Of(CheckKinds.Dns, "10.96.0.10", error: null),
+                   CheckResult.Of(CheckKinds.Service, "10.96.0.1:443", error: null),
+                   .. from peer in Names.Except([name])
+                      let failure = failureOf?.Invoke(name, peer)
+                      select CheckResult.Of(
+                          failure ?? CheckKinds.LargePackets, $"at-{peer}", failure is null ? null : "no response"),
+               ],
+           },
+    ];
+}

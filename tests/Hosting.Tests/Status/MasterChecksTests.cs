@@ -1,0 +1,104 @@
+using System.Text;
+using Keelson.Etcd;
+using Keelson.Hosting.ControlPlane;
+using Keelson.Hosting.Flags;
+using Keelson.Machines.Checks;
+using Keelson.NodeAgent.Checks;
+using Keelson.Objects.AdmissionregistrationV1;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Keelson.Hosting.Tests.Status;
+
+/// <summary>Goal: a master finds out whether its cluster does its work, and leaves nothing of that behind.</summary>
+[Category("Long")]
+internal sealed class MasterChecksTests : HostFixture
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>It stands still unless a test wants a check to time out.</summary>
+    private readonly FakeTimeProvider _patience = new();
+
+    [Test]
+    public async Task Cluster_ThatWorks_Passes_AndKeepsNoTrace()
+    {
+        await using ControlPlaneHost host = await StartWithAccountsAsync(Options with { SimulatedNodes = 1 });
+
+        CheckResult[] results = await CheckAsync(host);
+
+        Assert.That(results.Select(static each => each.Outcome), Has.Exactly(4).EqualTo(CheckOutcome.Passed));
+        var everything = new RangeCommand(KeyBounds.Prefix("/"u8.ToArray()));
+        Assert.That(
+            (await host.KeyValues.RangeAsync(everything, default)).Value!.Values
+                .Select(static item => Encoding.UTF8.GetString([.. item.Key.Span, .. item.Value.Span])),
+            Has.None.Contain("keelson-check-"));
+    }
+
+    [Test]
+    public async Task Scheduler_ThatDoesNothing_Fails()
+    {
+        await using ControlPlaneHost host = await StartWithAccountsAsync(Options with { HasScheduler = false });
+        Task<CheckResult[]> checking =
+            new MasterChecks(host.Admin, "m1", _patience).TryWorkAsync(ClusterSettings.Default);
+        await AdvanceUntilAsync(Step, async () => (await host.Admin.ListAsync<Pod>()).Items.Count == 1);
+        await AdvanceUntilAsync(Step, async () => (await host.Admin.ListAsync<ReplicaSet>()).Items.Count == 0);
+
+        _patience.Advance(CheckPages.Patience);
+
+        Assert.That((await checking)[^1].Detail, Is.EqualTo("a new pod got no decision in 15 s"));
+        Assert.That((await host.Admin.ListAsync<Pod>()).Items, Is.Empty);
+    }
+
+    [Test]
+    public async Task Webhook_ThatIsDown_Fails_ButAQuotaDoesNot()
+    {
+        await using ControlPlaneHost host = await StartWithAccountsAsync(Options);
+        await host.Admin.CreateAsync(new ResourceQuota
+        {
+            Metadata = { Namespace = "kube-system", Name = "none" },
+            Spec = { Hard = new() { ["pods"] = Objects.Quantity.Of(0) } },
+        });
+        await AdvanceUntilAsync(Step, async () => (await CheckAsync(host))[^1].Outcome == CheckOutcome.Skipped);
+        Assert.That((await CheckAsync(host)).Where(static each => each.Outcome == CheckOutcome.Failed), Is.Empty);
+
+        await host.Admin.CreateAsync(new ValidatingWebhookConfiguration
+        {
+            Metadata = { Name = "gone" },
+            Webhooks =
+            [
+                new()
+                {
+                    Name = "gone.example.com",
+                    AdmissionReviewVersions = ["v1"],
+                    SideEffects = "None",
+                    ClientConfig = { Service = new() { Namespace = "policies", Name = "absent" } },
+                    Rules =
+                    [
+                        new() { Operations = ["CREATE"], ApiGroups = [""], ApiVersions = ["v1"], Resources = ["pods"] },
+                    ],
+                },
+            ],
+        });
+
+        await AdvanceUntilAsync(Step, async () => (await CheckAsync(host))[1].Outcome == CheckOutcome.Failed);
+        Assert.That((await CheckAsync(host))[1].Detail, Does.Contain("gone.example.com"));
+    }
+
+    private async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)
+    {
+        ControlPlaneHost host = await StartAsync(options);
+        await AdvanceUntilAsync(Step, async () =>
+            await host.Admin.FindAsync<ServiceAccount>("default", "default") is not null
+            && await host.Admin.FindAsync<ServiceAccount>("kube-system", "default") is not null);
+        return host;
+    }
+
+    private async Task<CheckResult[]> CheckAsync(ControlPlaneHost host)
+    {
+        var checks = new MasterChecks(host.Admin, "m1", _patience);
+        Task<CheckResult[]> work = checks.TryWorkAsync(ClusterSettings.Default);
+        await AdvanceUntilAsync(Step, () => work.IsCompleted);
+        return [await checks.TryApiAsync(), .. await work];
+    }
+}
