@@ -289,7 +289,6 @@ public sealed class NodeAgentHost : IAsyncDisposable
         return _options.Node with
         {
             System = system,
-            IsAutonomous = _options.Stored is not null,
             Fingerprint = _options.Server?.Fingerprint ?? "",
             VolumeFolder = DirectoryVolume.FolderOf(_options.Settings),
         };
@@ -333,7 +332,8 @@ public sealed class NodeAgentHost : IAsyncDisposable
                 await RegisterAsync(cancellation);
                 await AdoptAsync(cancellation);
             }
-            catch (Exception exception) when (ApiException.IsFailedRequest(exception) || exception is NodeCopyException)
+            catch (Exception exception) when (ApiException.IsFailedRequest(exception)
+                || exception is NodeCopyException or NodeNameKeptException)
             {
                 _agent.Logger.NodeReportFailed(_agent.NodeName, exception.Message);
                 await Task.Delay(RetryDelays.AfterLastingFailure, _agent.Time, cancellation);

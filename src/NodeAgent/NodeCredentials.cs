@@ -45,12 +45,8 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     /// <exception cref="ApiException">The certificate has expired, and this machine was removed.</exception>
     public async Task PrepareAsync(CancellationToken cancellation)
     {
-        if (FindError() is not { } error)
-        {
-            return;
-        }
-
-        if (await TryRenewExpiredAsync(cancellation))
+        (string? error, bool isOwnExpired) = Inspect();
+        if (error is null || (isOwnExpired && await TryRenewExpiredAsync(cancellation)))
         {
             return;
         }
@@ -145,11 +141,6 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
     /// <summary>The masters renew the expired certificate of an autonomous node, and refuse every other.</summary>
     private async Task<bool> TryRenewExpiredAsync(CancellationToken cancellation)
     {
-        if (!IsOwnExpired())
-        {
-            return false;
-        }
-
         try
         {
             _files.Replace(await OrderAsync(ApiClient.Connect(options), cancellation));
@@ -162,40 +153,28 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         }
     }
 
-    private bool IsOwnExpired()
-    {
-        try
-        {
-            return _files.Read() is { IsOwn: true } present && present.User == User && present.End <= Now;
-        }
-        catch (Exception exception) when (exception is IOException or FormatException)
-        {
-            // FindError has reported it.
-            return false;
-        }
-    }
-
     private Task<string> OrderAsync(ApiClient client, CancellationToken cancellation) =>
         new CertificateOrder(client, User, options.Time, options.Logger).RunAsync(cancellation);
 
-    /// <summary>Why the kubeconfig is of no use; null if it is.</summary>
-    private string? FindError()
+    /// <summary>Why the kubeconfig is of no use, or null; and whether the node's own certificate has expired.</summary>
+    private (string? Error, bool IsOwnExpired) Inspect()
     {
         try
         {
             return _files.Read() switch
             {
-                { } present when present.End <= Now => $"the node's certificate expired at {present.End:u}",
+                { } present when present.End <= Now =>
+                    ($"the node's certificate expired at {present.End:u}", present.IsOwn && present.User == User),
                 { IsOwn: true } present when present.User != User =>
-                    $"the node's certificate is for {present.User}, not for {User}",
-                _ => null,
+                    ($"the node's certificate is for {present.User}, not for {User}", false),
+                _ => (null, false),
             };
         }
         catch (Exception exception) when (exception is IOException or FormatException && bootstrap is not null)
         {
             return File.Exists(_files.Kubeconfig)
-                ? $"{_files.Kubeconfig} is unusable ({exception.Message})"
-                : "the node has no certificate yet";
+                ? ($"{_files.Kubeconfig} is unusable ({exception.Message})", false)
+                : ("the node has no certificate yet", false);
         }
     }
 }

@@ -33,7 +33,7 @@ public sealed record NodeDescription
     /// <summary>Where the directories of claims are. The agent sets it.</summary>
     internal string VolumeFolder { get; init; } = "";
 
-    /// <summary>Whether the node restarts its pods without a master. The agent sets it.</summary>
+    /// <summary>Whether the node restarts its pods without a master.</summary>
     internal bool IsAutonomous { get; init; }
 
     /// <summary>Its CNI plugins; null if they are not known. The agent sets them.</summary>

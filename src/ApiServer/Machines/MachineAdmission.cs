@@ -81,7 +81,7 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
         var requester = new UserInfo(spec.Username, spec.Groups ?? []) { Extra = spec.Extra ?? [] };
         if (requester.IsMember(TokenHolders))
         {
-            ApiResult<Found<Node>> node = await FindAsync<Node>(request, "", issued.Node);
+            ApiResult<Found<Node>> node = await _objects.FindAsync<Node>("", issued.Node, request.Write.Cancellation);
             return node.Error ?? await ChangeAsync(request, issued.Node, stored =>
                 NameRules.Join(stored.Machine, issued, node.Value!.Value is not null, stored.ReadAt.Value));
         }
@@ -105,7 +105,7 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
             return null;
         }
 
-        ApiResult<Found<Node>> found = await FindAsync<Node>(request, "", name);
+        ApiResult<Found<Node>> found = await _objects.FindAsync<Node>("", name, request.Write.Cancellation);
         if (found.Value?.Value is not { } node)
         {
             return found.Error;
@@ -120,7 +120,7 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
             return Refuse(MachineRegister.NameKeptCause, $"{name} is the name of a master: {advice}");
         }
 
-        if (NameRules.IsAutonomous(node))
+        if (NodeStates.IsAutonomous(node))
         {
             return Refuse(
                 MachineRegister.NameKeptCause,
@@ -128,16 +128,10 @@ internal sealed class MachineAdmission(MachineRecords records, ObjectStorage sto
                 + $"machine, first run `kubectl annotate node {name} {WellKnown.AutonomousAnnotation}-`");
         }
 
-        ApiResult<Found<Lease>> lease = await FindAsync<Lease>(request, WellKnown.NodeLeaseNamespace, name);
+        ApiResult<Found<Lease>> lease =
+            await _objects.FindAsync<Lease>(WellKnown.NodeLeaseNamespace, name, request.Write.Cancellation);
         return lease.Error ?? (NameRules.IsRunning(node, lease.Value!.Value, storage.Time.GetUtcNow())
             ? Refuse(MachineRegister.NameInUseCause, $"the node {name} is running: {advice}")
             : null);
-    }
-
-    private async ValueTask<ApiResult<Found<T>>> FindAsync<T>(AdmissionRequest request, string ns, string name)
-        where T : KubernetesObject, IDescribedKind
-    {
-        ApiResult<KubernetesObject> read = await _objects.ReadAsync(T.Definition, ns, name, request.Write.Cancellation);
-        return read is { IsOK: false, Error.Reason: not "NotFound" } ? read.Error : new Found<T>((T?)read.Value);
     }
 }

@@ -39,10 +39,14 @@ internal sealed class MachineGuard
         }
 
         ApiResult<StoredMachine> read = await _records.ReadAsync(name, cancellation);
-        ApiResult<KubernetesObject> node = await _objects.ReadAsync(Node.Definition, "", name, cancellation);
-        return !read.IsOK ? read.Error
-            : node is { IsOK: false, Error.Reason: not "NotFound" } ? node.Error
-            : NameRules.MayRenewExpired(read.Value.Machine, (Node?)node.Value, user.CertificateHash!) ? null
+        ApiResult<Found<Node>> node = await _objects.FindAsync<Node>("", name, cancellation);
+        if (!read.IsOK || !node.IsOK)
+        {
+            return read.Error ?? node.Error;
+        }
+
+        return NameRules.MayRenewExpired(read.Value.Machine, node.Value.Value, user.CertificateHash!)
+            ? null
             : StatusErrors.Unauthorized;
     }
 

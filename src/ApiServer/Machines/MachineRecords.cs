@@ -7,6 +7,7 @@ using Keelson.ApiServer.Storage;
 using Keelson.ApiServer.WatchCache;
 using Keelson.Client.Machines;
 using Keelson.Etcd;
+using Keelson.Objects.Credentials;
 
 namespace Keelson.ApiServer.Machines;
 
@@ -14,9 +15,6 @@ namespace Keelson.ApiServer.Machines;
 internal sealed class MachineRecords(ObjectStorage storage) : ICacheListener
 {
     private const string Prefix = "/registry/knownmachines/";
-
-    /// <summary>Certificates begin this much early (kubernetes, pkg/controller/certificates/signer).</summary>
-    private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
 
     private volatile ConcurrentDictionary<string, KnownMachine> _cached = new(StringComparer.Ordinal);
 
@@ -56,8 +54,8 @@ internal sealed class MachineRecords(ObjectStorage storage) : ICacheListener
                 return read.Error;
             }
 
-            KnownMachine removed =
-                NameRules.Remove(read.Value.Machine, read.Value.ReadAt.Value, storage.Time.GetUtcNow() - Backdating);
+            KnownMachine removed = NameRules.Remove(
+                read.Value.Machine, read.Value.ReadAt.Value, storage.Time.GetUtcNow() - SigningRequest.Backdating);
             ApiResult<WriteOutcome> written = await storage.WriteAsync(read.Value.ReplaceWith(removed), cancellation);
             if (!written.IsOK)
             {

@@ -33,7 +33,7 @@ internal static class NameRules
     /// </summary>
     /// <param name="node">Null if there is none.</param>
     public static bool MayRenewExpired(KnownMachine machine, Node? node, string certificate) =>
-        (node is null ? machine.WasAutonomous : IsAutonomous(node))
+        (node is null ? machine.WasAutonomous : NodeStates.IsAutonomous(node))
         && (machine.Certificates.Count == 0 || machine.Certificates.Contains(certificate));
 
     public static bool IsMaster(Node node) => node.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true;
@@ -41,7 +41,7 @@ internal static class NameRules
     /// <summary>Whether a node runs, so that a join token cannot take its name.</summary>
     /// <param name="lease">Null if the node has none.</param>
     public static bool IsRunning(Node node, Lease? lease, DateTimeOffset now) =>
-        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true
+        NodeStates.IsReady(node)
         && lease?.Spec is { RenewTime: { } renewed, LeaseDurationSeconds: { } seconds }
         && now - renewed < TimeSpan.FromSeconds(seconds);
 
@@ -83,7 +83,7 @@ internal static class NameRules
     public static KnownMachine Delete(KnownMachine machine, Node node) => machine with
     {
         DeletedNode = node.Metadata.Uid,
-        WasAutonomous = IsAutonomous(node),
+        WasAutonomous = NodeStates.IsAutonomous(node),
         PodRanges = node.Spec.PodCIDRs is { Count: > 0 } ranges ? ranges : machine.PodRanges,
         HoldsRanges = !machine.IsRemoved && node.Spec.ProviderID.Length == 0,
     };
@@ -98,8 +98,4 @@ internal static class NameRules
         IsRemoved = true,
         HoldsRanges = false,
     };
-
-    /// <summary>Such a node runs its pods while it is silent, so no join token can take its name.</summary>
-    public static bool IsAutonomous(Node node) =>
-        node.Metadata.Annotations?.GetValueOrDefault(WellKnown.AutonomousAnnotation) == "true";
 }

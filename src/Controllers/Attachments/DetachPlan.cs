@@ -59,11 +59,8 @@ internal static class DetachPlan
     /// <summary>How long a volume that no pod needs stays; null for as long as the node has it in use.</summary>
     private static TimeSpan? WaitOf(Node? node, string volume) =>
         node is null ? UnmountWait
-        : node.Status.VolumesInUse?.Contains(volume) != true
-            || node.Spec.Taints?.Exists(static taint => taint.Key == "node.kubernetes.io/out-of-service") == true
-            ? TimeSpan.Zero
-        : node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true
-            ? null
+        : node.Status.VolumesInUse?.Contains(volume) != true || NodeStates.IsOutOfService(node) ? TimeSpan.Zero
+        : NodeStates.IsReady(node) ? null
         : UnmountWait;
 
     /// <summary>Entries for non-CSI volumes belong to other controllers.</summary>

@@ -8,9 +8,6 @@ namespace Keelson.Controllers.Certificates;
 /// <summary>Signs approved requests (kubernetes, pkg/controller/certificates/signer).</summary>
 internal static class SigningPlan
 {
-    /// <summary>Tolerates differences between clocks.</summary>
-    private static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
-
     /// <summary>For lifetimes shorter than this, backdating does not count against the lifetime.</summary>
     private static readonly TimeSpan ShortLifetime = TimeSpan.FromHours(8);
 
@@ -40,7 +37,7 @@ internal static class SigningPlan
         {
             TimeSpan lifetime = LifetimeOf(value.Spec, cas.Lifetime);
             next.Status.Certificate = IssuedCertificates.Sign(
-                request!, value.Spec.Usages ?? [], ca, now - Backdating,
+                request!, value.Spec.Usages ?? [], ca, now - SigningRequest.Backdating,
                 lifetime < end - now ? now + lifetime : end);
         }
         else
@@ -60,6 +57,6 @@ internal static class SigningPlan
         TimeSpan lifetime = spec.ExpirationSeconds is { } seconds && seconds < longest.TotalSeconds
             ? TimeSpan.FromSeconds(seconds)
             : longest;
-        return lifetime < ShortLifetime ? lifetime : lifetime - Backdating;
+        return lifetime < ShortLifetime ? lifetime : lifetime - SigningRequest.Backdating;
     }
 }

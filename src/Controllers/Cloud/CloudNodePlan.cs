@@ -16,8 +16,7 @@ internal static class CloudNodePlan
 
     public static Plan Of(Node node, CloudResult<CloudMachine?> result)
     {
-        bool isReady =
-            node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
+        bool isReady = NodeStates.IsReady(node);
         bool isNew = node.Spec.Taints?.Exists(static taint => taint.Key == CloudNames.Uninitialized) == true;
         var plan = new Plan
         {

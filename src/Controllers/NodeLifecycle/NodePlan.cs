@@ -85,7 +85,7 @@ internal static class NodePlan
 
         return new Write.UpdateStatus(copy)
         {
-            Done = NodeTaints.StatusOf(node, "Ready") != "True" ? null
+            Done = !NodeStates.IsReady(node) ? null
                 : PlannedEvent.Normal(node, "NodeNotReady", $"Node {node.Metadata.Name} status is now: NodeNotReady"),
         };
     }

@@ -58,9 +58,7 @@ internal static class NodeTaints
     /// An autonomous node runs its pods while it is away, also after it has shut down and booted. Only an operator can
     /// know that it is out of service.
     /// </summary>
-    public static bool KeepsItsPods(Node node) =>
-        node.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) == true
-        && node.Spec.Taints?.Exists(static taint => taint.Key == "node.kubernetes.io/out-of-service") != true;
+    public static bool KeepsItsPods(Node node) => NodeStates.IsAutonomous(node) && !NodeStates.IsOutOfService(node);
 
     public static string StatusOf(Node node, string type) =>
         node.Status.Conditions?.Find(condition => condition.Type == type)?.Status ?? "";

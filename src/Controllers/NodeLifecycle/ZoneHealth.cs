@@ -28,7 +28,7 @@ internal readonly record struct ZoneHealth(int Ready, int NotReady)
         .GroupBy(ZoneOf)
         .ToDictionary(static zone => zone.Key, static zone =>
         {
-            int ready = zone.Count(static node => NodeTaints.StatusOf(node, "Ready") == "True");
+            int ready = zone.Count(NodeStates.IsReady);
             return new ZoneHealth(ready, zone.Count() - ready);
         });
 

@@ -52,9 +52,7 @@ internal static class PodGarbagePlan
         && (pod.Spec.NodeName.Length == 0
             || (nodes.GetValueOrDefault(pod.Spec.NodeName) is { } node && IsOutOfService(node)));
 
-    private static bool IsOutOfService(Node node) =>
-        node.Spec.Taints?.Exists(static taint => taint.Key == "node.kubernetes.io/out-of-service") == true
-        && node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) != true;
+    private static bool IsOutOfService(Node node) => NodeStates.IsOutOfService(node) && !NodeStates.IsReady(node);
 
     private static IEnumerable<Pod> Surplus(IReadOnlyList<Pod> pods)
     {

@@ -2,6 +2,7 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Client.Elections;
+using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Runtime;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
@@ -21,7 +22,7 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
 
     public SharedInformers Informers { get; } = ComponentClients.CreateInformers(client, access.Time, access.Logger);
 
-    /// <summary>Runs the work, in a new session whenever it lacked an API server or a container runtime.</summary>
+    /// <summary>Runs the work, in a new session whenever it lacked something that may still come.</summary>
     public static async Task RunAsync(
         ApiClient client,
         ClientOptions access,
@@ -38,14 +39,12 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
                 await work(session, stop);
                 return;
             }
-            catch (Exception exception) when (exception is RuntimeException || ApiException.IsTransient(exception))
+            catch (Exception exception) when (FindAwaited(exception) is { } awaited)
             {
                 if (logged != exception.Message)
                 {
                     logged = exception.Message;
-                    await output.WriteLineAsync(
-                        $"waiting for {(exception is RuntimeException ? "the runtime" : "an API server")}: {logged}",
-                        CancellationToken.None);
+                    await output.WriteLineAsync($"waiting for {awaited}: {logged}", CancellationToken.None);
                 }
             }
 
@@ -75,4 +74,12 @@ internal sealed class ClusterSession(ApiClient client, ClientOptions access) : I
     }
 
     public ValueTask DisposeAsync() => Informers.DisposeAsync();
+
+    /// <summary>Null if waiting does not help.</summary>
+    private static string? FindAwaited(Exception exception) => exception switch
+    {
+        RuntimeException => "the runtime",
+        NodeNameKeptException => "this node's name",
+        _ => ApiException.IsTransient(exception) ? "an API server" : null,
+    };
 }

@@ -219,6 +219,7 @@ internal sealed class MachineNode : IAsyncDisposable
             Capacity = new Dictionary<string, Quantity>(machine.Capacity) { ["pods"] = Quantity.Of(options.PodsMax) },
             Cloud = options.Cloud,
             FindPublicAddresses = _public is null ? null : _public.ToNodeAddresses,
+            IsAutonomous = options.IsAutonomous,
             Labels = options.Labels,
             Taints = options.Taints,
         };

@@ -29,9 +29,6 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
     /// </summary>
     private static readonly TimeSpan RefusalMin = TimeSpan.FromSeconds(3);
 
-    public static bool IsReady(Node node) =>
-        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
-
     /// <summary>Completes when this node has left the cluster, so that its agent can exit.</summary>
     /// <param name="seen">Gets each version of the Node until then.</param>
     public static async Task WaitForRemovalAsync(
@@ -83,7 +80,7 @@ internal sealed class NodeDrain(ApiClient client, string name, TextWriter progre
         await PatchAsync(node, """{"spec":{"unschedulable":true}}""");
         long started = time.GetTimestamp();
         string printed = "";
-        while (await client.FindAsync<Node>("", name) is { } now && IsReady(now)
+        while (await client.FindAsync<Node>("", name) is { } now && NodeStates.IsReady(now)
             && await EvictAsync() is { Length: > 0 } left)
         {
             if (time.GetElapsedTime(started) > timeout)

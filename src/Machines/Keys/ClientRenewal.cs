@@ -99,7 +99,7 @@ internal sealed class ClientRenewal(
     private static string SubjectOf(string pem) => X509Certificate2.CreateFromPem(pem).Subject;
 
     private static bool MayFollow(Node node) =>
-        NodeDrain.IsReady(node) && node.Status.NodeInfo.KubeletVersion.Contains("keelson", StringComparison.Ordinal);
+        NodeStates.IsReady(node) && node.Status.NodeInfo.KubeletVersion.Contains("keelson", StringComparison.Ordinal);
 
     private bool IsBehind(Node node, string version) => !masters.Contains(node.Metadata.Name)
         && node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) != true

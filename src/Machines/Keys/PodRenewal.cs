@@ -1,7 +1,6 @@
 using System.Text;
 using Keelson.Client;
 using Keelson.Client.Caches;
-using Keelson.Hosting.Nodes;
 using Keelson.Machines.Status;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
@@ -66,7 +65,7 @@ internal sealed class PodRenewal(ApiClient client, DateTimeOffset after, Rotatio
         HashSet<string> ready =
         [
             .. from node in (await client.ListAsync<Node>("", new(), wait.Stop)).Items
-               where NodeDrain.IsReady(node)
+               where NodeStates.IsReady(node)
                select node.Metadata.Name,
         ];
         HashSet<string> blocked =

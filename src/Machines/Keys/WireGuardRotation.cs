@@ -38,7 +38,7 @@ internal sealed class WireGuardRotation(ApiClient client, RotationWait wait)
                 asked.Add(node.Metadata.Name);
             }
 
-            return Array.FindAll(nodes, NodeDrain.IsReady) is [_, ..] ready ? $"the nodes {NamesOf(ready)}" : null;
+            return Array.FindAll(nodes, NodeStates.IsReady) is [_, ..] ready ? $"the nodes {NamesOf(ready)}" : null;
         });
         if (nodes.Length > 0)
         {

@@ -5,8 +5,8 @@ using Keelson.Client;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
-using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Rpc.Certificates;
 
@@ -151,7 +151,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
 
         // Copies of a disk image may share a machine ID, so that proves nothing against a node that runs.
         string[] addresses = MachineNames.AddressesOf(node);
-        bool hasMoved = !NodeDrain.IsReady(node) && IsThisMachine(node, machine);
+        bool hasMoved = !NodeStates.IsReady(node) && IsThisMachine(node, machine);
         if (addresses.Length > 0 && !addresses.Contains(machine.Address) && !hasMoved)
         {
             throw MachineNames.RefuseTaken(machine.Name, addresses);
@@ -169,7 +169,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
         string boot = MachineDescription.Read([]).System.BootID;
         string name = node.Metadata.Name;
         bool RunsElsewhere(Node? known) => known?.Status.NodeInfo.BootID is { Length: > 0 } other
-            && boot.Length > 0 && other != boot && NodeDrain.IsReady(known);
+            && boot.Length > 0 && other != boot && NodeStates.IsReady(known);
 
         long started = time.GetTimestamp();
         for (Node? known = node; RunsElsewhere(known); known = await master.Client.FindAsync<Node>("", name))

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Network.Routes;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 
@@ -74,7 +75,7 @@ internal static class AnnouncementPlan
 
     private static string NameOf(Node node) => node.Metadata.Name;
 
-    private static NodeFitness FitnessOf(Node node) => !RoutedNode.IsReady(node) ? NodeFitness.NotReady
+    private static NodeFitness FitnessOf(Node node) => !NodeStates.IsReady(node) ? NodeFitness.NotReady
         : node.Spec.Unschedulable ? NodeFitness.Cordoned
         : NodeFitness.Ready;
 

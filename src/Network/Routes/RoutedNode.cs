@@ -27,9 +27,6 @@ internal sealed record RoutedNode(string Name, IReadOnlyList<IPNetwork> Ranges, 
 
     public static bool IsSimulated(Node node) => node.Metadata.Labels?.ContainsKey(SimulatedLabel) == true;
 
-    public static bool IsReady(Node node) =>
-        node.Status.Conditions?.Exists(static condition => condition is { Type: "Ready", Status: "True" }) == true;
-
     /// <summary>Null for a node without pods that packets could reach.</summary>
     public static RoutedNode? Of(Node node)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.Base.Codec;
 using Keelson.Network.Routes;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Network.Services;
@@ -29,7 +30,7 @@ internal sealed record DnsPeers(IPAddress Own, IReadOnlyList<IPAddress> Others)
 
         return new DnsPeers(own,
         [
-            .. nodes.Where(node => !IsOwn(node) && RoutedNode.IsReady(node))
+            .. nodes.Where(node => !IsOwn(node) && NodeStates.IsReady(node))
                 .OrderBy(static node => node.Spec.Unschedulable)
                 .ThenBy(peer => Hash64.Compute(Encoding.UTF8.GetBytes($"{node.Name} {peer.Metadata.Name}")))
                 .SelectMany(AddressOf).Except([own]).Take(CountMax),

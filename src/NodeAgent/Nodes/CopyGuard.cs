@@ -1,5 +1,4 @@
 using Keelson.Base;
-using Keelson.Client;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logging;
 using Keelson.Objects.CoordinationV1;
@@ -19,7 +18,7 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
     public Task<NodeCopyException> Yielded => _yielded.Task;
 
     /// <returns>The Node, when a starting agent may report as it.</returns>
-    /// <exception cref="ApiException">Transient: the agent has to wait, and to try again.</exception>
+    /// <exception cref="NodeNameKeptException">The agent has to wait, and to try again.</exception>
     public async Task<Node> AwaitNameAsync(Node registered, CancellationToken cancellation)
     {
         string boot = registered.Status.NodeInfo.BootID;
@@ -32,13 +31,10 @@ internal sealed class CopyGuard(AgentContext agent, NodeDescription own)
 
         if (claim == NameClaim.Wait)
         {
-            throw new ApiException(new()
-            {
-                Code = 503,
-                Message = $"the autonomous node {agent.NodeName} was last seen on other hardware, where it may still "
-                    + "be running. If this machine replaces that one, run `kubectl annotate node "
-                    + $"{agent.NodeName} {WellKnown.AutonomousAnnotation}-` on a master",
-            });
+            throw new NodeNameKeptException(
+                $"the autonomous node {agent.NodeName} was last seen on other hardware, where it may still be running. "
+                + $"If this machine replaces that one, run `kubectl annotate node {agent.NodeName} "
+                + $"{WellKnown.AutonomousAnnotation}-` on a master");
         }
 
         _silentBoot = boot;

@@ -23,10 +23,8 @@ internal static class CopyRules
     public static NameClaim OnStart(Node registered, NodeSystemInfo own) => registered switch
     {
         _ when !HasOtherBoot(registered, own) => NameClaim.Take,
-        _ when registered.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) == true
-            && !HasSameHardware(registered, own) => NameClaim.Wait,
-        _ when registered.Status.Conditions?.Exists(static each => each is { Type: "Ready", Status: "True" }) == true =>
-            NameClaim.Listen,
+        _ when NodeStates.IsAutonomous(registered) && !HasSameHardware(registered, own) => NameClaim.Wait,
+        _ when NodeStates.IsReady(registered) => NameClaim.Listen,
         _ => NameClaim.Take,
     };
 

@@ -218,8 +218,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         await _lease.RenewAsync(node, cancellation);
         string published = node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation) ?? "";
         if ((Fingerprint?.Invoke() is { } fingerprint && fingerprint != published)
-            || (node.Metadata.Annotations?.ContainsKey(WellKnown.AutonomousAnnotation) ?? false)
-                != description.IsAutonomous
+            || NodeStates.IsAutonomous(node) != description.IsAutonomous
             || (FindNetworkPlugins() is { } plugins && plugins != NodePlugins.Of(node)))
         {
             node = await DescribeAsync(node, cancellation);

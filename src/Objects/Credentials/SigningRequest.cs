@@ -22,6 +22,12 @@ internal sealed class SigningRequest
     private const string OrganizationId = "2.5.4.10";
     private const string NamesId = "2.5.29.17";
 
+    /// <summary>
+    /// A certificate begins this long before it is signed, since clocks differ (kubernetes,
+    /// pkg/controller/certificates/signer).
+    /// </summary>
+    public static readonly TimeSpan Backdating = TimeSpan.FromMinutes(5);
+
     /// <summary>Also province, locality, street, postal code, unit and serial number (Go's pkix.Name).</summary>
     private static readonly string[] SubjectIds =
         [CountryId, "2.5.4.8", "2.5.4.7", "2.5.4.9", "2.5.4.17", OrganizationId, "2.5.4.11", CommonNameId, "2.5.4.5"];

@@ -109,7 +109,8 @@ internal sealed class NodeNameTests : IDisposable
         await AnnotateAsync(WellKnown.AutonomousAnnotation, "\"true\"");
 
         await Assert.ThatAsync(
-            () => StartAsync("second", "other"), Throws.TypeOf<ApiException>().With.Message.Contains("may still be"));
+            () => StartAsync("second", "other"),
+            Throws.TypeOf<NodeNameKeptException>().With.Message.Contains("may still be"));
         Assert.That((await FindAsync())!.Status.NodeInfo.BootID, Is.EqualTo("first"));
 
         await AnnotateAsync(WellKnown.AutonomousAnnotation, "null");

@@ -183,7 +183,7 @@ public sealed class AutonomousNodeTests
             Stored = stored,
             Runtime = _runtime,
             Prober = _runtime,
-            Node = MachineDescription.Read(["127.0.0.1"]),
+            Node = MachineDescription.Read(["127.0.0.1"]) with { IsAutonomous = true },
             Settings = new NodeSettings { DataDirectory = _folder, VolumeRefreshPeriod = TimeSpan.FromSeconds(0.2) },
             Logger = NullLogger.Instance,
         }));

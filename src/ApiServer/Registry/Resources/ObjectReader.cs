@@ -15,6 +15,14 @@ internal sealed class ObjectReader(ObjectStorage storage)
         KindDescription kind, string ns, string name, CancellationToken cancellation) =>
         ReadAsync(kind, ns, name, isWhole: true, cancellation);
 
+    /// <summary>Reads an object that may be missing.</summary>
+    public async ValueTask<ApiResult<Found<T>>> FindAsync<T>(string ns, string name, CancellationToken cancellation)
+        where T : KubernetesObject, IDescribedKind
+    {
+        ApiResult<KubernetesObject> read = await ReadAsync(T.Definition, ns, name, cancellation);
+        return read is { IsOK: false, Error.Reason: not "NotFound" } ? read.Error : new Found<T>((T?)read.Value);
+    }
+
     /// <summary>Reads an object for a caller that needs only the metadata, less its managedFields.</summary>
     public ValueTask<ApiResult<KubernetesObject>> ReadMetadataAsync(
         KindDescription kind, string ns, string name, CancellationToken cancellation) =>

@@ -1,5 +1,4 @@
 using System.Text;
-using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Storage;

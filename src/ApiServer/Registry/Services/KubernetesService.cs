@@ -1,5 +1,4 @@
 using System.Net;
-using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;

@@ -1,4 +1,3 @@
-using Keelson.ApiServer.Admission;
 using Keelson.ApiServer.Registry.ManagedFields;
 using Keelson.ApiServer.Registry.Resources;
 using Keelson.ApiServer.Requests;

@@ -180,7 +180,7 @@ internal sealed class ProxyInputs
     /// <summary>The fields that matter here; heartbeats change none of them.</summary>
     private IEnumerable<object?> FieldsOf(Node node) =>
     [
-        .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node), RoutedNode.IsReady(node), RoutedNode.IsSimulated(node),
+        .. node.Spec.PodCIDRs ?? [], .. Addresses.OfNode(node), NodeStates.IsReady(node), RoutedNode.IsSimulated(node),
         node.Spec.Unschedulable, .. node.Metadata.Name == _options.NodeName ? OwnFieldsOf(node) : [],
     ];
 
