@@ -68,6 +68,7 @@ internal sealed class NodeHost(
             // Its pods have ended.
             OwnFiles.Delete(_node.DataDirectory, [HintFile.Runtime.Name]);
             MachineLife.In(_node.DataDirectory).Clear();
+            HintFile.Left.TryWrite(_node.DataDirectory, [], context.Warnings.WriteLine);
         }
 
         await context.Output.WriteLineAsync("this node has left its cluster", CancellationToken.None);

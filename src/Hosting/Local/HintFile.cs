@@ -58,6 +58,12 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="RevokedMachine"/>.</summary>
     public static HintFile Revoked { get; } = new("revoked");
 
+    /// <summary>The same as it was before the last restore; missing if no master could say.</summary>
+    public static HintFile RevokedBeforeRestore { get; } = new("revoked-before-restore");
+
+    /// <summary>Empty. The node has stopped because it was removed from its cluster.</summary>
+    public static HintFile Left { get; } = new(Path.Combine("node", "left"));
+
     /// <summary>Why registry settings or image archives were not applied at the last start.</summary>
     public static HintFile ImageErrors { get; } = new("image-errors");
 
@@ -72,13 +78,13 @@ internal sealed record HintFile(string Name)
 
     /// <summary>The files that tie a machine to its present cluster, and would mislead it in another.</summary>
     public static IEnumerable<HintFile> OfMembership =>
-        [Masters, Detour, Contacts, Generation, Offline, Network, OfflineObjects, Copy];
+        [Masters, Detour, Contacts, Generation, Offline, Network, OfflineObjects, Copy, Left, RevokedBeforeRestore];
 
     /// <summary>The names of the hint files in the data directory itself.</summary>
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Contacts, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, KeptFlags, UnitFlags,
-            ContinuousBackup, Generation, BackupKey, StaleSecrets, Revoked,
+            ContinuousBackup, Generation, BackupKey, StaleSecrets, Revoked, RevokedBeforeRestore,
         ],
         static file => file.Name);
 

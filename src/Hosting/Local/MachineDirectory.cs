@@ -20,11 +20,17 @@ internal static class MachineDirectory
         MachineLife.In(directory).Settle(new MachineCommand.Inspect());
         bool hasRun =
             Path.Exists(Path.Combine(directory, "store")) || Path.Exists(Path.Combine(directory, "admin.kubeconfig"));
-        return MachineFile.Find(directory) ?? (hasRun
-            ? null
-            : throw new IOException(
-                $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
-                + "--data-dir (`systemctl cat keelson` shows that of an installed one), or mount its volume"));
+        MachineFile? machine = MachineFile.Find(directory);
+        if (machine is not null || hasRun)
+        {
+            return machine;
+        }
+
+        throw new IOException(HintFile.Left.IsIn(directory)
+            ? $"the node in {directory} was removed from its cluster, and has stopped its pods. To join it again, run "
+                + "the line here that `keelson token create` prints on a master"
+            : $"this user finds no cluster in {directory}: name the directory of `keelson up` or `keelson join` with "
+                + "--data-dir (`systemctl cat keelson` shows that of an installed one), or mount its volume");
     }
 
     /// <summary>The name under which the machine has last run; null if that is not recorded.</summary>

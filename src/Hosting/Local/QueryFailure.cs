@@ -17,6 +17,9 @@ internal enum FailureKind
     /// <summary>The other side does not accept this machine's credentials.</summary>
     Unauthorized,
 
+    /// <summary>The masters say that this machine has lost its name.</summary>
+    Removed,
+
     /// <summary>A member of another cluster responds at the address.</summary>
     OtherCluster,
 

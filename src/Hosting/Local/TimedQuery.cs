@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Peers;
 
@@ -32,6 +33,7 @@ internal static class TimedQuery
     {
         null => FailureKind.Other,
         UnknownAuthorityException => FailureKind.UnknownAuthority,
+        _ when MachineRegister.ProvesRemoval(exception) => FailureKind.Removed,
         ApiException { Code: 401 } => FailureKind.Unauthorized,
         PeerRefusedException { Response.Version: PeerFrameLayout.RetiredVersion } => FailureKind.Unsupported,
         _ => KindOf(exception.InnerException),

@@ -51,6 +51,7 @@ internal static class MachineDiagnosis
         .. facts.Unknown is { } reason
             ? [Finding.Warn("nodes", $"not known: {reason}", "fix the other errors, and check again")]
             : facts.Leases.Select(lease => OfLease(lease, facts.Now)).Concat(facts.IsArbiter ? [] : OfNodes(facts)),
+        .. RemovalFacts.Diagnose(facts),
         .. facts.Nodes.SelectMany(static node => node.MissingVolumes).Select(static volume => volume.Diagnose()),
         .. PluginDiagnosis.Of(facts.Nodes),
         .. WireGuardDiagnosis.Of(facts),

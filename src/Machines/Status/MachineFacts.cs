@@ -106,6 +106,9 @@ internal sealed record MachineFacts
 
     public IReadOnlyList<Trouble> Troubles { get; init; } = [];
 
+    /// <summary>Null unless this is a master that others can join, and they were read.</summary>
+    public RemovalFacts? Removals { get; init; }
+
     /// <summary>See <see cref="CopiedNode"/>.</summary>
     public bool IsCopy { get; init; }
 
@@ -302,6 +305,8 @@ internal sealed record NodeFacts(string Name, string Version)
     public IReadOnlyList<string> Pressures { get; init; } = [];
 
     public bool IsCordoned { get; init; }
+
+    public bool IsAutonomous { get; init; }
 
     public bool IsSimulated { get; init; }
 

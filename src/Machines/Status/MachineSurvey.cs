@@ -117,9 +117,23 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             return await ReadObjectsAsync(facts, cluster);
         }
 
-        facts = await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster);
+        facts = await ReadRemovalsAsync(await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster));
         var others = new ClusterSurvey(facts, cluster, timeout, time) { ReportPath = ReportPath, AsksNode = AsksNode };
         return await ReadPoliciesAsync(await ReadVolumesAsync(await others.RunAsync()), cluster);
+    }
+
+    private async Task<MachineFacts> ReadRemovalsAsync(MachineFacts facts)
+    {
+        if (ReportPath != MachineReport.Path || facts is not { Machine: not null, Unknown: null }
+            || facts.Servers.FirstOrDefault(MayServe) is not { } server)
+        {
+            return facts;
+        }
+
+        // A server of an earlier release has no records, and one that does not respond has a finding of its own.
+        (RemovalFacts? removals, _) = await _servers.ReadAsync(
+            server.Address, UserOf(facts), (client, end) => RemovalFacts.ReadAsync(client, directory, end));
+        return facts with { Removals = removals };
     }
 
     private async Task<MachineFacts> ReadPoliciesAsync(MachineFacts facts, ClusterSettings cluster)
@@ -282,6 +296,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
                    select item.Type,
             ],
             IsCordoned = node.Spec.Unschedulable,
+            IsAutonomous = NodeStates.IsAutonomous(node),
             IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
             HasWireGuard = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
             NetworkPlugin = NodePlugins.Of(node).Used,

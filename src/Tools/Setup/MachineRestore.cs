@@ -34,14 +34,21 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
     {
         MachineLife.In(directory).Settle(new MachineCommand.Prepare(), Console.Error.WriteLine);
         var former = FormerMachine.In(directory);
-        (BackupManifest manifest, string? name) =
-            await new MachineRestore(former, shared, RestoreKind.Directory).RestoreAsync(source, stage: null, stop);
+        RevokedMachine[] revoked = RevokedMachine.ReadWithFormer(directory);
+        (BackupManifest manifest, string? name) = await new MachineRestore(former, shared, RestoreKind.Directory)
+            .RestoreAsync(source, revoked is [] ? null : folder => RevokedMachine.SaveAsFormer(folder, revoked), stop);
         await Console.Out.WriteLineAsync(
             $"\nThis starts it with the cluster's flags:\n  {DescribeStart(manifest, former, name, shared)}",
             CancellationToken.None);
         if (manifest.AcceptsMachines)
         {
             await Console.Out.WriteLineAsync(OtherMachines, CancellationToken.None);
+            string[]? undone = revoked is [] ? null : RevokedMachine.NamesAfter(manifest.Revision, revoked);
+            if (undone is not [])
+            {
+                await Console.Out.WriteLineAsync(
+                    $"  removed  {RestoredRemovals.DescribeUndone(undone)}", CancellationToken.None);
+            }
         }
     }
 

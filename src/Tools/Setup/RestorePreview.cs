@@ -23,8 +23,8 @@ internal sealed record RestorePreview(
     /// <summary>See <see cref="RestoredFlags.DescribeChanges"/>. Null if the present flags are unknown.</summary>
     public string? FlagChanges { get; init; }
 
-    /// <summary>What this machine knows of removed machines, if it is a master of that cluster.</summary>
-    public IReadOnlyList<RevokedMachine> Revoked { get; init; } = [];
+    /// <summary>What the cluster's masters know of removed machines; null if none of them is left to ask.</summary>
+    public IReadOnlyList<RevokedMachine>? Revoked { get; init; }
 
     public string Describe(DateTimeOffset now)
     {
@@ -47,24 +47,11 @@ internal sealed record RestorePreview(
         return $"The restore:\n{string.Join('\n', lines.Select(static line => $"  {line}"))}\n";
     }
 
-    private IEnumerable<string> DescribeRemovals()
+    private string[] DescribeRemovals()
     {
-        const string Repeat = "run `keelson leave NAME --now` for each afterwards";
-        string[] undone =
-        [
-            .. Revoked.Concat(Masters.SelectMany(static master => master.Report?.Revoked ?? []))
-                .Where(machine => machine.After >= Manifest.Revision)
-                .Select(static machine => Finding.Printable(machine.Name)).Distinct().Order(StringComparer.Ordinal),
-        ];
-        if (undone.Length > 0)
-        {
-            yield return "removed  the certificates of these removed or replaced machines work again: "
-                + $"{string.Join(", ", undone)}. Unless you trust them, {Repeat}";
-        }
-        else if (Manifest.AcceptsMachines && Present is null && Masters.All(static master => master.Report is null))
-        {
-            yield return $"removed  the certificates of machines that were removed since then work again: {Repeat}";
-        }
+        string[]? undone = Revoked is null ? null : RevokedMachine.NamesAfter(Manifest.Revision, Revoked);
+        bool concerns = undone is null ? Manifest.AcceptsMachines : undone.Length > 0;
+        return concerns ? [$"removed  {RestoredRemovals.DescribeUndone(undone)}"] : [];
     }
 
     private string DescribeFlags()

@@ -65,7 +65,9 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
         string join = await master.CreateJoinCommandAsync(shared, MachineRole.Master, ClusterAccess.MasterTtl);
         // The line must not set the restored state aside if it is pasted here.
         _life.Change(record => record.WithToken(IdOf(FlagSet.Parse(join.Split(' ')).Find("--token")!)));
-        return await new RestoreFollowers(master, shared, timeout).RunAsync(join);
+        string[] stopped = await new RestoreFollowers(master, shared, timeout).RunAsync(join);
+        await RestoredRemovals.ReportAsync(master);
+        return stopped;
     }
 
     /// <summary>Without the flag, an old master would start in its former cluster, and wait there.</summary>

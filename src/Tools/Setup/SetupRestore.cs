@@ -65,10 +65,11 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         OldMaster[] held = Array.FindAll(all, static master => master.IsHeld);
         bool grows =
             !IsDrill && source.MayGrow && (serving.Length > 0 || await new InstalledService().IsRunningAsync());
+        RevokedMachine[]? revoked = IsDrill ? null : FindRevoked(present, all);
         var preview = new RestorePreview(backup.Manifest, keys, present, all)
         {
             Grows = grows,
-            Revoked = present is null ? [] : RevokedMachine.ReadAll(_directory),
+            Revoked = revoked,
             IsDrill = IsDrill,
             FlagChanges = present is null ? null : FindFlagChanges(flags),
             EndsUpgrade = Troubles.Find(_directory, PlanKind.Upgrade.Path) is not null,
@@ -90,7 +91,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
                 backup.DropStore();
             }
 
-            await former.WhileStoppedAsync(() => ReplaceAsync(grows ? source : backup.Source, cluster, all, stop));
+            await former.WhileStoppedAsync(
+                () => ReplaceAsync(grows ? source : backup.Source, cluster, all, revoked, stop));
         });
     }
 
@@ -136,6 +138,19 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         }
     }
 
+    /// <inheritdoc cref="RestorePreview.Revoked"/>
+    private RevokedMachine[]? FindRevoked(KeySummary? present, OldMaster[] masters)
+    {
+        // An arbiter has no API server, and so no such list.
+        bool knows = HasOwnAuthority(present);
+        MachineReport[] reports = [.. masters.Select(static master => master.Report).OfType<MachineReport>()];
+        return knows || Array.Exists(reports, static report => report.Role == MachineRole.Master)
+            ? [.. knows ? RevokedMachine.ReadWithFormer(_directory) : [], .. reports.SelectMany(ListedIn)]
+            : null;
+
+        static IEnumerable<RevokedMachine> ListedIn(MachineReport report) => report.Revoked ?? [];
+    }
+
     /// <summary>Null if this machine does not know the cluster's present flags.</summary>
     private string? FindFlagChanges(RestoredFlags flags)
     {
@@ -160,7 +175,8 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         : confirmation.AskAsync("Restore it?", stop);
 
     private async Task ReplaceAsync(
-        ClusterSource source, FormerCluster cluster, OldMaster[] masters, CancellationToken stop)
+        ClusterSource source, FormerCluster cluster, OldMaster[] masters, RevokedMachine[]? revoked,
+        CancellationToken stop)
     {
         await new MachineRestore(former, shared, IsDrill ? RestoreKind.Drill : RestoreKind.Setup)
             .RestoreAsync(source, Stage, stop);
@@ -172,6 +188,11 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
         // This lets the next setup go on with the old masters, if this one is cut short.
         void Stage(string folder)
         {
+            if (revoked is not null)
+            {
+                RevokedMachine.SaveAsFormer(folder, revoked);
+            }
+
             if (masters.Length > 0)
             {
                 cluster.KeepMembers(masters.Select(static master => master.Url));

@@ -172,6 +172,7 @@ internal sealed partial class OfflinePageTests : PageFixture
 
         _shop.Await("grep -q 'this node has left its cluster' /var/log/services");
         _shop.Run($"test ! -e {Stored}", "test -z \"$(pgrep -x httpd)\"", "ls /var/lib/keelson/node/volumes/*/all");
+        Assert.That(_shop.Try("keelson status").Errors, Does.Contain("was removed from its cluster"));
     }
 
     [GeneratedRegex("keelson setup join .*")]
