@@ -1,3 +1,5 @@
+using Keelson.Tools.Processes;
+
 namespace Keelson.Tools.Setup;
 
 /// <summary>Asks the person at the terminal before a step that loses something.</summary>
@@ -8,18 +10,12 @@ internal sealed record Confirmation(bool IsGiven)
 
     private static bool HasTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected;
 
-    /// <summary>Without a terminal, the command itself counts as consent.</summary>
+    /// <summary>Without a terminal, the command itself counts as consent, unless its input begins with a no.</summary>
     /// <exception cref="IOException">The person does not agree.</exception>
     public async Task AskAsync(string question, CancellationToken stop)
     {
-        if (IsGiven || !HasTerminal)
-        {
-            return;
-        }
-
-        await Console.Out.WriteAsync($"{question} [y/N] ", CancellationToken.None);
-        string? reply = await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(stop);
-        if (reply?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+        bool agrees = IsGiven || (HasTerminal ? await ReadConsentAsync(question, stop) : !IsRefusedByInput());
+        if (!agrees)
         {
             throw new IOException("not confirmed, so nothing was changed");
         }
@@ -35,5 +31,15 @@ internal sealed record Confirmation(bool IsGiven)
         }
 
         await AskAsync($"Note that {loss}. Go on?", stop);
+    }
+
+    private static bool IsRefusedByInput() =>
+        Console.IsInputRedirected && WaitingInput.PeekLine().Trim().ToUpperInvariant() is "N" or "NO";
+
+    private static async Task<bool> ReadConsentAsync(string question, CancellationToken stop)
+    {
+        await Console.Out.WriteAsync($"{question} [y/N] ", CancellationToken.None);
+        string? reply = await Task.Run(Console.ReadLine, CancellationToken.None).WaitAsync(stop);
+        return reply?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 }

@@ -30,6 +30,8 @@ internal sealed class RestorePageTests : PageFixture
             "kubectl create configmap added --from-literal key=new",
             "kubectl label configmap added test=");
         Assert.That(second.Run(Objects), Is.EqualTo("added=new changed=new \n"));
+        Assert.That(first.Try("echo n | keelson setup --restore cluster.tar").Errors, Does.Contain("not confirmed"));
+        first.Run(IsUntouched);
 
         string output = first.Run("keelson setup --restore cluster.tar --yes");
 
