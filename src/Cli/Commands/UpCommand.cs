@@ -56,6 +56,11 @@ internal static class UpCommand
             {
                 // A drill may share the real cluster's backup folder, where a restore would pick the drill's backups.
                 options = options with { Backups = null, ContinuousBackup = null, KeyedBackups = null };
+                if (options.Node is { } node)
+                {
+                    // The restored Services have the real balancers' addresses until a controller takes those away.
+                    options = options with { Node = node with { Network = node.Network with { Announces = false } } };
+                }
             }
 
             var peer = new IPEndPoint(options.Listen.Address, options.PeerPort);

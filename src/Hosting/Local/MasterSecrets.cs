@@ -26,6 +26,9 @@ internal sealed record MasterSecrets(
     /// <summary>The ID of the store's cluster, which each restore changes; null if it is not known.</summary>
     public ulong? StoreCluster { get; init; }
 
+    /// <inheritdoc cref="Life.MachineRecord.IsDrill"/>
+    public bool IsDrill { get; init; }
+
     public static MasterSecrets Read(
         SharedFlags shared, string directory, MachineFile machine, IReadOnlyList<string> members)
     {

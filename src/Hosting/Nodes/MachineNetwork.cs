@@ -42,6 +42,7 @@ internal static class MachineNetwork
                 Folder(features.CniConfiguration, options.CniFolders.Configuration),
                 Folder(features.CniPrograms, options.CniFolders.Programs)),
             HasServices = features.HasServices,
+            Announces = features.Announces,
             HasPolicies = features.HasPolicies,
             NameServer = !features.HasDns ? null
                 : features.NameServer ?? await FindNameServerAsync(client, CancellationToken.None),

@@ -21,6 +21,9 @@ internal sealed record NetworkFeatures
 
     public bool HasServices { get; init; }
 
+    /// <inheritdoc cref="NodeAgent.Network.NodeNetworkOptions.Announces"/>
+    public bool Announces { get; init; } = true;
+
     public bool HasPolicies { get; init; }
 
     public bool HasDns { get; init; }

@@ -70,6 +70,7 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
                 return machine with { Flags = secrets.Flags, Introducers = secrets.Members };
             }
 
+            MachineLife.In(directory).Change(record => record with { IsDrill = secrets.IsDrill });
             return machine with
             {
                 Flags = secrets.Install(shared, directory),

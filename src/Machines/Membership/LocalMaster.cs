@@ -138,7 +138,11 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
         ulong? cluster = IdentityFile.FindCluster(Path.Combine(Directory, "store"));
         if (role == MachineRole.Master)
         {
-            return MasterSecrets.Read(shared, Directory, Machine, members) with { StoreCluster = cluster };
+            return MasterSecrets.Read(shared, Directory, Machine, members) with
+            {
+                StoreCluster = cluster,
+                IsDrill = MachineLife.In(Directory).Read().IsDrill,
+            };
         }
 
         if (!HasMember)

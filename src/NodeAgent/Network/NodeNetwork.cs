@@ -79,7 +79,7 @@ public sealed class NodeNetwork : IAsyncDisposable
         {
             FindMisleading = () => _wireGuard?.Misleading ?? [],
         };
-        _balancers = options.HasServices ? new BalancerAnnouncer(options, _proxy.Written) : null;
+        _balancers = options.HasServices && options.Announces ? new BalancerAnnouncer(options, _proxy.Written) : null;
         _pages = new OpenPorts<IPEndPoint>(OpenPagesAsync, options.Logger);
     }
 

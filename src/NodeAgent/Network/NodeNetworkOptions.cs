@@ -41,6 +41,9 @@ public sealed record NodeNetworkOptions
     /// <summary>Connections to services are sent to their endpoints.</summary>
     public bool HasServices { get; init; } = true;
 
+    /// <summary>With services, the node answers on its links for the addresses of load balancers.</summary>
+    public bool Announces { get; init; } = true;
+
     /// <summary>Network policies are enforced.</summary>
     public bool HasPolicies { get; init; } = true;
 

@@ -118,7 +118,7 @@ internal sealed class RestorePageTests : PageFixture
     }
 
     [Test]
-    public void Drill_KnowsNoRealNode_MakesNoBackup_AndIgnoresAStoredRangeOfBalancers()
+    public void Drill_KnowsNoRealNode_AndNoneOfItsMastersMakesABackupOrTakesAStoredRangeOfBalancers()
     {
         (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
         real.Run(
@@ -136,6 +136,12 @@ internal sealed class RestorePageTests : PageFixture
         Assert.That(
             other.Run("sleep 10; ip address; keelson config"), Does.Not.Match("inet 10.0.0.20|200/29 +the cluster"));
         other.Run("test ! -e /srv/real");
+
+        PageMachine joined = BootForSetup();
+        joined.Run($"{LineIn(other.Run("keelson token create --master"))} --backup-dir /srv/real");
+        joined.Await($"grep 10.0.0.200/29 {Record}");
+        Assert.That(joined.Run("sleep 10; keelson config"), Does.Not.Match("200/29 +the cluster"));
+        joined.Run("test ! -e /srv/real");
     }
 
     [Test]
