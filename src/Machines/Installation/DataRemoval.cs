@@ -3,6 +3,7 @@ using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Backups;
 using Keelson.NodeAgent.Files;
+using Keelson.Rpc.Certificates;
 using Keelson.Store.Host.Backups;
 
 namespace Keelson.Machines.Installation;
@@ -19,6 +20,10 @@ internal sealed class DataRemoval(string directory)
     [
         "volumes", "plugins", "plugins_registry", "device-plugins", "device-resources", "pod-resources", "addresses",
         "api-detour", "cni", "hosts-folder", "imported", "imported-digests", "importing", "logs", "wireguard-ranges",
+        .. from hint in HintFile.OfMembership.Except([HintFile.Masters, HintFile.Detour])
+           where Path.GetDirectoryName(hint.Name) == "node"
+           from suffix in (string[])[PrivateFiles.UnfinishedSuffix, ""]
+           select Path.GetFileName(hint.Name) + suffix,
         "masters", "pods",
     ];
 

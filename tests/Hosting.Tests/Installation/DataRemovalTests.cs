@@ -28,6 +28,8 @@ internal sealed class DataRemovalTests : HostFixture
     {
         await UseAsync();
         Array.ForEach(["store/verdict", "store/committed", "store/rejoin"], name => Write(name));
+        string[] ofNode = ["pods/uid/token", "objects.json", "offline", "network", "copy", "left"];
+        Array.ForEach(ofNode, name => Write($"node/{name}"));
         Array.ForEach(Inputs, name => File.Delete(Path.Combine(Data, name)));
         Assert.That(new DataRemoval(Data).Run(), Is.Empty);
         Assert.That(Data, Does.Not.Exist);
