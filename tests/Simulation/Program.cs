@@ -23,6 +23,7 @@ internal static class Program
 
     private static readonly SortedDictionary<string, Func<ulong, SeedReport>> Kinds = new(StringComparer.Ordinal)
     {
+        ["autonomy"] = static seed => new ControlPlaneRun(seed) { IsAboutAutonomy = true }.Run(),
         ["backups"] = static seed => new ClusterRun(seed).WithBackups().Run(),
         ["cluster"] = static seed => new ClusterRun(seed).Run(),
         ["control-plane"] = static seed => new ControlPlaneRun(seed).Run(),

@@ -59,6 +59,9 @@ internal sealed class ControlPlaneRun(ulong seed)
     /// <summary>Instead of most workloads: pods with ResourceClaims.</summary>
     public bool IsAboutDevices { get; init; }
 
+    /// <summary>Instead of all workloads: autonomous nodes that are cut off.</summary>
+    public bool IsAboutAutonomy { get; init; }
+
     /// <summary>Runs to the end without shutting anything down, as if the power failed.</summary>
     public SeedReport Run()
     {
@@ -81,10 +84,12 @@ internal sealed class ControlPlaneRun(ulong seed)
         var verdict = new Verdict(_journal);
         var http = new HttpServer(new HttpServerOptions { Listen = [] });
         _server = await ApiServerCore.StartAsync(OptionsOf(seed), _store, http, time, NullLogger.Instance);
-        var outages = new NodeOutages(NewUser(), await StartNodesAsync());
+        ClusterUser administrator = NewUser();
+        IReadOnlyList<SimulatedProcess> nodes = await StartNodesAsync();
+        var outages = new NodeOutages(administrator, nodes);
         var rollouts = new RolloutScenario(NewUser(), verdict, outages);
-        IScenario[] scenarios = IsAboutDevices
-            ? [rollouts, new DeviceScenario(NewUser(), verdict)]
+        IScenario[] scenarios = IsAboutAutonomy ? [new AutonomyScenario(NewUser(), verdict, nodes)]
+            : IsAboutDevices ? [rollouts, new DeviceScenario(NewUser(), verdict)]
             : [rollouts, .. IsAboutMachines ? OfMachines(verdict) : OfWorkloads(verdict)];
         _store.OnChange = change => Observe(ObjectChange.Of(change), scenarios);
         for (int copy = 0; copy < 2; copy++)
@@ -93,10 +98,16 @@ internal sealed class ControlPlaneRun(ulong seed)
             _ = SuperviseAsync("scheduler", RunSchedulerAsync);
         }
 
-        await rollouts.BeginAsync();
+        if (!IsAboutAutonomy)
+        {
+            await rollouts.BeginAsync();
+        }
+
         (_faults.LosesOneIn, _faults.KillsOneIn, _faults.PausesOneIn, _faultsOfNodes.LosesOneIn) = (100, 60, 60, 100);
         await Task.WhenAll([
-            .. scenarios.Select(static scenario => scenario.RunAsync()), outages.RunAsync(), PauseProgramsAsync(),
+            .. scenarios.Select(static scenario => scenario.RunAsync()),
+            IsAboutAutonomy ? Task.CompletedTask : outages.RunAsync(),
+            PauseProgramsAsync(),
         ]);
         (_faults.LosesOneIn, _faults.KillsOneIn, _faults.PausesOneIn, _faultsOfNodes.LosesOneIn) = (0, 0, 0, 0);
         string? unfinished = await SettleAsync(scenarios);
@@ -172,8 +183,11 @@ internal sealed class ControlPlaneRun(ulong seed)
         for (int index = 0; index < Nodes; index++)
         {
             nodes.Add(ConnectNode($"node-{index}"));
-            NodeAgentHost agent =
-                await SimulatedNode.StartAsync(index, new ApiClient(nodes[^1]), pods, _time, NullLogger.Instance);
+            NodeAgentOptions options =
+                SimulatedNode.Configure(index, new ApiClient(nodes[^1]), pods, _time, NullLogger.Instance);
+            bool isAutonomous = IsAboutAutonomy && AutonomyScenario.IsAutonomous(index);
+            NodeAgentHost agent = await NodeAgentHost.StartAsync(
+                options with { Node = options.Node with { IsAutonomous = isAutonomous } });
             _server.AddNode($"simulated-{index}", () => SimulatedNode.SummaryOf(agent));
         }
 

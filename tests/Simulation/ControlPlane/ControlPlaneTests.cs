@@ -35,6 +35,13 @@ public sealed class ControlPlaneTests
         Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
     }
 
+    [Seeds(1, 5, basicCount: 0)]
+    public void Run_ASeedAboutAutonomy_KeepsAllPromises(int seed)
+    {
+        SeedReport report = new ControlPlaneRun((ulong)seed) { IsAboutAutonomy = true }.Run();
+        Assert.That(report.Violation, Is.Null, () => $"{report.Journal}\n{report}");
+    }
+
     [Test]
     [Category("Simulation")]
     public void Run_TheSameSeedTwice_KeepsAllPromises_AndDoesTheSame()
@@ -58,6 +65,7 @@ public sealed class ControlPlaneTests
             {
                 Fault = fault,
                 IsAboutDevices = fault == ControllerFault.AllocationsOverlooked,
+                IsAboutAutonomy = fault == ControllerFault.AutonomyOverlooked,
             },
             fault switch
             {

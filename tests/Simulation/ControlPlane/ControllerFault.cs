@@ -22,4 +22,7 @@ public enum ControllerFault
 
     /// <summary>The scheduler does not see which devices the claims have.</summary>
     AllocationsOverlooked,
+
+    /// <summary>They take autonomous nodes for ordinary ones.</summary>
+    AutonomyOverlooked,
 }

@@ -69,6 +69,11 @@ internal sealed class FaultyController(IApiConnection connection, ControllerFaul
             claim.Status.Allocation?.Devices.Results = null;
         }
 
+        if (fault == ControllerFault.AutonomyOverlooked)
+        {
+            metadata.Annotations?.Remove(WellKnown.AutonomousAnnotation);
+        }
+
         if (fault != ControllerFault.OwnerNotCompared)
         {
             return;
