@@ -161,6 +161,31 @@ internal sealed partial class OfflinePageTests : PageFixture
     }
 
     [Test]
+    public void Shop_WhoseCertificateExpiresOffline_BootsAndServes_AndRenewsItWithoutALogin()
+    {
+        const string Certificate = "/var/lib/keelson/node.kubeconfig.pem";
+        const string AsNode = "kubectl --kubeconfig /var/lib/keelson/node.kubeconfig";
+        OpenShop();
+        Switch.Execute("nft", ["add rule ip router line drop"]);
+        var brief = BriefCertificate.Issue(_master, "m2", TimeSpan.FromSeconds(5));
+        _shop.Write("brief.pem", brief.Pem);
+        _shop.Run($"cp brief.pem {Certificate}");
+        _shop.Await($"test $(date +%s) -gt {brief.End.ToUnixTimeSeconds()}");
+        int rows = int.Parse(AwaitResponse(30080));
+
+        CutLineAndPower();
+        Assert.That(int.Parse(AwaitResponse(30080)), Is.GreaterThan(rows));
+        Assert.That(_shop.Try("keelson status").Output, Does.Contain("expired on"));
+        string servers = _shop.Run("pgrep -o -x httpd");
+        Switch.Execute("nft", ["flush chain ip router line"]);
+
+        _shop.Await($"! cmp -s brief.pem {Certificate} && {AsNode} get node m2");
+        _master.Await("test \"$(kubectl get pod db-0 web -o jsonpath={..restartCount})\" = '1 1'");
+        _master.Await("kubectl wait pod db-0 web --for condition=Ready && kubectl exec db-0 -- sh -c :");
+        Assert.That(_shop.Run("pgrep -o -x httpd"), Is.EqualTo(servers));
+    }
+
+    [Test]
     public void Shop_ThatWasRemovedWhileOffline_StopsItsPods_AndDeletesItsObjects()
     {
         OpenShop();

@@ -1,3 +1,6 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
 using Keelson.Compatibility.Processes;
 
@@ -9,6 +12,7 @@ internal sealed partial class StolenNodePageTests : PageFixture
     private const string Page = "docs/operations/security.md";
     private const string Section = "A stolen node";
     private const string AsNode = "kubectl --kubeconfig stolen/node.kubeconfig";
+    private const string WithCertificate = "--cert stolen/node.kubeconfig.pem";
 
     private const string AsPod = "kubectl --kubeconfig /dev/null --server https://10.0.0.1:6443 "
         + "--certificate-authority stolen/serving-ca.crt --token";
@@ -32,6 +36,8 @@ internal sealed partial class StolenNodePageTests : PageFixture
         string key = stolen.Run("wg show all public-key | cut -f 2 | head -n 1").Trim();
         neighbour.Await($"wg show all peers | grep -F '{key}'");
         RequireOnlyOwnPods(stolen);
+        master.Await("kubectl get pods -n ingress -o wide | grep -E '^traefik-.{5} .* m1 '");
+        master.Run("! kubectl get pods -n ingress -o wide | grep -E '^traefik-.{5} .* m[23] '");
         RunningCommand watch =
             stolen.Start($"sh -c '{AsNode} get pods --field-selector spec.nodeName=m2 -w; echo ended'", "m2");
         stolen.Run("systemctl kill --signal STOP --kill-who main keelson");
@@ -41,6 +47,7 @@ internal sealed partial class StolenNodePageTests : PageFixture
         master.Follow(ManualPage.Read(Page).Section(Section));
 
         RequireShutOut(stolen);
+        RequireValidSignature(stolen.Run("head -n 1 stolen/tokens").Trim(), master);
         Assert.That(watch.WaitForOutput("ended"), Is.True);
         neighbour.Run($"timeout 10 sh -c \"while wg show all peers | grep -qF '{key}'; do sleep 0.2; done\"");
         Assert.That(master.Run("kubectl get pod m3 -o jsonpath={..restartCount}"), Is.EqualTo("0\n"));
@@ -50,11 +57,14 @@ internal sealed partial class StolenNodePageTests : PageFixture
 
         stolen.Run("systemctl kill --signal CONT --kill-who main keelson");
         stolen.Await("grep -q 'this node has left its cluster' /var/log/services");
+        master.Run("keelson backup removed.tar");
         stolen.Run(join);
         RunPodWithSecret(master, "m2");
         RequireShutOut(stolen);
-        Assert.That(
-            master.Run("keelson setup --restore before.tar --yes"), Does.Contain("replaced machines work again: m2."));
+        Assert.That(master.Run("keelson setup --restore removed.tar --yes"), Does.Contain("are refused: m2."));
+        string restore = master.Run("keelson setup --restore before.tar --yes");
+        Assert.That(restore.Split("replaced machines work again: m2."), Has.Length.EqualTo(3), "in the plan and last");
+        Assert.That(master.Try("keelson status").Output, Does.Contain("replaced machines work again: m2"));
     }
 
     [GeneratedRegex("keelson setup join .*")]
@@ -78,16 +88,32 @@ internal sealed partial class StolenNodePageTests : PageFixture
         master.Run("kubectl apply -f pod.yaml", $"kubectl wait pod {node} --for condition=Ready --timeout 100s");
     }
 
+    /// <summary>As a service does that does not ask the cluster.</summary>
+    private static void RequireValidSignature(string token, PageMachine master)
+    {
+        using var key = RSA.Create();
+        key.ImportFromPem(master.Run("cat /var/lib/keelson/pki/service-accounts.key"));
+        int end = token.LastIndexOf('.');
+        (byte[] text, byte[] signature) =
+            (Encoding.ASCII.GetBytes(token[..end]), Base64Url.DecodeFromChars(token.AsSpan(end + 1)));
+        Assert.That(key.VerifyData(text, signature, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1));
+    }
+
     /// <summary>Returns the HTTP status. An open tunnel is given up after two seconds.</summary>
-    private static string AskForTunnel(PageMachine thief, string node) => thief.Try(
-        "curl -s -m 2 -o /dev/null -w %{http_code} --http1.1 --cacert stolen/serving-ca.crt "
-        + "--cert stolen/node.kubeconfig.pem -H 'Connection: Upgrade' -H 'Upgrade: keelson-tunnel/1' "
-        + $"-H 'Keelson-Node: {node}' https://10.0.0.1:6443/keelson/tunnel").Output.Trim();
+    private static string AskForTunnel(PageMachine thief, string node, string credentials = WithCertificate) =>
+        thief.Try(TunnelCommand(node, $"-m 2 {credentials}")).Output.Trim();
+
+    private static string TunnelCommand(string node, string options, string path = "tunnel") =>
+        $"curl -s -o /dev/null -w %{{http_code}} --http1.1 --cacert stolen/serving-ca.crt {options} "
+        + $"-H 'Connection: Upgrade' -H 'Upgrade: keelson-tunnel/1' -H 'Keelson-Node: {node}' "
+        + $"https://10.0.0.1:6443/keelson/{path}";
 
     private static void RequireOnlyOwnPods(PageMachine thief)
     {
         thief.Run($"{AsNode} get secret m2", $"{AsPod} $(head -n 1 stolen/tokens) auth whoami");
         Assert.That(thief.Try($"{AsNode} get secret m3").Errors, Does.Contain("Forbidden"));
+        thief.Run($"{AsNode} --as system:keelson-network get pods,nodes,endpointslices -A");
+        Assert.That(thief.Try($"{AsNode} --as system:keelson-network get secret m3").Errors, Does.Contain("Forbidden"));
         const string Cordon = """'{"spec":{"unschedulable":true}}'""";
         Assert.That(thief.Try($"{AsNode} patch node m3 -p {Cordon}").Errors, Does.Contain("Forbidden"));
         Assert.That(
