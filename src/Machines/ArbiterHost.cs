@@ -93,18 +93,18 @@ internal sealed class ArbiterHost : IAsyncDisposable
             service.Store = store;
             life.TryChange(record => record with { LastName = member.Name }, context.Warnings.WriteLine);
 
-            // The member reads its certificates at each handshake, so nothing has to be reloaded.
-            var follower = new RotationFollower(
-                new RotationStore(values), directory, member.Name, static () => Task.CompletedTask, context.Time)
+            // The member reads its certificates at each handshake, so a new one only has to be recorded.
+            Task RecordAsync() => service.SynchronizeArbitersAsync(_stop.Token);
+            var follower = new RotationFollower(new(values), directory, member.Name, RecordAsync, context.Time)
             {
                 IsArbiter = true,
                 HasMember = true,
             };
             var loops = new ServerLoops(context.Time, context.LoggerOf("Arbiter"), _stop.Token);
             _following = Task.WhenAll(
+                service.RunAsync(values, _stop.Token),
                 loops.RunAsync(follower.RunAsync),
-                loops.RunAsync(new StaleSecrets(directory, store, context.Time).RunAsync),
-                service.RunAsync(values, _stop.Token));
+                loops.RunAsync(new StaleSecrets(directory, store, context.Time).RunAsync));
         }
     }
 }

@@ -48,6 +48,7 @@ internal sealed class MachineService : INodeAdministration
     private readonly SettingsFollower? _settings;
     private volatile StoreNode? _store;
     private volatile IKeyValueStore? _values;
+    private volatile ArbiterFollower? _arbiters;
 
     /// <summary>A timestamp; 0 unless a restore has paused the writes.</summary>
     private long _pausedAt;
@@ -126,21 +127,31 @@ internal sealed class MachineService : INodeAdministration
     public Task RunAsync(IKeyValueStore? store, CancellationToken stop)
     {
         _values = store;
+        string? arbiter = _role == MachineRole.Arbiter ? _name : null;
+        _arbiters = store is not null && HasMember ? new(new(store), _directory, arbiter, _context.Time) : null;
         var loops = new ServerLoops(_context.Time, _context.LoggerOf("Upgrade"), stop);
         PlanKind[] driven = _role == MachineRole.Master ? Rollouts : [];
         return Task.WhenAll(
         [
             loops.RunAsync(end => _upgrades.RunAsync(PlansOf(PlanKind.Upgrade), end)),
             loops.RunAsync(end => _settings?.RunAsync(PlansOf(PlanKind.Settings), end) ?? Task.CompletedTask),
+            loops.RunAsync(end => _arbiters?.RunAsync(end) ?? Task.CompletedTask),
             .. driven.Select(kind => loops.RunAsync(new RolloutDriver(PlansOf(kind)!, _directory, _context).RunAsync)),
         ]);
     }
+
+    /// <inheritdoc cref="ArbiterFollower.SynchronizeAsync" path="/exception"/>
+    public Task SynchronizeArbitersAsync(CancellationToken stop) =>
+        _arbiters?.SynchronizeAsync(stop) ?? throw new IOException("it is starting, or waits for a majority");
 
     /// <summary>For masters and arbiters, at the peer port.</summary>
     public async Task<byte[]?> RespondToMemberAsync(string path, CancellationToken cancellation)
     {
         switch (path.Split('/'))
         {
+            case [ArbiterFollower.Path]:
+                await SynchronizeArbitersAsync(cancellation);
+                return [];
             case [RestoreHold.Path, RestoreHold.Pause]:
                 Volatile.Write(ref _pausedAt, _context.Time.GetTimestamp());
                 return [];

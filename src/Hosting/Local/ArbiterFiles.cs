@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer.Certificates;
 using Keelson.ApiServer.Transport.Certificates;
@@ -63,7 +64,21 @@ internal static class ArbiterFiles
         // Machines have several addresses, and only members have a certificate of this CA.
         SkipsAddressCheck = true,
         SubjectForAnyAddress = Subject,
+        IsDismissed = certificate => HintFile.RevokedArbiters.Read(directory).Contains(HashOf(certificate)),
     };
+
+    /// <summary>Identifies an arbiter's present certificate.</summary>
+    public static string ReadOwnHash(string directory)
+    {
+        using var own = X509Certificate2.CreateFromPem(File.ReadAllText(PathOf(directory, Own)));
+        return HashOf(own);
+    }
+
+    /// <summary>
+    /// The hash of the public key, since the holder of an ECDSA certificate can give it another valid signature.
+    /// </summary>
+    private static string HashOf(X509Certificate certificate) =>
+        Convert.ToHexStringLower(SHA256.HashData(certificate.GetPublicKey()));
 
     private static string PathOf(string directory, string name) => Path.Combine(directory, "pki", name);
 }

@@ -58,7 +58,10 @@ internal sealed record HintFile(string Name)
     /// <summary>See <see cref="RevokedMachine"/>.</summary>
     public static HintFile Revoked { get; } = new("revoked");
 
-    /// <summary>The same as it was before the last restore; missing if no master could say.</summary>
+    /// <summary>The hashes of removed arbiters' keys, which this machine's member refuses.</summary>
+    public static HintFile RevokedArbiters { get; } = new("revoked-arbiters");
+
+    /// <summary><see cref="Revoked"/> as it was before the last restore; missing if no master could say.</summary>
     public static HintFile RevokedBeforeRestore { get; } = new("revoked-before-restore");
 
     /// <summary>Empty. The node has stopped because it was removed from its cluster.</summary>
@@ -84,7 +87,7 @@ internal sealed record HintFile(string Name)
     public static IEnumerable<string> Names => Array.ConvertAll<HintFile, string>(
         [
             Runtime, Contacts, Applied, Backups, BackupLineage, LaterBackups, ImageErrors, KeptFlags, UnitFlags,
-            ContinuousBackup, Generation, BackupKey, StaleSecrets, Revoked, RevokedBeforeRestore,
+            ContinuousBackup, Generation, BackupKey, StaleSecrets, Revoked, RevokedBeforeRestore, RevokedArbiters,
         ],
         static file => file.Name);
 

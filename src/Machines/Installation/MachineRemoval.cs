@@ -1,5 +1,5 @@
 using Keelson.Base;
-using Keelson.Client;
+using Keelson.Client.Machines;
 using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Flags;
@@ -18,6 +18,8 @@ namespace Keelson.Machines.Installation;
 /// <summary>Takes a machine out of its cluster, whether it runs or is lost.</summary>
 internal sealed class MachineRemoval(HostContext context)
 {
+    private const string RotateCAs = "`keelson rotate cas --restart-pods`";
+
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(10);
 
@@ -50,12 +52,14 @@ internal sealed class MachineRemoval(HostContext context)
         }
 
         await RequireOthersAsync(master, name, member);
-        var revocation = new MachineRevocation(master, name, context.Output);
-        bool isNode = node is not null || await revocation.IsKnownAsync()
-            || (options.IsForgotten && revocation.IsNodeName);
-        string[] lenient = isNode ? await RemoveNodeAsync(master.Admin, name, node, revocation, options) : [];
-        bool wasInStore = await RemoveFromStoreAsync(master, name, member);
-        if (!wasInStore && !isNode && !isOwn)
+        string[]? unconfirmed = await RemoveNodeAsync(master, name, node, members, options);
+        bool isNode = unconfirmed is not null, wasInStore = await RemoveFromStoreAsync(master, name, member);
+        var arbiter =
+            new ArbiterRevocation(master, name, [.. members.Where(other => other.ID != member?.ID)], context.Output);
+        // A removal that was cut short, or whose arbiter had left under an earlier release, is finished now.
+        bool isArbiter = member?.IsArbiter()
+            ?? (master.HasMember && members.All(other => other.Name != name) && await arbiter.IsKnownAsync());
+        if (!wasInStore && !isNode && !isOwn && !isArbiter)
         {
             throw new IOException(
                 $"there is no node, master or arbiter named {name}: `keelson status` shows the existing ones. To "
@@ -63,21 +67,25 @@ internal sealed class MachineRemoval(HostContext context)
         }
 
         await context.Output.WriteLineAsync($"{name} has left the cluster");
-        if (isOwn && member is not null)
+        if (isArbiter)
+        {
+            unconfirmed = [.. unconfirmed ?? [], .. await RevokeArbiterAsync(arbiter)];
+        }
+        else if (isOwn && member is not null)
         {
             await WaitForEndAsync(master.Directory);
             await ClearAsync(master.Directory, name: null);
         }
         else if (isOwn || wasInStore)
         {
-            await context.Output.WriteLineAsync(DescribeKeys(master, member));
+            await context.Output.WriteLineAsync(DescribeKeys(master));
         }
 
-        if (lenient.Length > 0)
+        if (unconfirmed is [_, ..])
         {
             throw new IOException(
-                $"the certificates of {name} still work at {string.Join(", ", lenient)}, where an earlier release "
-                + $"runs: finish the upgrade, and then run `keelson leave {name} --forgotten`");
+                $"the certificates of {name} may still work:\n  {string.Join("\n  ", unconfirmed)}\n"
+                + $"Then run `keelson leave {name}{(isNode ? " --forgotten" : "")}` on a master");
         }
     }
 
@@ -99,41 +107,84 @@ internal sealed class MachineRemoval(HostContext context)
         }
     }
 
-    /// <summary>What a former master or arbiter can still do, and how to end that.</summary>
-    private static string DescribeKeys(LocalMaster master, Member? member)
+    /// <summary>What a former master can still do, and how to end that.</summary>
+    private static string DescribeKeys(LocalMaster master)
     {
-        const string RotateCAs = "`keelson rotate cas --restart-pods`";
-        const string IfLost = "If it was lost or stolen, run";
-        return member?.IsArbiter() == true
-            ? "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that. "
-                + $"{IfLost} {RotateCAs}, because its certificate can add a member to the store."
-            : (master.HasMember
-                ? "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them. "
-                : "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
-                    + "`keelson leave --force` there removes the cluster's keys. ")
-                + $"{IfLost} {RotateCAs} and `keelson rotate secrets-key`, and change your Secrets: until then "
-                + "its keys control the cluster.";
+        string state = master.HasMember
+            ? "It still has the cluster's keys: once it is stopped, `keelson leave --force` there removes them."
+            : "An external store cannot shut it out, so it serves whenever it runs: stop it, and "
+                + "`keelson leave --force` there removes the cluster's keys.";
+        return $"{state} If it was lost or stolen, run {RotateCAs} and `keelson rotate secrets-key`, and change your "
+            + "Secrets: until then its keys control the cluster.";
+    }
+
+    /// <inheritdoc cref="RevocationCheck.RunAsync" path="/returns"/>
+    private async Task<string[]> RevokeArbiterAsync(ArbiterRevocation arbiter)
+    {
+        const string HasData =
+            "It still has the cluster's data: once it is stopped, `keelson leave --force` there removes that.";
+        if (await arbiter.RunAsync() is { } obstacle)
+        {
+            await context.Output.WriteLineAsync(
+                $"{HasData} Its certificate was not revoked, because {obstacle}. If it was lost or stolen, run "
+                + $"{RotateCAs}: until then its certificate can add a member to the store.");
+            return [];
+        }
+
+        await context.Output.WriteLineAsync(
+            $"{HasData} Its certificate is revoked. If a stranger may have used it before, run {RotateCAs} and "
+            + "`keelson rotate secrets-key`, and change your Secrets.");
+        return await arbiter.ConfirmAsync();
     }
 
     /// <param name="node">Null if it was deleted before.</param>
-    /// <inheritdoc cref="MachineRevocation.RunAsync" path="/returns"/>
-    private async Task<string[]> RemoveNodeAsync(
-        ApiClient admin, string name, Node? node, MachineRevocation revocation, LeaveOptions options)
+    /// <returns>See <see cref="RevocationCheck.RunAsync"/>. Null if the name is no node's.</returns>
+    private async Task<string[]?> RemoveNodeAsync(
+        LocalMaster master, string name, Node? node, IReadOnlyList<Member> members, LeaveOptions options)
     {
-        var drain = new NodeDrain(admin, name, context.Output, context.Time);
+        var revocation = new MachineRevocation(master, name, context.Output);
+        KnownMachine? record = await revocation.FindAsync();
+        if (node is null && record is null && !(options.IsForgotten && revocation.IsNodeName))
+        {
+            return null;
+        }
+
+        var drain = new NodeDrain(master.Admin, name, context.Output, context.Time);
         var deleted = new Node { Metadata = { Name = name, Labels = new() { [WellKnown.HostnameLabel] = name } } };
-        await VolumeCheck.RunAsync(admin, node ?? deleted, options.AbandonsVolumes, context.Output);
+        await VolumeCheck.RunAsync(master.Admin, node ?? deleted, options.AbandonsVolumes, context.Output);
         if (node is not null && !options.IsImmediate)
         {
             await drain.RunAsync(node, options.Timeout);
         }
 
-        string[] lenient = await revocation.RunAsync();
+        bool isRevoked = await revocation.TryRunAsync();
+        // Other nodes drop its WireGuard key now, however long a master takes to confirm.
+        await drain.DeleteAsync(dropsFinalizers: options.IsImmediate);
+        string[] unconfirmed = isRevoked
+            ? await revocation.ConfirmAsync(members, AddressesOfMaster(name, node, members))
+            : [RevocationCheck.DescribeEarlier(master.Machine.Servers[0])];
         // Until now, the node could register again.
         await drain.DeleteAsync(dropsFinalizers: options.IsImmediate);
         await revocation.DeletePodsAsync();
-        return lenient;
+        bool wasDrained = node is not null && NodeStates.IsReady(node) && !options.IsImmediate;
+        if (!wasDrained && (node is null ? record?.WasAutonomous == true : NodeStates.IsAutonomous(node)))
+        {
+            await context.Output.WriteLineAsync(
+                $"{name} is autonomous. If it is offline, it keeps running its pods beside their replacements until it "
+                + "reaches a master: switch it off if they must not run twice.");
+        }
+
+        return unconfirmed;
     }
+
+    /// <summary>None if the name is no master's.</summary>
+    private static string[] AddressesOfMaster(string name, Node? node, IReadOnlyList<Member> members) =>
+    [
+        .. from member in members
+           where member.Name == name && !member.IsArbiter()
+           select new Uri(member.PeerURLs[0]).IdnHost,
+        .. node?.Metadata.Labels?.ContainsKey(WellKnown.MasterLabel) == true ? MachineNames.AddressesOf(node) : [],
+    ];
 
     /// <returns>Whether the store knew the machine as a master or an arbiter.</returns>
     private async Task<bool> RemoveFromStoreAsync(LocalMaster master, string name, Member? member)

@@ -1,27 +1,40 @@
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Client.Machines;
-using Keelson.Hosting.Local;
 using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
+using Keelson.StoreServer.Membership;
+using Member = Keelson.Etcd.Member;
 
 namespace Keelson.Machines.Membership;
 
 /// <summary>Makes all masters refuse a node's certificates and the tokens of its pods. It can be repeated.</summary>
 internal sealed class MachineRevocation(LocalMaster master, string name, TextWriter output)
 {
-    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(5);
-
     /// <summary>Whether a node can have the name. Members of the store may have others.</summary>
     public bool IsNodeName => Names.FaultsOfSubdomain(name).Count == 0;
 
-    /// <summary>Whether the cluster has a record of the machine, as it does after <c>kubectl delete node</c>.</summary>
-    public async Task<bool> IsKnownAsync()
+    /// <summary>The record of the machine, which outlasts <c>kubectl delete node</c>; null for none.</summary>
+    public async Task<KnownMachine?> FindAsync()
     {
         try
         {
-            return IsNodeName && await new MachineRegister(master.Admin).FindAsync(name, default) is not null;
+            return IsNodeName ? await new MachineRegister(master.Admin).FindAsync(name, default) : null;
+        }
+        catch (ApiException refusal) when (MachineRegister.IsUnknownTo(refusal))
+        {
+            return null;
+        }
+    }
+
+    /// <returns>False if this master runs an earlier release, which revokes nothing.</returns>
+    public async Task<bool> TryRunAsync()
+    {
+        try
+        {
+            await new MachineRegister(master.Admin).RemoveAsync(name, default);
+            return true;
         }
         catch (ApiException refusal) when (MachineRegister.IsUnknownTo(refusal))
         {
@@ -29,36 +42,24 @@ internal sealed class MachineRevocation(LocalMaster master, string name, TextWri
         }
     }
 
-    /// <returns>The API servers of an earlier release, which still accept the machine.</returns>
-    public async Task<string[]> RunAsync()
+    /// <summary>A master that has lost the store is no endpoint of the API, but may still serve open watches.</summary>
+    /// <param name="members">The store's.</param>
+    /// <param name="leaving">The addresses of a master that is being removed, which is not asked.</param>
+    /// <inheritdoc cref="RevocationCheck.RunAsync" path="/returns"/>
+    public async Task<string[]> ConfirmAsync(IEnumerable<Member> members, IEnumerable<string> leaving)
     {
-        try
+        static Uri UrlOf(string server) => new($"tcp://{server}");
+        int port = UrlOf(master.Machine.Servers[0]).Port;
+        IEnumerable<string> ofMembers =
+            from member in members
+            where member.Name.Length > 0 && !member.IsArbiter()
+            select $"{new Uri(member.PeerURLs[0]).Host}:{port}";
+        var check = new RevocationCheck(AskAsync, output, master.Time)
         {
-            await new MachineRegister(master.Admin).RemoveAsync(name, default);
-        }
-        catch (ApiException refusal) when (MachineRegister.IsUnknownTo(refusal))
-        {
-            return [master.Machine.Servers[0]];
-        }
-
-        string[] servers =
-        [
-            .. ServerFollower.ServersOf(await master.Admin.FindAsync<Endpoints>("default", "kubernetes"))
-                .Select(static server => $"{server}"),
-        ];
-        (bool Refuses, QueryFailure? Error)[] responses = await Task.WhenAll(servers.Select(
-            server => TimedQuery.RunAsync(ConfirmationTimeout, master.Time, end => ConfirmAsync(server, end))));
-        foreach ((string server, (_, QueryFailure? error)) in servers.Zip(responses))
-        {
-            if (error is not null)
-            {
-                await output.WriteLineAsync(
-                    $"The master at {server} has not confirmed the removal ({error}). It refuses {name} as soon as it "
-                    + "reaches the store.");
-            }
-        }
-
-        return [.. servers.Where((_, index) => responses[index] is (false, null))];
+            IsListed = async server => (await ListServersAsync()).Contains(server),
+        };
+        return await check.RunAsync((await ListServersAsync()).Concat(ofMembers)
+            .DistinctBy(static server => UrlOf(server).Host).Where(server => !leaving.Contains(UrlOf(server).IdnHost)));
     }
 
     /// <summary>
@@ -84,8 +85,12 @@ internal sealed class MachineRevocation(LocalMaster master, string name, TextWri
         }
     }
 
+    private async Task<IEnumerable<string>> ListServersAsync() => ServerFollower
+        .ServersOf(await master.Admin.FindAsync<Endpoints>("default", "kubernetes"))
+        .Select(static server => $"{server}");
+
     /// <returns>False if the server keeps no records of machines.</returns>
-    private async Task<bool> ConfirmAsync(string server, CancellationToken cancellation)
+    private async Task<bool> AskAsync(string server, CancellationToken cancellation)
     {
         var access = new ClientOptions
         {

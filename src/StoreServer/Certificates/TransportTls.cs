@@ -93,6 +93,10 @@ internal sealed class TransportTls
         };
     }
 
+    /// <inheritdoc cref="TransportSecurity.IsDismissed"/>
+    public bool IsDismissed(X509Certificate? certificate) =>
+        certificate is not null && _settings.IsDismissed?.Invoke(certificate) == true;
+
     private SslPolicyErrors Excused(X509Certificate? certificate) =>
         certificate is not null && certificate.Subject == _settings.SubjectForAnyAddress
             ? SslPolicyErrors.RemoteCertificateNameMismatch

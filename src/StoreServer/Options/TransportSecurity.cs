@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace Keelson.StoreServer.Options;
 
 /// <summary>
@@ -42,6 +44,12 @@ public sealed record TransportSecurity
 
     /// <summary>Without a certificate, the server creates a self-signed one.</summary>
     public bool IsAutomatic { get; init; }
+
+    /// <summary>
+    /// Recognizes the certificate of a peer that was removed for good. It is asked at each handshake. Members do not
+    /// connect to such a peer, and it can only ask for their list, from which it learns of its removal.
+    /// </summary>
+    internal Func<X509Certificate, bool>? IsDismissed { get; init; }
 
     internal bool HasCertificate => CertificateFile.Length > 0 || KeyFile.Length > 0;
 

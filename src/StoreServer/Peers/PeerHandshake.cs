@@ -26,6 +26,18 @@ internal static class PeerHandshake
         };
     }
 
+    /// <summary>
+    /// For a peer whose certificate is revoked. Nothing in its hello is believed, since it may pose as any member.
+    /// </summary>
+    public static HelloResponse RespondToDismissed(PeerOptions own, PeerHello hello)
+    {
+        PeerRefusal refusal = hello.Lane == PeerLane.Request ? PeerRefusal.None : PeerRefusal.Removed;
+        return new HelloResponse(PeerFrameLayout.ProtocolVersion, refusal, own.Cluster, own.Self)
+        {
+            Generation = own.Generation,
+        };
+    }
+
     /// <exception cref="PeerRefusedException">The connection must not be used.</exception>
     public static void RequireWelcome(PeerHello hello, HelloResponse response)
     {

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Keelson.Base.Identity;
 using Keelson.Raft.Messages;
+using Keelson.Rpc;
 using Keelson.StoreServer.CatchUp;
 using Keelson.StoreServer.Logging;
 
@@ -16,6 +17,11 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     private const int HelloBytesMax = 4096;
 
     private const int RequestBytesMax = 64 * 1024;
+
+    private static readonly RpcStatus Revoked = new(
+        StatusCode.PermissionDenied,
+        "this certificate was revoked when its arbiter left the cluster: run `keelson leave --force` here, and join "
+        + "with a new line of `keelson token create --arbiter`");
 
     private readonly PeerFrameReader _reader = new(stream) { PayloadBytesMax = HelloBytesMax };
 
@@ -35,6 +41,8 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
 
     /// <summary>The sender's identity; known after the handshake.</summary>
     public PeerHello Hello { get; private set; }
+
+    private bool IsDismissed => stream is PeerStream { IsFromDismissed: true };
 
     /// <summary>
     /// Called at each tick. Returns false when nothing has arrived for too long although the connection was being read;
@@ -70,7 +78,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
         }
 
         Hello = hello;
-        return PeerHandshake.Respond(context.Options, hello, events);
+        return IsDismissed
+            ? PeerHandshake.RespondToDismissed(context.Options, hello)
+            : PeerHandshake.Respond(context.Options, hello, events);
     }
 
     /// <summary>Answers the hello. The connection is used only without a refusal.</summary>
@@ -106,7 +116,9 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
             }
         }
 
-        PeerResponse response = await events.RespondAsync(Hello, request, cancellationToken);
+        PeerResponse response = IsDismissed && request.Kind != PeerRequestKind.MemberList
+            ? PeerResponse.Of(Revoked)
+            : await events.RespondAsync(Hello, request, cancellationToken);
         await stream.WriteAsync(response.Encode(), cancellationToken);
     }
 

@@ -24,7 +24,14 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
         }
 
         SslClientAuthenticationOptions options = tls.Connect(url.IsUnix ? "localhost" : url.Host);
-        return await SecureAsync(stream, secured => secured.AuthenticateAsClientAsync(options, cancellationToken));
+        return await SecureAsync(stream, async secured =>
+        {
+            await secured.AuthenticateAsClientAsync(options, cancellationToken);
+            if (tls.IsDismissed(secured.RemoteCertificate))
+            {
+                throw new AuthenticationException("its certificate was revoked when it left the cluster");
+            }
+        });
     }
 
     /// <exception cref="PeerProtocolException">
@@ -41,6 +48,7 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
         return await SecureAsync(stream, async secured =>
         {
             await secured.AuthenticateAsServerAsync(tls.Accept(), cancellationToken);
+            secured.IsFromDismissed = tls.IsDismissed(secured.RemoteCertificate);
             if (checksAddresses && remote is IPEndPoint address
                 && secured.RemoteCertificate is X509Certificate2 presented
                 && await CertificateAddress.FindErrorAsync(
@@ -51,9 +59,9 @@ internal sealed class PeerTls(TransportTls tls, bool checksAddresses)
         });
     }
 
-    private static async Task<Stream> SecureAsync(Stream stream, Func<SslStream, Task> authenticate)
+    private static async Task<Stream> SecureAsync(Stream stream, Func<PeerStream, Task> authenticate)
     {
-        var secured = new SslStream(stream, leaveInnerStreamOpen: false);
+        var secured = new PeerStream(stream);
         try
         {
             await authenticate(secured);

@@ -110,6 +110,30 @@ public sealed class PeerTlsTests
         Assert.That(secure.Hellos.Concat(plain.Hellos), Is.Empty);
     }
 
+    [Test]
+    public async Task DismissedPeer_GetsOnlyTheMemberList_AndIsNotCalled()
+    {
+        await using PeerNode member = PeerNode.StartSecure(
+            1, Load("a", static files => files with { IsDismissed = static other => other.Subject.Contains("gone") }));
+        await using PeerNode gone = PeerNode.StartSecure(2, Load("gone"));
+        Task<PeerResponse> AskAsync(PeerRequestKind kind) =>
+            new PeerCaller(gone.Options).CallAsync(member.Id, member.Url, new PeerRequest(kind, default), default);
+
+        gone.SetPeersTo(member);
+        member.SetPeersTo(gone);
+
+        await TestWait.UntilAsync(() => gone.RemovalReporters.Contains(member.Id), "the refusal");
+        await member.Log.WaitForAsync("its certificate was revoked");
+        foreach (PeerRequestKind kind in Enum.GetValues<PeerRequestKind>())
+        {
+            Assert.That(
+                (await AskAsync(kind)).Status.Code,
+                Is.EqualTo(kind == PeerRequestKind.MemberList ? Rpc.StatusCode.OK : Rpc.StatusCode.PermissionDenied));
+        }
+
+        Assert.That(member.Hellos.Concat(gone.Hellos), Is.Empty);
+    }
+
     // --peer-auto-tls: encrypted, but anybody is trusted.
     [Test]
     public async Task Members_ThatMadeTheirCertificates_ExchangeMessages()

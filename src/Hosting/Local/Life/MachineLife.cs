@@ -135,7 +135,7 @@ internal sealed class MachineLife(IMachineFiles files)
         HintFile[] hints =
         [
             .. HintFile.OfMembership, HintFile.KeptFlags, HintFile.UnitFlags, HintFile.Applied, HintFile.Backups,
-            HintFile.ContinuousBackup, HintFile.Revoked,
+            HintFile.ContinuousBackup, HintFile.Revoked, HintFile.RevokedArbiters,
         ];
         Array.ForEach(hints, hint => files.Delete(hint.Name));
         if (files.List(Path.Combine("node", "pods")) is null or [])
