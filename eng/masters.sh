@@ -5,7 +5,7 @@ source "$(dirname "$0")/environment.sh"
 
 [ "$(id -u)" = 0 ] || fail "machines in network namespaces need root"
 find_program
-[[ " $* " != *" homes "* ]] || eng/peers.sh
+[[ " $* " != *" homes "* && " $* " != *" masters "* ]] || eng/peers.sh
 build_without_analyzers jepsen-like/Masters
 [[ " $*" == *" --program"* ]] || set -- "$@" --program "$program"
 exec dotnet "$(output_folder Keelson.Chaos.Masters)/Keelson.Chaos.Masters.dll" "$@"

@@ -59,8 +59,9 @@ internal static class MastersCommands
             {
                 ChaosOptions options = read(line);
                 clock.Log($"seed {options.Seed}");
-                ProbePods? probes = testbed.AtHome.Count > 0 ? new(testbed, KubectlOf(line)) : null;
-                return new MastersRun(options, testbed, clock, probes).RunAsync(RecordOf(line, options.Seed), stopping);
+                ProbePods? probes = testbed.Runtimes.Count > 0 ? new(testbed, KubectlOf(line)) : null;
+                return new MastersRun(options, testbed, clock, probes, KubectlOf(line))
+                    .RunAsync(RecordOf(line, options.Seed), stopping);
             },
             static machines => machines with
             {

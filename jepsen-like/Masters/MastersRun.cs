@@ -13,7 +13,8 @@ namespace Keelson.Chaos.Masters;
 /// Runs clients, workloads and faults against a control plane, then checks the history and writes the report.
 /// </summary>
 /// <param name="probes">Null if the run does not check that pods can be reached.</param>
-internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock clock, ProbePods? probes)
+internal sealed class MastersRun(
+    ChaosOptions options, Testbed testbed, RunClock clock, ProbePods? probes, Kubectl kubectl)
 {
     /// <summary>Small enough to be filled within a minute.</summary>
     public const long QuotaBytes = 100_000_000;
@@ -21,7 +22,9 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
     /// <summary>A round has overlapping faults for this long, and then each outage once.</summary>
     private static readonly TimeSpan FaultsPerRound = TimeSpan.FromSeconds(110);
 
-    private readonly OutageRunner _outages = new(testbed, clock, options.Seed);
+    private readonly OutageRunner _outages =
+        new(testbed, clock, options.Seed, new QuietOutage(testbed, clock, new(testbed, clock, probes), kubectl));
+
     private readonly ChaosTotals _totals = new();
     private readonly WorkloadUser _workloads = new(testbed.Masters, options);
     private readonly RuntimeObserver _runtimes = new(testbed.Runtimes, clock);
@@ -96,6 +99,8 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
 
         Task<List<LeaderSample>> leaders = new Leadership(testbed.Masters).FollowAsync(clock, watching.Token);
         Task polling = _runtimes.RunAsync(watching.Token);
+        var audit = new StatusAudit(testbed, clock, probes);
+        Task auditing = audit.RunAsync(watching.Token);
         var recovery = new RecoveryCheck(testbed, clock, FindUnsettledAsync, probes);
         TimeSpan end = clock.Now + options.Duration;
         for (int stretch = 0; stretch == 0 || (GoesOn(end, stopping) && _unsettled.Count == 0); stretch++)
@@ -111,7 +116,9 @@ internal sealed class MastersRun(ChaosOptions options, Testbed testbed, RunClock
         }
 
         await watching.CancelAsync();
-        await Task.WhenAll(leaders, polling);
+        await Task.WhenAll(leaders, polling, auditing);
+        _unsettled.AddRange(audit.Lies);
+        clock.Log($"the status was asked {audit.Verdicts} times while clients had failed for a minute");
         // Containers outlive stretches, and are few.
         var rest = new RunHistory
         {

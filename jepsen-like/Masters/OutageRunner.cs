@@ -5,7 +5,7 @@ using Keelson.Chaos.Masters.Machines;
 namespace Keelson.Chaos.Masters;
 
 /// <summary>Causes one of <see cref="FaultPlan.Outages"/>, and then takes only its cause away.</summary>
-internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
+internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed, QuietOutage quiet)
 {
     /// <summary>Less than the store's reserve.</summary>
     private const long LowDiskBytes = 100_000_000;
@@ -65,6 +65,7 @@ internal sealed class OutageRunner(Testbed testbed, RunClock clock, int seed)
             FaultKind.NewAddress => ChangeAddressesAsync(hit),
             FaultKind.DeadRuntime => KillRuntimesAsync(hit),
             FaultKind.ForgetfulNat => ForgetAsync(hit),
+            FaultKind.Quiet => quiet.RunAsync(_random),
             _ => RebootAsync(hit, hasNewAddress: false),
         });
         _spans.AddRange(hit.Select(machine => new FaultSpan(kind, machine.Name, began, clock.Now)));

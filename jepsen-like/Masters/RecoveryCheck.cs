@@ -55,8 +55,8 @@ internal sealed class RecoveryCheck(
         return await master.ServesAsync(cancellation);
     }
 
-    /// <summary>Null if <c>keelson status</c> passes.</summary>
-    public static async Task<string?> FindInStatusAsync(TestMachine machine)
+    /// <summary>What <c>keelson status</c> prints; null if it exits with 0.</summary>
+    public static async Task<string?> ReadStatusAsync(TestMachine machine)
     {
         try
         {
@@ -66,13 +66,20 @@ internal sealed class RecoveryCheck(
         }
         catch (InvalidOperationException exception)
         {
-            // After a full store or disk, the status rightly says for an hour that the history has a gap.
-            string[] problems =
-                [.. exception.Message.Split('\n').Where(static line => line.Split(' ')[0] is "WARN" or "FAULT")];
-            bool arePast = problems.Length > 0 && Array.TrueForAll(
-                problems, static line => line.Contains("history lacked room within", StringComparison.Ordinal));
-            return arePast ? null : exception.Message;
+            return exception.Message;
         }
+    }
+
+    /// <summary>Null if <c>keelson status</c> has no present problem.</summary>
+    public static async Task<string?> FindInStatusAsync(TestMachine machine)
+    {
+        string? status = await ReadStatusAsync(machine);
+        // After a full store or disk, the status rightly says for an hour that the history has a gap.
+        string[] problems =
+            [.. status?.Split('\n').Where(static line => line.Split(' ')[0] is "WARN" or "FAULT") ?? []];
+        bool arePast = problems.Length > 0 && Array.TrueForAll(
+            problems, static line => line.Contains("history lacked room within", StringComparison.Ordinal));
+        return arePast ? null : status;
     }
 
     private async Task<string?> FindProblemAsync()

@@ -96,6 +96,8 @@ internal static class Program
             EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
             TokenCommand.Create().InGroup(HelpGroup.Machines),
             JoinCommand.Create().InGroup(HelpGroup.Machines),
+            LogsCommand.Create().InGroup(HelpGroup.Machines),
+            SupportCommand.Create().InGroup(HelpGroup.Machines),
             LeaveCommand.Create().InGroup(HelpGroup.Machines),
             ReconnectCommand.Create().InGroup(HelpGroup.Machines),
             StoreCommand.Create().InGroup(HelpGroup.Store),

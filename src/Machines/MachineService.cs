@@ -13,6 +13,7 @@ using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Settings;
 using Keelson.Machines.Status;
+using Keelson.Machines.Support;
 using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Checks;
 using Keelson.Objects.CoreV1;
@@ -65,7 +66,7 @@ internal sealed class MachineService : INodeAdministration
             context.Time);
         Status = new StatusSource(
             new MachineSurvey(directory, SurveyTimeout, context.Time) { IsInside = true }.RunAsync,
-            facts => new CheckSurvey(facts, context.Time).RunAsync(),
+            (facts, isFull) => new CheckSurvey(facts, context.Time) { StartsSandboxes = isFull }.RunAsync(),
             context.Time);
     }
 
@@ -192,6 +193,7 @@ internal sealed class MachineService : INodeAdministration
     public async Task<byte[]?> RespondToAnyAsync(string path, CancellationToken cancellation) => path.Split('/') switch
     {
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
+        [SupportPages.Root, ..] => await new SupportPages(_directory, _context.Time).RespondAsync(path, cancellation),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
         [var root, .. var rest] when Array.Find(Rollouts, each => each.Path == root) is { } kind =>
             await RespondOnRolloutAsync(kind, rest, cancellation),

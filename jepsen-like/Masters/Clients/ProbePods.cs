@@ -36,11 +36,18 @@ internal sealed class ProbePods(Testbed testbed, Kubectl kubectl)
     }
 
     /// <summary>Null unless each node has a ready one.</summary>
-    public async Task<Pod[]?> FindReadyAsync()
+    public Task<Pod[]?> FindReadyAsync() => FindReadyAsync(Api);
+
+    /// <summary>Null if each node has a ready pod, and those reach each other. Only this master is asked.</summary>
+    public async Task<string?> FindInTrafficAsync(MasterMachine master) => await FindReadyAsync(master.Api) is { } pods
+        ? await FindInTrafficAsync(master.Machine, pods)
+        : "not every node has a ready probe pod";
+
+    private async Task<Pod[]?> FindReadyAsync(ApiClient api)
     {
         Pod[]? ready = await Polling.TryAsync<Pod[]>(async cancellation =>
         [
-            .. (await Api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Where(ControlPlaneState.IsReady)
+            .. (await api.ListAsync<Pod>(NamespaceName, null, cancellation)).Items.Where(ControlPlaneState.IsReady)
                 .Where(static pod => pod.Metadata.Name!.StartsWith(NamePrefix, StringComparison.Ordinal)),
         ]);
         return ready?.Length == testbed.Runtimes.Count ? ready : null;

@@ -40,6 +40,8 @@ internal sealed class TestMachine : IDisposable
 
     public string DataDirectory => Path.Combine(Sandbox.Folder, Name, "data");
 
+    private string[] Prefix => [.. Runtime?.CommandPrefix ?? _network.CommandPrefixOf(_member)];
+
     /// <summary>A full host disk must not evict pods or remove images.</summary>
     private string[] OwnFlags => Runtime is null ? [$"--hostname-override={Name}"] :
     [
@@ -71,6 +73,10 @@ internal sealed class TestMachine : IDisposable
         string[] line = LineOf(words, [.. Variables.Select(static each => $"{each.Split('=')[0]}=")]);
         return Tool.Run(line[0], line[1..]);
     }
+
+    /// <summary>Types a line into a shell on this machine, and returns what it printed.</summary>
+    /// <exception cref="InvalidOperationException">It failed.</exception>
+    public string Type(string line) => Tool.Run(Prefix[0], [.. Prefix[1..], "sh", "-c", line]).Trim();
 
     /// <summary>In a home, the router gets the new address.</summary>
     public void ChangeAddress() => _network.ChangeAddress(_member);
@@ -115,8 +121,5 @@ internal sealed class TestMachine : IDisposable
     }
 
     private string[] LineOf(string[] words, IReadOnlyList<string> variables) =>
-    [
-        .. Runtime?.CommandPrefix ?? _network.CommandPrefixOf(_member), "env", .. variables, .. _program, .. words,
-        $"--data-dir={DataDirectory}",
-    ];
+        [.. Prefix, "env", .. variables, .. _program, .. words, $"--data-dir={DataDirectory}"];
 }

@@ -48,6 +48,9 @@ internal enum FaultKind
     /// <summary>The routers in front of nodes forget their connections.</summary>
     ForgetfulNat,
 
+    /// <summary>Clients fail, although every process runs and responds.</summary>
+    Quiet,
+
     /// <summary>A bit flips in a file of one member.</summary>
     FlippedBit,
 

@@ -12,7 +12,7 @@ internal static class FaultPlan
     public static IReadOnlyList<FaultKind> Outages { get; } =
     [
         FaultKind.FullDisk, FaultKind.FullQuota, FaultKind.NewAddress, FaultKind.DeadRuntime, FaultKind.RebootAll,
-        FaultKind.ForgetfulNat,
+        FaultKind.ForgetfulNat, FaultKind.Quiet,
     ];
 
     /// <summary>The faults from which a member returns only if it can repair itself.</summary>

@@ -10,8 +10,16 @@ internal sealed class MachinePages(Func<string, CancellationToken, Task<byte[]?>
 {
     public const string Prefix = "keelson/";
 
-    public async ValueTask<Response> ReadAsync(string path, CancellationToken cancellation)
+    /// <summary>A machine's log and settings. No role opens them, as on a node.</summary>
+    private const string SupportPrefix = $"{Prefix}support/";
+
+    public async ValueTask<Response> ReadAsync(string path, UserInfo user, CancellationToken cancellation)
     {
+        if (path.StartsWith(SupportPrefix, StringComparison.Ordinal) && !user.Groups.Contains(UserInfo.Masters))
+        {
+            return StatusErrors.Forbidden("", "", "", "run `keelson logs` as root on a master");
+        }
+
         try
         {
             if (respond is null || await respond(path[Prefix.Length..], cancellation) is not { } page)

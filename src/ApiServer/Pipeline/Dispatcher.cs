@@ -213,7 +213,7 @@ internal sealed class Dispatcher
             StoreReports.Path => await Store.DescribeAsync(call.Cancellation),
             _ when TunnelHandshake.IsPath(call.Info.Path) => Tunnels.Handle(call),
             var path when path.StartsWith(MachinePages.Prefix, StringComparison.Ordinal) =>
-                await Machine.ReadAsync(path, call.Cancellation),
+                await Machine.ReadAsync(path, call.User, call.Cancellation),
             TokenDocuments.ConfigurationPath =>
                 DocumentResponse.OfJson(_tokens.DescribeIssuer(call.Http.Request.Host)),
             TokenDocuments.KeysPath => DocumentResponse.OfJson(_tokens.DescribeKeys(), "application/jwk-set+json"),

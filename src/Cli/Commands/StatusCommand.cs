@@ -9,6 +9,8 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson status</c>: the cluster's health. A master asks every machine.</summary>
 internal static class StatusCommand
 {
+    private static readonly TimeSpan FirstTimeout = TimeSpan.FromSeconds(3);
+
     /// <summary>The timeout when slow servers are queried again.</summary>
     private static readonly TimeSpan PatientTimeout = TimeSpan.FromSeconds(15);
 
@@ -22,7 +24,8 @@ internal static class StatusCommand
     {
         Option<string> directory = Define.DataDirectory();
         Option<string> timeout = Define.Text(
-            "--timeout", "3s", "Timeout for each server. If not set, slow servers are queried again.")
+            "--timeout", $"{FirstTimeout.TotalSeconds}s",
+            "Timeout for each server. If not set, slow servers are queried again.")
             .AcceptingDuration(
                 static time => time is { Ticks: > 0, TotalHours: <= 1 },
                 "a duration of up to an hour, such as 500ms or 10s");
@@ -34,11 +37,8 @@ internal static class StatusCommand
         };
         command.SetAction((flags, _) => ToolRunner.RunAsync(async () =>
         {
-            StatusPage page = await DiagnoseAsync(
-                new MachineFlags(flags.RootCommandResult.Command).All,
-                flags.FindDataDirectory(directory),
-                flags.ReadDuration(timeout),
-                mayRepeat: flags.GetResult(timeout) is { Implicit: true });
+            TimeSpan? given = flags.GetResult(timeout) is { Implicit: true } ? null : flags.ReadDuration(timeout);
+            StatusPage page = await DiagnoseAsync(flags, flags.FindDataDirectory(directory), given);
             await Console.Out.WriteLineAsync(flags.GetValue(output) == "json" ? page.ToJson() : page.ToText());
             return page.IsHealthy ? ExitCode.Success : ExitCode.Failure;
         }));
@@ -51,12 +51,14 @@ internal static class StatusCommand
             """);
     }
 
-    private static async Task<StatusPage> DiagnoseAsync(
-        Option[] options, string directory, TimeSpan timeout, bool mayRepeat)
+    /// <param name="timeout">Null for the default, after which slow servers are asked again.</param>
+    public static async Task<StatusPage> DiagnoseAsync(ParseResult flags, string directory, TimeSpan? timeout)
     {
+        Option[] options = new MachineFlags(flags.RootCommandResult.Command).All;
         ProxyVariables.Adopt(directory);
-        MachineFacts facts = await new MachineSurvey(directory, timeout, TimeProvider.System).RunAsync();
-        if (mayRepeat && MachineDiagnosis.MayBeBusy(facts))
+        MachineFacts facts =
+            await new MachineSurvey(directory, timeout ?? FirstTimeout, TimeProvider.System).RunAsync();
+        if (timeout is null && MachineDiagnosis.MayBeBusy(facts))
         {
             await Console.Error.WriteLineAsync("some parts are slow to respond; retrying");
             await Task.Delay(RepeatDelay);

@@ -26,9 +26,6 @@ internal sealed record CheckedMachine(string Name)
     /// <summary>Those that have lasted.</summary>
     public IReadOnlyList<PodDifference> Differences { get; init; } = [];
 
-    public bool HasSandbox =>
-        Error is null && Results.Any(static each => each is { Kind: CheckKinds.Sandbox, Outcome: CheckOutcome.Passed });
-
     public CheckedMachine With(CheckPage? page, QueryFailure? error) => this with
     {
         Results = [.. Results, .. page?.Results ?? []],

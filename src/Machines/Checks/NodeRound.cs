@@ -6,7 +6,7 @@ using Keelson.Objects.CoreV1;
 namespace Keelson.Machines.Checks;
 
 /// <summary>
-/// Checks nodes together, since each needs sandboxes on others to talk to. A node talks to a few only, so the work
+/// Checks nodes together, since each needs others to talk to. A node talks to a few only, so the work
 /// grows with the number of nodes, and not with that of their pairs.
 /// </summary>
 /// <param name="ask">Asks a node for a path. It returns null if the node does not know the path.</param>
@@ -21,6 +21,9 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
 
     /// <summary>Lists the API's pods of a node; null to compare none.</summary>
     public Func<string, CancellationToken, Task<List<Pod>>>? ListPods { get; init; }
+
+    /// <summary>That is the only costly part: the runtime starts processes, and writes megabytes.</summary>
+    public bool StartsSandboxes { get; init; } = true;
 
     /// <summary>A machine needs its own time limit to find a failure, and then a little to respond.</summary>
     private static TimeSpan RequestTimeout => CheckPages.Patience * 2;
@@ -50,7 +53,7 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
             each => PeersOf(ring, each.Index).SelectMany(static peer => peer.Echoes).ToArray());
         CheckedMachine[] done = await ManyMachines.AskAsync(
             begun[..names.Count], node => CheckAsync(node, echoes.GetValueOrDefault(node.Name, [])));
-        // A node that does not get this removes its sandbox a little later.
+        // A node that does not get this ends the check by itself a little later.
         await ManyMachines.AskAsync(
             Array.FindAll(begun, static node => node.Error is null), node => AskAsync(node, CheckPages.End, _id));
         return [.. done, .. begun[names.Count..].Select(static node => node with { Results = [], Error = null })];
@@ -63,10 +66,19 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
             return node;
         }
 
-        Task<CheckedMachine> comparing = ListPods is null ? Task.FromResult(node) : CompareAsync(node);
-        CheckedMachine tried = node.HasSandbox ? await AskAsync(node, [CheckPages.Run, _id, .. echoes]) : node;
-        CheckedMachine compared = await comparing;
-        return compared with { Results = tried.Results, Error = tried.Error ?? compared.Error };
+        List<Task<(CheckPage? Page, QueryFailure? Error)>> tries =
+            [QueryAsync(node.Name, [CheckPages.Run, _id, .. echoes])];
+        if (StartsSandboxes)
+        {
+            tries.Add(QueryAsync(node.Name, CheckPages.Sandbox));
+        }
+
+        if (ListPods is not null)
+        {
+            node = await CompareAsync(node);
+        }
+
+        return (await Task.WhenAll(tries)).Aggregate(node, static (known, next) => known.With(next.Page, next.Error));
     }
 
     /// <summary>Looks again until no difference of the first look is left, or they have lasted too long.</summary>

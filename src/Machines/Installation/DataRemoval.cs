@@ -24,7 +24,7 @@ internal sealed class DataRemoval(string directory)
            where Path.GetDirectoryName(hint.Name) == "node"
            from suffix in (string[])[PrivateFiles.UnfinishedSuffix, ""]
            select Path.GetFileName(hint.Name) + suffix,
-        "masters", "pods",
+        "checks.sock", "masters", "pods",
     ];
 
     /// <returns>The names of the entries that stay.</returns>

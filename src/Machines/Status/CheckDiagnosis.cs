@@ -9,7 +9,7 @@ namespace Keelson.Machines.Status;
 internal static class CheckDiagnosis
 {
     private const string Topic = "checks";
-    private const string Restart = "`systemctl restart keelson` there keeps the pods running";
+    private const string Restart = "restart the machine's service";
 
     public static IEnumerable<Finding> Of(MachineFacts facts)
     {
@@ -50,6 +50,11 @@ internal static class CheckDiagnosis
             Passed = "a sandbox starts on",
             Failed = static (machines, _) => $"no sandbox starts on {machines}",
             Advice = "correct that there; the log of the container runtime may say more",
+        },
+        new(CheckKinds.Link, ExchangeDiagnosis.Topic)
+        {
+            Failed = static (machines, _) => $"no new pod gets a link on {machines}",
+            Advice = "correct that there",
         },
         new(CheckKinds.Dns, "DNS")
         {

@@ -17,6 +17,9 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
     /// <inheritdoc cref="MachineSurvey.AsksNode"/>
     public Func<string, bool> AsksNode { get; init; } = static _ => true;
 
+    /// <inheritdoc cref="NodeRound.StartsSandboxes"/>
+    public bool StartsSandboxes { get; init; } = true;
+
     /// <returns>Null without an API server, and on an arbiter.</returns>
     public async Task<CheckFacts?> RunAsync()
     {
@@ -50,6 +53,7 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
             select CheckMasterAsync(links, each, triesWork: each.Address == server));
         var round = new NodeRound((node, path, end) => links.AskNodeAsync(server, node, path, end), time)
         {
+            StartsSandboxes = StartsSandboxes,
             ListPods = async (node, end) =>
                 [.. (await client.ListAsync<Pod>("", new() { FieldSelector = $"spec.nodeName={node}" }, end)).Items],
         };

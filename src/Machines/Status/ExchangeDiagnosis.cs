@@ -8,7 +8,7 @@ internal static class ExchangeDiagnosis
 {
     public const string Topic = "pod network";
 
-    /// <param name="isOnNode">A node cannot ask others for a sandbox to talk to.</param>
+    /// <param name="isOnNode">A node cannot ask others for an echo.</param>
     public static IEnumerable<Finding> Of(IReadOnlyList<CheckedMachine> nodes, bool isOnNode)
     {
         ILookup<string, string> owners =

@@ -258,7 +258,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             (spec?.RenewTime ?? DateTimeOffset.UnixEpoch).AddSeconds(spec?.LeaseDurationSeconds ?? 0));
     }
 
-    private static async Task<List<TFacts>> ListAsync<TObject, TFacts>(
+    public static async Task<List<TFacts>> ListAsync<TObject, TFacts>(
         ApiClient client, string selector, Func<TObject, TFacts> describe, CancellationToken deadline)
         where TObject : KubernetesObject, IDescribedKind
     {

@@ -15,7 +15,7 @@ internal static class PodDiagnosis
             .. OfSharedRanges(facts),
             .. OfSharedAddresses(nodes, facts),
             .. nodes.SelectMany(node => OfSilent(node, facts)),
-            .. nodes.SelectMany(OfDifferences),
+            .. nodes.SelectMany(node => OfDifferences(node, facts)),
         ];
         int count = nodes.Sum(static node => node.Pods?.Count ?? 0);
         return bad.Length == 0 && count > 0
@@ -79,14 +79,15 @@ internal static class PodDiagnosis
         }
     }
 
-    private static IEnumerable<Finding> OfDifferences(CheckedMachine node)
+    private static IEnumerable<Finding> OfDifferences(CheckedMachine node, MachineFacts facts)
     {
         foreach (IGrouping<bool, PodDifference> same in node.Differences.GroupBy(static each => each.IsUnknown))
         {
             string others = Finding.List(same.Skip(1).Select(static each => each.Pod));
             string text = $"on {node.Name}, {same.First().Pod} {same.First().Text}"
                 + (others.Length > 0 ? $"; the API is also wrong about {others}" : "");
-            string advice = $"read the log of {node.Name}; `systemctl restart keelson` there makes it report anew";
+            string advice =
+                $"{facts.Command("logs", node.Name)} may say why. A restart of its service makes it report anew";
             yield return (same.Key
                 ? Finding.Warn(Topic, text, $"after a forced deletion it ends by itself. Otherwise {advice}")
                 : Finding.Error(Topic, text, advice)).About(node.Name);

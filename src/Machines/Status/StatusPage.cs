@@ -28,11 +28,11 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
 
     public bool IsHealthy => !findings.Any(static finding => finding.IsProblem);
 
+    public bool HasFault => findings.Any(static finding => finding.Severity == FindingSeverity.Fault);
+
     public IReadOnlyList<Finding> Findings => findings;
 
-    public DateTimeOffset Time => facts.Now;
-
-    public int MasterCount => facts.Servers.Count;
+    public MachineFacts Facts => facts;
 
     public static string WordOf(FindingSeverity severity) => severity.ToString().ToLowerInvariant();
 

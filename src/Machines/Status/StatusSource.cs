@@ -9,9 +9,9 @@ namespace Keelson.Machines.Status;
 /// share that work.
 /// </summary>
 /// <param name="survey">Collects the facts, without the checks.</param>
-/// <param name="check">Tries the functions of the cluster that the facts describe.</param>
+/// <param name="check">Tries the functions of the cluster that the facts describe, with sandboxes or without.</param>
 internal sealed class StatusSource(
-    Func<Task<MachineFacts>> survey, Func<MachineFacts, Task<CheckFacts?>> check, TimeProvider time)
+    Func<Task<MachineFacts>> survey, Func<MachineFacts, bool, Task<CheckFacts?>> check, TimeProvider time)
 {
     private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(5);
 
@@ -33,9 +33,15 @@ internal sealed class StatusSource(
     private SharedWork<Dated<CheckFacts?>> Checks =>
         LazyInitializer.EnsureInitialized(ref field, () => new(CheckAsync, TimeSpan.Zero, time));
 
+    private SharedWork<StatusPage> LightPages =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseLightlyAsync, StatusAgeMax, time));
+
     public Task<StatusPage> ReadAsync(CancellationToken cancellation) => Pages.GetAsync(cancellation);
 
-    /// <summary>A scrape gets the latest diagnosis at once, and starts the next if that is due.</summary>
+    /// <summary>
+    /// A scrape gets the latest diagnosis at once, and starts the next if that is due. Scrapes never end, so they start
+    /// sandboxes only while there is a fault.
+    /// </summary>
     public void AddTo(Meter meter)
     {
         meter.CreateObservableGauge(
@@ -45,7 +51,7 @@ internal sealed class StatusSource(
             "The lines of `keelson status` that are not ok, at the latest diagnosis.");
         meter.CreateObservableGauge(
             "keelson_status_timestamp_seconds",
-            () => _page?.Value.Time.ToUnixTimeSeconds() ?? 0,
+            () => _page?.Value.Facts.Now.ToUnixTimeSeconds() ?? 0,
             null,
             "When the latest diagnosis began, in Unix time; 0 before the first.");
     }
@@ -56,7 +62,7 @@ internal sealed class StatusSource(
         if (last is null || time.GetElapsedTime(last.Timestamp) >= PeriodAfter(last.Value))
         {
             // A diagnosis that fails leaves the timestamp behind, for which there is an alert.
-            _ = ReadAsync(CancellationToken.None).IgnoreFailure();
+            _ = (last?.Value.HasFault == true ? Pages : LightPages).GetAsync(CancellationToken.None).IgnoreFailure();
         }
 
         return from finding in last?.Value.Findings ?? []
@@ -69,9 +75,7 @@ internal sealed class StatusSource(
     }
 
     private static TimeSpan PeriodAfter(StatusPage page) =>
-        page.Findings.Any(static finding => finding.Severity == FindingSeverity.Fault)
-            ? MetricPeriodWithFault
-            : MetricPeriod * Math.Max(1, page.MasterCount);
+        page.HasFault ? MetricPeriodWithFault : MetricPeriod * Math.Max(1, page.Facts.Servers.Count);
 
     /// <summary>Recent checks are used while the next ones run, so that a lost majority shows at once.</summary>
     private async Task<StatusPage> DiagnoseAsync()
@@ -88,13 +92,21 @@ internal sealed class StatusSource(
             }
         }
 
-        facts = facts with { Checks = facts.Unknown is null ? known?.Value : null };
-        return (_page = new(new StatusPage(facts, MachineDiagnosis.Of(facts)), time.GetTimestamp())).Value;
+        return Conclude(facts with { Checks = facts.Unknown is null ? known?.Value : null });
     }
+
+    private async Task<StatusPage> DiagnoseLightlyAsync()
+    {
+        MachineFacts facts = await survey();
+        return Conclude(facts with { Checks = await check(facts, false) });
+    }
+
+    private StatusPage Conclude(MachineFacts facts) =>
+        (_page = new(new StatusPage(facts, MachineDiagnosis.Of(facts)), time.GetTimestamp())).Value;
 
     private async Task<Dated<CheckFacts?>> CheckAsync()
     {
-        CheckFacts? checks = await check(await survey());
+        CheckFacts? checks = await check(await survey(), true);
         return _checked = new(checks, time.GetTimestamp());
     }
 

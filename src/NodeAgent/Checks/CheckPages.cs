@@ -10,6 +10,7 @@ internal static class CheckPages
     public const string Begin = "begin";
     public const string Run = "run";
     public const string End = "end";
+    public const string Sandbox = "sandbox";
     public const string Pods = "pods";
     public const string Api = "api";
     public const string Work = "work";
@@ -33,7 +34,7 @@ internal static class CheckPages
 }
 
 /// <summary>The response to each of those requests.</summary>
-/// <param name="Echoes">Where the sandbox of a check sends back what it gets, as ADDRESS:PORT.</param>
+/// <param name="Echoes">Where the node sends back what other nodes' checks send, as ADDRESS:PORT.</param>
 internal sealed record CheckPage(
     IReadOnlyList<CheckResult> Results, IReadOnlyList<string> Echoes, IReadOnlyList<RunningPod> Pods)
 {

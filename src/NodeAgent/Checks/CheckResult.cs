@@ -27,6 +27,7 @@ internal static class CheckKinds
     public const string Controllers = "controllers";
     public const string Scheduler = "scheduler";
     public const string Sandbox = "sandbox";
+    public const string Link = "link";
     public const string Dns = "dns";
     public const string Service = "service";
     public const string Ingress = "ingress";

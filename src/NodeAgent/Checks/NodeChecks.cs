@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Base.Codec;
+using Keelson.Base.Tasks;
 using Keelson.Network;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Network;
@@ -14,7 +15,10 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
 {
     private const int HttpPort = 80;
 
-    private readonly SharedSandbox _sandbox = new(agent, () => network?.FindPlugins()?.Used ?? "");
+    private readonly Lock _lock = new();
+    private readonly SharedPost _post = new(agent, network);
+    private readonly CancellationTokenSource _stop = new();
+    private Task<string?> _trial = Task.FromResult<string?>(null);
 
     /// <summary>Null for an unknown path.</summary>
     /// <exception cref="IOException">The runtime does not respond, or the agent is stopping.</exception>
@@ -27,6 +31,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
                 [CheckPages.Root, CheckPages.Begin, var id] => await BeginAsync(id, cancellation),
                 [CheckPages.Root, CheckPages.Run, var id, .. var echoes] => await RunAsync(id, echoes, cancellation),
                 [CheckPages.Root, CheckPages.End, var id] => await EndAsync(id, cancellation),
+                [CheckPages.Root, CheckPages.Sandbox] => CheckPage.Of(await TrySandboxAsync(cancellation)),
                 [CheckPages.Root, CheckPages.Pods] => new([], [], await new PodCensus(agent, cancellation).ListAsync()),
                 _ => null,
             };
@@ -38,7 +43,14 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         }
     }
 
-    public ValueTask DisposeAsync() => _sandbox.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await _post.DisposeAsync();
+        // A runtime may keep a sandbox whose start is cancelled. The agent's next start removes it.
+        await _trial.WaitAtMost(CheckPages.Patience / 3, agent.Time);
+        await _stop.CancelAsync();
+        _stop.Dispose();
+    }
 
     private static IPEndPoint? FindAddress(Service? service, int port) =>
         IPText.TryParse(service?.Spec.ClusterIP ?? "", out IPAddress? address)
@@ -49,37 +61,58 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     private static Task<CheckResult> Skip(string kind, string reason) =>
         Task.FromResult(CheckResult.Skip(kind, reason));
 
-    private async Task<CheckPage> BeginAsync(string id, CancellationToken cancellation)
+    /// <summary>Callers share a trial that is under way, so a runtime that hangs gets only one.</summary>
+    private async Task<CheckResult> TrySandboxAsync(CancellationToken cancellation)
     {
+        Task<string?> trial;
+        lock (_lock)
+        {
+            bool hasPodNetwork = network?.ReadOwnPlugin() is not null;
+            trial = _trial = _trial.IsCompleted
+                ? TrialSandbox.FindErrorAsync(agent.Runtime, hasPodNetwork, _stop.Token)
+                : _trial;
+        }
+
         try
         {
-            CheckSandbox sandbox = await _sandbox.UseAsync(id).WaitAsync(CheckPages.Patience, agent.Time, cancellation);
-            return new CheckPage([sandbox.Start], [.. sandbox.Echoes.Select(static echo => $"{echo}")], []);
+            string? error = await trial.WaitAsync(CheckPages.Patience, agent.Time, cancellation);
+            return CheckResult.Of(CheckKinds.Sandbox, "", agent.FindNetworkObstacle() ?? error);
         }
         catch (TimeoutException)
         {
-            return CheckPage.Of(CheckResult.Of(
-                CheckKinds.Sandbox, "", $"the container runtime made none in {CheckPages.Patience.TotalSeconds} s"));
+            return CheckResult.Of(
+                CheckKinds.Sandbox, "", $"the container runtime made none in {CheckPages.Patience.TotalSeconds} s");
         }
+    }
+
+    private async Task<CheckPage> BeginAsync(string id, CancellationToken cancellation)
+    {
+        CheckPost post = await _post.UseAsync(id).WaitAsync(cancellation);
+        return new CheckPage([], [.. post.Echoes.Select(static echo => $"{echo}")], []);
     }
 
     private async Task<CheckPage> EndAsync(string id, CancellationToken cancellation)
     {
-        await _sandbox.EndAsync(id).WaitAsync(cancellation);
+        await _post.EndAsync(id).WaitAsync(cancellation);
         return CheckPage.Of();
     }
 
     private async Task<CheckPage> RunAsync(string id, string[] echoes, CancellationToken cancellation)
     {
-        CheckSandbox sandbox = await _sandbox.UseAsync(id).WaitAsync(cancellation);
-        var calls = new PodCalls(sandbox.Open, agent.Time, cancellation);
-        Task<CheckResult[]> pods = sandbox.Obstacle is { } obstacle
-            ? Task.FromResult<CheckResult[]>([CheckResult.Skip(CheckKinds.Connection, obstacle)])
+        CheckPost post = await _post.UseAsync(id).WaitAsync(cancellation);
+        if (post.Obstacle is { Outcome: CheckOutcome.Failed } failure)
+        {
+            return CheckPage.Of(failure);
+        }
+
+        var calls = new PodCalls(post.Open, agent.Time, cancellation);
+        Task<CheckResult[]> pods = post.Obstacle is { } obstacle
+            ? Task.FromResult<CheckResult[]>([obstacle])
             : new PodCensus(agent, cancellation).FindSilentAsync();
         IEnumerable<Task<CheckResult>> exchanges =
             from echo in echoes
             let peer = IPText.TryParseEndPoint(echo, out IPEndPoint? parsed) ? parsed : null
-            where peer is not null && sandbox.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
+            where peer is not null && post.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
             select calls.ExchangeAsync(peer);
         CheckResult[] results = await Task.WhenAll([.. CallServices(calls), .. CallIngress(calls), .. exchanges]);
         return CheckPage.Of([.. results, .. await pods]);

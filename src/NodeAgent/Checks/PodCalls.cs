@@ -20,7 +20,7 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
     /// <summary>More than one packet of any MTU, and little for a slow line.</summary>
     private const int ExchangeBytes = 16 << 10;
 
-    /// <summary>A Service may have one backend that has just ended, and rules follow a new sandbox.</summary>
+    /// <summary>A Service may have one backend that has just ended, and rules follow a new address.</summary>
     private const int TriesMax = 3;
 
     private const int DnsPort = 53;

@@ -118,16 +118,6 @@ internal static class CriResponses
         (info.TryGetValue("config", out string? text) ? JsonNode.Parse(text) : null)?["registry"]?["configPath"]
         ?.ToString();
 
-    /// <summary>
-    /// A sandbox's details have its OCI specification (containerd, SandboxInfo; runtime-spec, config-linux.md).
-    /// </summary>
-    public static string? NetworkNamespaceIn(IDictionary<string, string> info)
-    {
-        JsonNode? details = info.TryGetValue("info", out string? text) ? JsonNode.Parse(text) : null;
-        return (details?["runtimeSpec"]?["linux"]?["namespaces"] as JsonArray)
-            ?.FirstOrDefault(static space => $"{space?["type"]}" == "network")?["path"]?.ToString();
-    }
-
     /// <summary>containerd 1.6 to 2.1 report their CNI settings in the same format.</summary>
     public static CniFolders CniFoldersOf(StatusResponse status)
     {

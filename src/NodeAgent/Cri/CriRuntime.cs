@@ -143,13 +143,6 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         return response is null ? null : CriResponses.Of(response.Status);
     }
 
-    public async Task<string?> FindNetworkNamespaceAsync(string sandboxId, CancellationToken cancellation)
-    {
-        var request = new PodSandboxStatusRequest { PodSandboxId = sandboxId, Verbose = true };
-        PodSandboxStatusResponse response = await CallAsync(_runtime.PodSandboxStatusAsync, request, cancellation);
-        return CriResponses.NetworkNamespaceIn(response.Info);
-    }
-
     public async Task<string> CreateContainerAsync(
         string sandboxId, ContainerConfig config, PodSandboxConfig sandbox, CancellationToken cancellation)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Balancers;
@@ -122,6 +123,9 @@ public sealed class NodeNetwork : IAsyncDisposable
 
     /// <inheritdoc cref="PodNetwork.FindPlugins"/>
     internal NodePlugins? FindPlugins() => _pods.FindPlugins();
+
+    /// <inheritdoc cref="PodNetwork.ReadOwnPlugin"/>
+    internal JsonObject? ReadOwnPlugin() => _pods.ReadOwnPlugin();
 
     /// <inheritdoc cref="PodNetwork.FindObstacle"/>
     internal string? FindObstacle() => _pods.FindObstacle();

@@ -30,10 +30,6 @@ public interface IContainerRuntime
     /// <returns>Null if there is none.</returns>
     Task<RuntimeSandbox?> PodSandboxStatusAsync(string id, CancellationToken cancellation);
 
-    /// <returns>The path of a sandbox's network namespace; null if the runtime does not say.</returns>
-    Task<string?> FindNetworkNamespaceAsync(string sandboxId, CancellationToken cancellation) =>
-        Task.FromResult<string?>(null);
-
     /// <returns>The container's id.</returns>
     Task<string> CreateContainerAsync(
         string sandboxId, ContainerConfig config, PodSandboxConfig sandbox, CancellationToken cancellation);

@@ -1,3 +1,5 @@
+using Keelson.Base.Tasks;
+
 namespace Keelson.NodeAgent.Runtime;
 
 /// <summary>
@@ -10,42 +12,38 @@ internal static class TrialSandbox
     public const string Uid = "keelson-trial";
 
     /// <summary>Why no pod can start; null if one can.</summary>
-    public static async Task<string?> FindErrorAsync(IContainerRuntime runtime, CancellationToken cancellation)
+    /// <param name="hasPodNetwork">Whether the network plugin is to connect it, which needs a pod range.</param>
+    public static async Task<string?> FindErrorAsync(
+        IContainerRuntime runtime, bool hasPodNetwork, CancellationToken cancellation)
     {
         try
         {
-            // The pod network comes later, and the node's readiness covers it.
-            await StartAsync(runtime, usesHostNetwork: true, cancellation);
+            await RemoveAsync(runtime, cancellation);
+            var config = new PodSandboxConfig
+            {
+                Pod = new PodIdentity("kube-system", Uid, Uid),
+                Labels = new Dictionary<string, string> { [ContainerLabels.PodUid] = Uid },
+                Namespaces = new PodNamespaces { UsesHostNetwork = !hasPodNetwork },
+                // These groups exist, so none is left behind.
+                CgroupParent = (await runtime.ReadSupportAsync(cancellation)).UsesSystemd ? "/system.slice" : "/",
+            };
+            await runtime.RunPodSandboxAsync(config, cancellation);
             await RemoveAsync(runtime, CancellationToken.None);
             return null;
         }
         catch (RuntimeException exception)
         {
+            // A sandbox that failed halfway may remain. The next trial tries again to remove it.
+            await RemoveAsync(runtime, cancellation).IgnoreFailure();
             return exception.Message;
         }
     }
 
-    /// <returns>The sandbox's ID.</returns>
-    public static async Task<string> StartAsync(
-        IContainerRuntime runtime, bool usesHostNetwork, CancellationToken cancellation)
-    {
-        await RemoveAsync(runtime, cancellation);
-        var config = new PodSandboxConfig
-        {
-            Pod = new PodIdentity("kube-system", Uid, Uid),
-            Labels = new Dictionary<string, string> { [ContainerLabels.PodUid] = Uid },
-            Namespaces = new PodNamespaces { UsesHostNetwork = usesHostNetwork },
-            // These groups exist, so none is left behind.
-            CgroupParent = (await runtime.ReadSupportAsync(cancellation)).UsesSystemd ? "/system.slice" : "/",
-        };
-        return await runtime.RunPodSandboxAsync(config, cancellation);
-    }
-
-    /// <summary>The sandbox as network policies see it. It is in no namespace, so none of them selects it.</summary>
+    /// <summary>A check as network policies see it. It is in no namespace, so none of them selects it.</summary>
     public static Pod AsPod(string node) =>
         new() { Metadata = new() { Name = Uid, Uid = Uid }, Spec = new() { NodeName = node } };
 
-    public static async Task RemoveAsync(IContainerRuntime runtime, CancellationToken cancellation)
+    private static async Task RemoveAsync(IContainerRuntime runtime, CancellationToken cancellation)
     {
         foreach (RuntimeSandbox sandbox in await runtime.ListPodSandboxAsync(Uid, cancellation))
         {

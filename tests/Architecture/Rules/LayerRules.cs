@@ -49,7 +49,7 @@ internal static class LayerRules
             ["ControlPlane"], ["Manifests"], [Layers.Top]),
         new("Keelson.Machines",
             ["Checks", "Cloud", "Membership"], ["Status"], ["Plans"], ["Keys"], ["Backups"], ["Installation"],
-            ["Settings", "Upgrades"], [Layers.Top]),
+            ["Settings", "Support", "Upgrades"], [Layers.Top]),
         new("Keelson.Testing", ["Clocks"], ["Waits"], ["Manifests", "Running"], [Layers.Top]),
         new("Keelson.Operators",
             ["OperatorDeployment.cs", "ReconcileResult.cs"], ["IFinalizer.cs", "IReconciler.cs", "OperatorOptions.cs"],

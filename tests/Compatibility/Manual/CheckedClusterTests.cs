@@ -5,6 +5,8 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: when pods cannot do their work, <c>keelson status</c> names the machine and the cause.</summary>
 internal sealed partial class CheckedClusterTests : PageFixture
 {
+    private const string Page = "docs/operations/monitoring.md";
+
     /// <summary>
     /// A stand-in for the Ingress controller, and a pod that never gets an address. Its policy makes the node drop the
     /// packets of every sandbox that it does not know.
@@ -75,11 +77,40 @@ internal sealed partial class CheckedClusterTests : PageFixture
         _master.Await("kubectl get --raw /metrics | grep 'keelson_status_findings{severity=\"fault\"'");
         _master.Run("kubectl delete namespace ingress --wait=false");
         _master.Await("keelson status");
+    }
 
-        _node.Run("systemctl stop keelson", "mkdir -p /etc/keelson");
-        _node.Run("echo 'no-such-flag: 1' >>/etc/keelson/config.yaml");
-        _node.Try("systemctl start keelson");
-        _node.Await("(keelson status || true) | grep 'has ended with.*no-such-flag'");
+    [Test]
+    [Follows(Page, "Any machine's log", "A support bundle")]
+    public void Master_ReadsAnyLog_AndWritesABundleWithoutSecrets()
+    {
+        (_master, _node) = (BootForSetup(), BootForSetup());
+        string join = JoinLine().Match(_master.Run("keelson setup")).Value;
+        _node.Run(join);
+        _master.Run("kubectl create secret generic shop --from-literal word=swordfish");
+        // These machines have no journal, so a program stands in that prints what a careless service might log.
+        foreach (PageMachine machine in (PageMachine[])[_master, _node])
+        {
+            machine.Write("journalctl", $"#!/bin/sh\necho \"asked $*\"; echo 'the word is swordfish'; echo '{join}'\n");
+            machine.Run("install journalctl /usr/local/bin");
+        }
+
+        string token = Regex.Match(join, @"--token \w+\.(\w+)").Groups[1].Value;
+        string log = _master.Run(ManualPage.Read(Page).Section("Any machine's log").Commands);
+        Assert.That(log, Does.Contain("--since=-3600s").And.Contain("--token (hidden)").And.Not.Contain(token));
+        Assert.That(_master.Try("keelson logs m7").Errors, Does.Contain("no such machine, only m1, m2"));
+        Assert.That(_node.Try("keelson logs m1").Errors, Does.Contain("runs on a master"));
+        _master.Run(
+            "kubectl create clusterrolebinding ann --clusterrole cluster-admin --user ann",
+            "! kubectl --as ann get --raw /keelson/support/about",
+            "! kubectl --as ann get --raw /api/v1/nodes/m2/proxy/keelson/support/about");
+
+        _master.Run(ManualPage.Read(Page).Section("A support bundle").Commands);
+        Assert.That(
+            _master.Run("tar -tzf keelson-support.tar.gz"),
+            Does.Contain("status.json").And.Contain("machines/m1/settings.txt").And.Contain("machines/m2/log.txt"));
+        Assert.That(
+            _master.Run("tar -xzOf keelson-support.tar.gz"),
+            Does.Contain("the word is (hidden)").And.Not.Contain("swordfish").And.Not.Contain(token));
     }
 
     [GeneratedRegex("keelson setup join .*")]

@@ -205,7 +205,7 @@ internal sealed partial class ClusterPageTests : PageFixture
 
     [Test]
     [Follows(Machines, "Several machines", "Two masters and an arbiter")]
-    [Follows(Monitoring)]
+    [Follows(Monitoring, "Status")]
     [Follows(Recovery)]
     public void Machines_Join_AndAreMonitored()
     {

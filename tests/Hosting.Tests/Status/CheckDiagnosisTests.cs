@@ -47,6 +47,7 @@ internal sealed class CheckDiagnosisTests
 
     [TestCase(CheckKinds.Write, "API")]
     [TestCase(CheckKinds.Sandbox, "new pods")]
+    [TestCase(CheckKinds.Link, "pod network")]
     [TestCase(CheckKinds.Dns, "DNS")]
     [TestCase(CheckKinds.Service, "services")]
     [TestCase(CheckKinds.Ingress, "Ingress")]

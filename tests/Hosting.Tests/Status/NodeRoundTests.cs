@@ -30,7 +30,7 @@ internal sealed class NodeRoundTests : HostFixture
         Assert.That(
             _requests.GroupBy(static each => each.Node, static each => each.Path[1])
                 .Select(static steps => string.Join(' ', steps)),
-            Has.Exactly(count).EqualTo("begin run end"));
+            Has.Exactly(count).EqualTo("begin run sandbox end"));
     }
 
     [Test]
@@ -113,7 +113,7 @@ internal sealed class NodeRoundTests : HostFixture
         _requests.Enqueue((node, path.Split('/')));
         return Task.FromResult<byte[]?>(CheckPages.Write(path.Split('/')[1] switch
         {
-            CheckPages.Begin => new([CheckResult.Of(CheckKinds.Sandbox, "", error: null)], [node], []),
+            CheckPages.Begin => new([], [node], []),
             CheckPages.Pods => new([], [], _running),
             _ => CheckPage.Of(),
         }));

@@ -9,7 +9,9 @@ namespace Keelson.Hosting.Tests.Status;
 /// <summary>Goal: dashboards and scrapes get the checks' results, and cause few checks.</summary>
 internal sealed class StatusSourceTests : HostFixture
 {
+    /// <summary>Those that start sandboxes.</summary>
     private int _checks;
+
     private volatile string? _error;
 
     [Test]
@@ -31,14 +33,14 @@ internal sealed class StatusSourceTests : HostFixture
     }
 
     [Test]
-    public async Task Scrapes_FollowAFault_AndItsEnd()
+    public async Task Scrapes_FollowAFault_AndStartNoSandboxWithoutOne()
     {
         const string Fault = "keelson_status_findings{severity=\"fault\",topic=\"DNS\"} 1";
         using var page = new ComponentMetrics(new Meter("test"), "v1.34.0");
         StatusSource source = CreateSource();
         source.AddTo(page.Meter);
         await source.ReadAsync(default);
-        for (int minute = 0; minute < 4; minute++)
+        for (int minute = 0; minute < 60; minute++)
         {
             Clock.Advance(TimeSpan.FromMinutes(1));
             Assert.That(page.Render(), Does.Not.Contain(Fault).And.Match(@"\nkeelson_status_timestamp_seconds 1"));
@@ -54,9 +56,9 @@ internal sealed class StatusSourceTests : HostFixture
 
     private StatusSource CreateSource() => new(
         static () => Task.FromResult(ClusterSample.Of("m1") with { Nodes = [] }),
-        _ =>
+        (_, isFull) =>
         {
-            Interlocked.Increment(ref _checks);
+            Interlocked.Add(ref _checks, isFull ? 1 : 0);
             var node = new CheckedMachine("m1") { Results = [CheckResult.Of(CheckKinds.Dns, "", _error)] };
             return Task.FromResult<CheckFacts?>(new([], [node]));
         },

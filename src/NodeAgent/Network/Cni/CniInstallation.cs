@@ -201,7 +201,7 @@ internal sealed class CniInstallation(CniFolders folders, string dataDirectory)
         _ => IsPutFirst ? LastPath : Configuration,
     };
 
-    private JsonObject? ReadOwnPart() => ReadPlugins(Configuration).FirstOrDefault() as JsonObject;
+    public JsonObject? ReadOwnPart() => ReadPlugins(Configuration).FirstOrDefault() as JsonObject;
 
     private static JsonArray ReadPlugins(string path)
     {

@@ -10,6 +10,7 @@ namespace Keelson.NodeAgent.Network.Cni;
 internal sealed class OpenFile : IDisposable
 {
     private const string Library = "libc";
+    private const int NetworkNamespace = 0x40000000;
 
     private readonly string _path;
 
@@ -37,18 +38,35 @@ internal sealed class OpenFile : IDisposable
         Check(result, "lock");
     }
 
-    /// <summary>Works in the network namespace that this file is, on a thread that ends afterwards.</summary>
-    public void Inside(Action<KernelNetwork> work)
+    /// <summary>A new network namespace, which lasts while it is open or has a socket.</summary>
+    public static OpenFile CreateNetwork()
     {
-        const int network = 0x40000000;
+        OpenFile? created = null;
+        OnOwnThread(() => created = Unshare(NetworkNamespace) >= 0
+            ? new OpenFile("/proc/thread-self/ns/net")
+            : throw new IOException($"create a network namespace: {Marshal.GetLastPInvokeErrorMessage()}"));
+        return created!;
+    }
+
+    /// <summary>Works in the network namespace that this file is.</summary>
+    public void Inside(Action<KernelNetwork> work) => OnOwnThread(() =>
+    {
+        Check(Enter(Descriptor, NetworkNamespace), "enter the network namespace");
+        using var kernel = new KernelNetwork();
+        work(kernel);
+    });
+
+    public void Dispose() => _ = NativeFiles.Close(Descriptor);
+
+    /// <summary>The thread ends afterwards, so no other work finds itself in another namespace.</summary>
+    private static void OnOwnThread(Action work)
+    {
         ExceptionDispatchInfo? failure = null;
         var thread = new Thread(() =>
         {
             try
             {
-                Check(Enter(Descriptor, network), "enter the network namespace");
-                using var kernel = new KernelNetwork();
-                work(kernel);
+                work();
             }
             catch (Exception exception)
             {
@@ -59,8 +77,6 @@ internal sealed class OpenFile : IDisposable
         thread.Join();
         failure?.Throw();
     }
-
-    public void Dispose() => _ = NativeFiles.Close(Descriptor);
 
     private int Check(int result, string what) => result >= 0 ? result
         : throw new IOException($"{what} {_path}: {Marshal.GetLastPInvokeErrorMessage()}");
@@ -76,4 +92,8 @@ internal sealed class OpenFile : IDisposable
     [DllImport(Library, EntryPoint = "setns", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Enter(int file, int type);
+
+    [DllImport(Library, EntryPoint = "unshare", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Unshare(int type);
 }

@@ -77,7 +77,7 @@ internal sealed class SandboxAddresses(ILister<Pod> pods)
 
     private sealed record Assignment(ObjectKey Key, string Uid, IReadOnlyList<string> Addresses)
     {
-        /// <summary>The pod of a check's sandbox, which the API does not have; null for any other.</summary>
+        /// <summary>The pod of a check, which the API does not have; null for any other.</summary>
         public Pod? Unlisted { get; init; }
 
         public TaskCompletionSource Written { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

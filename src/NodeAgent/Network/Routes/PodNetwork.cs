@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Text.Json.Nodes;
 using Keelson.Client.Caches;
 using Keelson.Network;
 using Keelson.Network.Routes;
@@ -82,6 +83,9 @@ internal sealed class PodNetwork : IObjectHandler<Node>
     public NodePlugins? FindPlugins() => _options.Mode == PodNetworkMode.None
         ? TryRead(() => new NodePlugins(_files.FindOther()?.Type ?? ""))
         : _choice.Plugins;
+
+    /// <summary>The settings that the runtime gives our plugin; null unless that connects the pods.</summary>
+    public JsonObject? ReadOwnPlugin() => IsOurs ? TryRead(() => _files.ReadOwnPart() as JsonObject) : null;
 
     /// <summary>Why a new pod would get another network than the cluster's; null if it would not.</summary>
     public string? FindObstacle() => IsOurs && TryRead(_files.FindPreferred) is { } path

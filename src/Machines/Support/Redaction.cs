@@ -1,0 +1,67 @@
+using System.Buffers;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Keelson.Machines.Support;
+
+/// <summary>Takes credentials out of text that will be shown to other people.</summary>
+internal static partial class Redaction
+{
+    public const string Mark = "(hidden)";
+
+    /// <summary>Shorter values, such as "true" or "admin", occur in any log.</summary>
+    public const int ValueLengthMin = 6;
+
+    /// <summary>Hides what has the form of a credential, or follows the name of one.</summary>
+    public static string HideForms(string text) => Credential().Replace(text, $"${{name}}{Mark}");
+
+    /// <summary>Gives a function that hides these values, as text and in Base64, and each line of them.</summary>
+    public static Func<string, string> ForValues(IEnumerable<byte[]> values)
+    {
+        string[] words =
+        [
+            .. (from value in values
+                from form in Encoding.UTF8.GetString(value).Split('\n').Append(Convert.ToBase64String(value))
+                where value.Length >= ValueLengthMin && form.Trim().Length >= ValueLengthMin
+                select form.Trim()).Distinct().OrderByDescending(static word => word.Length),
+        ];
+        var any = SearchValues.Create(words, StringComparison.Ordinal);
+        ILookup<string, string> byStart = words.ToLookup(static word => word[..ValueLengthMin]);
+        return text => Hide(text, any, byStart);
+    }
+
+    /// <param name="byStart">The words by their first characters, the longest first.</param>
+    private static string Hide(ReadOnlySpan<char> text, SearchValues<string> any, ILookup<string, string> byStart)
+    {
+        var result = new StringBuilder(text.Length);
+        while (text.IndexOfAny(any) is >= 0 and var start)
+        {
+            result.Append(text[..start]).Append(Mark);
+            text = text[start..];
+            foreach (string word in byStart[text[..ValueLengthMin].ToString()])
+            {
+                if (text.StartsWith(word, StringComparison.Ordinal))
+                {
+                    text = text[word.Length..];
+                    break;
+                }
+            }
+        }
+
+        return result.Append(text).ToString();
+    }
+
+    /// <summary>A private key, a join token, a JSON web token, a URL's login, and a value after its name.</summary>
+    [GeneratedRegex(
+        """
+        -----BEGIN[A-Z\ ]*PRIVATE\ KEY-----[A-Za-z0-9+/=\s\\]*
+        | \b[a-z0-9]{6}\.[a-z0-9]{16}\b
+        | \beyJ[\w-]+\.[\w-]+\.[\w-]*
+        | (?<name>://)[^/\s@"]+@
+        | (?<name>--(token|key|password)[=\ ]+|(?i:bearer|basic)\ )[^\s"'\\]{6,}
+        | (?<name>(?i:password|passwd|secret|token|(access|api|private)[_-]?key)
+            \\?["']?(=|:\\?["']|:\ \\?["']))[^\s"'\\,]+
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    private static partial Regex Credential();
+}
