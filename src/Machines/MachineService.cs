@@ -36,8 +36,6 @@ internal sealed class MachineService : INodeAdministration
     /// <summary>A restore that is killed before it holds this master must not leave it without writes.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
-    private static readonly PlanKind[] Rollouts = [PlanKind.Upgrade, PlanKind.Settings];
-
     private readonly string _directory;
     private readonly string _name;
     private readonly MachineRole _role;
@@ -131,7 +129,7 @@ internal sealed class MachineService : INodeAdministration
         string? arbiter = _role == MachineRole.Arbiter ? _name : null;
         _arbiters = store is not null && HasMember ? new(new(store), _directory, arbiter, _context.Time) : null;
         var loops = new ServerLoops(_context.Time, _context.LoggerOf("Upgrade"), stop);
-        PlanKind[] driven = _role == MachineRole.Master ? Rollouts : [];
+        IReadOnlyList<PlanKind> driven = _role == MachineRole.Master ? PlanKind.Rollouts : [];
         return Task.WhenAll(
         [
             loops.RunAsync(end => _upgrades.RunAsync(PlansOf(PlanKind.Upgrade), end)),
@@ -195,7 +193,7 @@ internal sealed class MachineService : INodeAdministration
         [MachineReport.Path] => (await _report.GetAsync(cancellation)).ToPage(),
         [SupportPages.Root, ..] => await new SupportPages(_directory, _context.Time).RespondAsync(path, cancellation),
         [MachineNames.Path, var name] => await DescribeNameAsync(Uri.UnescapeDataString(name)),
-        [var root, .. var rest] when Array.Find(Rollouts, each => each.Path == root) is { } kind =>
+        [var root, .. var rest] when PlanKind.Rollouts.FirstOrDefault(each => each.Path == root) is { } kind =>
             await RespondOnRolloutAsync(kind, rest, cancellation),
         _ => null,
     };

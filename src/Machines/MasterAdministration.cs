@@ -8,6 +8,7 @@ using Keelson.Machines.Backups;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
@@ -63,7 +64,11 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
         };
         if (_member is not { } member)
         {
-            return api with { DescribeStore = StoreReporting.Of(options.ExternalStore!, context.Time) };
+            return api with
+            {
+                DescribeStore = StoreReporting.Of(options.ExternalStore!, context.Time),
+                ListMasters = () => Task.FromResult<IReadOnlyList<string>>(ListFormerPrograms()),
+            };
         }
 
         return api with
@@ -71,7 +76,12 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
             DescribeStore =
                 options.Store.IsInMemory ? null : StoreReporting.OfMaster(Directory, options.Cluster, context.Time),
             ListMasters = async () =>
-                options.Address is null ? [] : await MasterNames.ListAsync(Directory, member.KeyValues!, context.Time),
+            [
+                .. options.Address is null
+                    ? []
+                    : await MasterNames.ListAsync(Directory, member.KeyValues!, context.Time),
+                .. ListFormerPrograms(),
+            ],
         };
     }
 
@@ -102,6 +112,12 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
             services.Push(new BackgroundWork(stop => _service.RunAsync(store, stop)));
         }
     }
+
+    /// <summary>A program that the guard may bring back keeps the version from rising, as a master does.</summary>
+    private string[] ListFormerPrograms() =>
+        options.Upgrades.Exclusion is null && UpgradeFolder.ReadState() is { IsGuarded: true }
+            ? ["the program from before the upgrade, until its watch ends"]
+            : [];
 
     private IEnumerable<Task> StartBackups(IKeyValueStore store, CancellationToken stop)
     {

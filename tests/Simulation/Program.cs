@@ -6,6 +6,7 @@ using Keelson.Simulation.Indexes;
 using Keelson.Simulation.Lives;
 using Keelson.Simulation.NodeNames;
 using Keelson.Simulation.OneNode;
+using Keelson.Simulation.Rollouts;
 using Keelson.Simulation.Users;
 using Keelson.Simulation.Watches;
 
@@ -34,6 +35,7 @@ internal static class Program
         ["lives"] = static seed => new LifeRun(seed).Run(),
         ["names"] = static seed => new NameRun(seed).Run(),
         ["one-node"] = static seed => new OneNodeRun(seed).Run(),
+        ["upgrades"] = static seed => new RolloutRun(seed).Run(),
         ["users"] = static seed => new UsersRun(seed).Run(),
         ["watches"] = static seed => new WatchRun(seed).Run(),
     };

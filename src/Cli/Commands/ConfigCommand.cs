@@ -10,7 +10,10 @@ namespace Keelson.Cli.Commands;
 /// <summary><c>keelson config</c>: shows a machine's settings, and changes the cluster's on all machines.</summary>
 internal static class ConfigCommand
 {
-    /// <summary>Each machine would be healthy with another value, and the cluster would still be broken.</summary>
+    /// <summary>
+    /// A rollout judges what a setting does to the cluster's functions. These cannot change in turns, or do harm that
+    /// going back would not undo, or that shows only in pods and machines that the checks do not stand for.
+    /// </summary>
     private static readonly (string Reason, string[] Names)[] Fixed =
     [
         ("pods and Services keep their addresses", [FlagNames.PodRanges, FlagNames.ServiceRanges]),
@@ -18,9 +21,7 @@ internal static class ConfigCommand
         ("the pods' tokens would be refused", ["--service-account-issuer", "--api-audiences"]),
         ("the machines find each other by it", [FlagNames.ApiPort, FlagNames.PeerPort, FlagNames.VirtualIP]),
         ("a full store could not record a higher one", ["--quota-backend-bytes"]),
-        (
-            "it can lock out the cluster's own components and machines",
-            ["--authorization-mode", "--authorization-config", "--anonymous-auth"]),
+        ("no machine could join without it", ["--anonymous-auth"]),
         ("Secrets could become unreadable", [FlagNames.EncryptionFile, FlagNames.SecretsEncryption]),
         (
             "it says where the cluster's objects are",
@@ -81,18 +82,30 @@ internal static class ConfigCommand
             Description = sets ? "NAME=VALUE for each. Without any, show the latest change." : "The settings' names.",
             Arity = sets ? ArgumentArity.ZeroOrMore : ArgumentArity.OneOrMore,
         };
-        (Option<string> directory, Option<string> timeout) = (Define.DataDirectory(), UpgradeCommand.Timeout());
+        (Option<string> directory, PaceFlags pace) = (Define.DataDirectory(), new PaceFlags());
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
-        var command = new Command(name, description) { words, directory, timeout, agrees };
+        var command = new Command(name, description) { words, directory, agrees };
+        pace.AddTo(command);
+        Option<bool> cancels = Define.Switch("--cancel", "Stop the change, and take back the machines that have it.");
+        if (sets)
+        {
+            command.Add(cancels);
+            command.AddCheck(flags => flags.GetValue(cancels) && flags.GetValue(words) is [_, ..]
+                ? "give either settings or --cancel"
+                : null);
+        }
+
         command.SetAction((flags, _) => ToolRunner.RunWithUsageAsync(() =>
         {
             var machine = new MachineFlags(flags.RootCommandResult.Command);
             FlagSet changes = ReadChanges(machine, flags.GetValue(words) ?? [], sets);
             string data = flags.FindDataDirectory(directory);
             IGivenRelease? given = changes.Count == 0 ? null : new GivenSettings(changes, data);
-            var rollout = new ClusterRollout(
-                PlanKind.Settings, data, flags.ReadDuration(timeout), new Confirmation(flags.GetValue(agrees)));
-            return ToolRunner.OnClusterAsync(() => rollout.RunAsync(() => Task.FromResult(given)));
+            var rollout =
+                new ClusterRollout(PlanKind.Settings, data, pace.Read(flags), new Confirmation(flags.GetValue(agrees)));
+            return ToolRunner.OnClusterAsync(() => sets && flags.GetValue(cancels)
+                ? rollout.CancelAsync()
+                : rollout.RunAsync(() => Task.FromResult(given)));
         }));
         return command;
     }

@@ -20,14 +20,22 @@ internal static class UpgradeCommand
             Description = "The new .deb or .tar.gz, one for each architecture. Without any, show the latest upgrade.",
             Arity = ArgumentArity.ZeroOrMore,
         };
-        Option<string> timeout = Timeout();
+        var pace = new PaceFlags();
+        Option<bool> cancels = Define.Switch("--cancel", "Stop the upgrade, and take back the machines that have it.");
+        Option<bool> returns = Define.Switch("--rollback", "Return all machines to their previous program.");
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
         var checks = new Option<bool>(UpgradePreparation.CheckFlag) { Hidden = true };
         var guards = new Option<bool>(GuardUnit.Flag) { Hidden = true };
         var command = new Command("upgrade", "Upgrade all machines, and go back if one fails (run on a master)")
         {
-            files, timeout, agrees, checks, guards,
+            files, cancels, returns, agrees, checks, guards,
         };
+        pace.AddTo(command);
+        command.AddCheck(flags =>
+            (flags.GetValue(cancels), flags.GetValue(returns), flags.GetValue(files) is [_, ..]) is (true, true, _)
+                or (true, _, true) or (_, true, true)
+                ? "give either files, or --cancel, or --rollback"
+                : null);
         command.SetAction((flags, _) => ToolRunner.RunOnClusterAsync(() =>
         {
             if (flags.GetValue(checks))
@@ -43,18 +51,19 @@ internal static class UpgradeCommand
             string directory = FindDirectory();
             Systemd.RequireControl();
             var confirmation = new Confirmation(flags.GetValue(agrees));
-            return new ClusterRollout(PlanKind.Upgrade, directory, flags.ReadDuration(timeout), confirmation).RunAsync(
-                async () => flags.GetValue(files) is [_, ..] paths ? await GivenRelease.ReadAsync(paths) : null);
+            var rollout = new ClusterRollout(PlanKind.Upgrade, directory, pace.Read(flags), confirmation);
+            return flags.GetValue(cancels) ? rollout.CancelAsync()
+                : flags.GetValue(returns) ? rollout.RollBackAsync()
+                : rollout.RunAsync(
+                    async () => flags.GetValue(files) is [_, ..] paths ? await GivenRelease.ReadAsync(paths) : null);
         }));
         return command.WithExamples("""
             # Upgrade the cluster while its pods keep running
             keelson upgrade keelson_*_amd64.deb keelson_*_arm64.deb
+            # Let one node go first, and give each turn ten minutes to show a problem
+            keelson upgrade keelson_*_amd64.deb --first shop-1 --soak 10m
             """);
     }
-
-    public static Option<string> Timeout() =>
-        Define.Text("--timeout", "5m", "How long a machine may take to be healthy again.")
-            .AcceptingDuration(static time => time is { TotalSeconds: >= 10, TotalDays: <= 1 }, "from 10s to 24h");
 
     private static string FindDirectory() => DataDirectories.FindInstalled() ?? throw new IOException(
         "this machine has no keelson.service: run this on an installed master, or upgrade by hand as the manual says");

@@ -12,6 +12,10 @@ internal static class FileReplacement
         WriteProgram(target, content);
     }
 
+    /// <exception cref="IOException">One of them cannot be read.</exception>
+    public static bool AreEqual(string one, string other) =>
+        new FileInfo(one).Length == new FileInfo(other).Length && ReleaseFile.HashOf(one) == ReleaseFile.HashOf(other);
+
     public static void WriteProgram(string target, Stream content) => DurableFiles.Replace(target, unfinished =>
     {
         using FileStream file = File.Create(unfinished);

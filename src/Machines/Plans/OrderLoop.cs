@@ -20,6 +20,7 @@ internal sealed class OrderLoop(TimeProvider time)
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     private string? _noticed;
+    private bool _hasNotice;
 
     /// <summary>Reads the order, and takes a step. False if it has to be called again soon.</summary>
     public required Func<CancellationToken, Task<bool>> Follow { get; init; }
@@ -37,9 +38,13 @@ internal sealed class OrderLoop(TimeProvider time)
     {
         if (Interlocked.Exchange(ref _noticed, version) != version)
         {
+            Volatile.Write(ref _hasNotice, true);
             Wake();
         }
     }
+
+    /// <summary>Whether a master has announced a new version of the plan since the last call.</summary>
+    public bool TakeNotice() => Interlocked.Exchange(ref _hasNotice, false);
 
     public async Task RunAsync(CancellationToken stop)
     {

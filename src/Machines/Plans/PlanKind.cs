@@ -15,6 +15,8 @@ internal sealed record PlanKind(string Prefix, string Path, string Noun, string 
     public static PlanKind Rotation { get; } =
         new("/registry/masterkeys/", "keys", "a rotation of the cluster's keys", "keelson rotate");
 
+    public static IReadOnlyList<PlanKind> Rollouts { get; } = [Upgrade, Settings];
+
     public static IReadOnlyList<PlanKind> All { get; } = [Upgrade, Settings, Rotation];
 
     public string Key => $"{Prefix}plan";

@@ -17,6 +17,18 @@ internal sealed class RolloutOutcome(RolloutPlan plan, MachineFacts facts)
             && machine.Report?.Version != plan.Release.Version
         select $"{machine.Name}: {progress.Reason}";
 
+    /// <summary>The machines that take part and respond, and neither have the release nor say why.</summary>
+    public IEnumerable<string> Stragglers =>
+        from machine in facts.Machines
+        where machine.Report is { } report && report.Version != plan.Release.Version
+            && FindExclusion(machine, plan.Release) is null
+        where RolloutRules.ProgressOf(machine, plan.Release) switch
+        {
+            null => plan.Release.IsProgram,
+            var progress => progress.Phase is RolloutPhase.Checking or RolloutPhase.Checked or RolloutPhase.Trying,
+        }
+        select machine.Name;
+
     /// <summary>A sentence for each reason for which machines are still to be changed by hand.</summary>
     public IEnumerable<string> Omissions =>
         from machine in facts.Machines

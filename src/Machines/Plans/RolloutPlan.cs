@@ -26,8 +26,26 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
     /// <summary>Those that hold the next turn up.</summary>
     public required IReadOnlyList<string> Awaited { get; init; }
 
-    /// <summary>Whether only absent machines were left. From then on, a machine that fails goes back alone.</summary>
+    /// <summary>Whether only absent machines were left, so that the command has ended.</summary>
     public bool IsLate { get; init; }
+
+    /// <summary>Whether all guards still watch after the last turn, so that a failure takes all back.</summary>
+    public bool IsWatched { get; init; }
+
+    /// <summary>Those whose turn came after the watch, and whose guards still watch. Each goes back alone.</summary>
+    public IReadOnlyList<string>? Latecomers { get; init; }
+
+    /// <summary>Those that go back without waiting for a turn.</summary>
+    public IReadOnlyList<string>? Recalled { get; init; }
+
+    /// <summary>The nodes that are examined throughout, beside the masters and those whose turn it is.</summary>
+    public IReadOnlyList<string>? Witnesses { get; init; }
+
+    /// <summary>The <see cref="Problem.Key"/> of each that was there before. Null if nobody has looked.</summary>
+    public IReadOnlyList<string>? Known { get; init; }
+
+    /// <summary>The cluster's settings before this change of them.</summary>
+    public IReadOnlyList<string>? FormerSettings { get; init; }
 
     /// <summary>What has failed last; empty if nothing has.</summary>
     public required string Failure { get; init; }
@@ -41,11 +59,15 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
 
     /// <summary>Whether machines that have the release may yet return to the former one.</summary>
     [JsonIgnore]
-    public bool MayGoBack => IsBusy || Stage == RolloutStage.Returning;
+    public bool MayGoBack => IsBusy || IsWatched || Stage == RolloutStage.Returning;
+
+    /// <summary>Whether every machine that could be reached has got the release, and none was to go back.</summary>
+    [JsonIgnore]
+    public bool HasArrived => Stage == RolloutStage.Done || (Stage == RolloutStage.Upgrading && IsLate);
 
     /// <summary>Whether the release is the cluster's for good.</summary>
     [JsonIgnore]
-    public bool IsDecided => Stage == RolloutStage.Done || (Stage == RolloutStage.Upgrading && IsLate);
+    public bool IsDecided => HasArrived && !IsWatched;
 
     /// <exception cref="IOException">The bytes are no plan.</exception>
     public static RolloutPlan Parse(ReadOnlySpan<byte> value)
@@ -70,7 +92,38 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
         Failure = "",
     };
 
-    public RolloutOrder OrderFor(string machine) => new(Release, Stage, Turn.Contains(machine));
+    public RolloutOrder OrderFor(string machine)
+    {
+        // A machine that joins during the watch has no turn to wait for.
+        bool isNewcomer = IsWatched && !Release.IsProgram && !Pending.Contains(machine);
+        return new(Release, Stage, Turn.Contains(machine) || isNewcomer)
+        {
+            IsRecalled = Recalled?.Contains(machine) == true,
+            IsSettled = IsDecided && !Turn.Contains(machine) && Latecomers?.Contains(machine) != true,
+        };
+    }
+
+    /// <summary>No further machine gets the release. Unless that is decided, those that have it go back.</summary>
+    public RolloutPlan Withdraw(string reason)
+    {
+        RolloutPlan next = this with { Failure = reason, Absent = [], Awaited = [], IsWatched = false };
+        return Stage switch
+        {
+            RolloutStage.Checking => next with { Stage = RolloutStage.Undone },
+            RolloutStage.Upgrading when IsDecided =>
+                next with { Stage = RolloutStage.Done, Pending = [], Turn = [], Latecomers = null },
+            RolloutStage.Upgrading => next with { Stage = RolloutStage.Returning, Pending = Begun, IsLate = false },
+            _ => this,
+        };
+    }
+
+    /// <summary>A silent machine may have gone back by itself, so each stays pending until it says otherwise.</summary>
+    public RolloutPlan EndWatch() =>
+        Expect(IsWatched ? Begun : Latecomers ?? []) with { IsWatched = false, Latecomers = null };
+
+    /// <summary>Makes machines pending again.</summary>
+    public RolloutPlan Expect(IReadOnlyList<string> machines) =>
+        this with { Pending = [.. Pending.Union(machines)], Absent = IsLate ? [.. Absent.Union(machines)] : Absent };
 }
 
 /// <summary>What a rollout gives each machine: a program, or settings.</summary>
@@ -81,15 +134,37 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
 internal sealed record Release(
     string Id, string Version, IReadOnlyList<ReleaseFile> Files, IReadOnlyList<string> Servers, TimeSpan Timeout)
 {
+    public static TimeSpan DefaultWatch { get; } = TimeSpan.FromHours(1);
+
+    /// <summary>How long a turn has to be without a new problem. A plan of 0.6.0 has none: one look decides.</summary>
+    public TimeSpan Soak { get; init; }
+
+    /// <summary>How long the guards watch after the last turn; null in a plan of 0.6.0.</summary>
+    public TimeSpan? Watch { get; init; }
+
+    /// <summary>The node that goes before the others; null for any.</summary>
+    public string? First { get; init; }
+
+    /// <summary>Where the backup from before the upgrade is, for people; null if that is not known.</summary>
+    public string? Backup { get; init; }
+
     /// <summary>All <see cref="StoredSettings"/> after the change; null for an upgrade.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Settings { get; init; }
 
     [JsonIgnore]
     public bool IsProgram => Settings is null;
 
+    /// <summary>Whether each machine takes the program that it has kept from before its latest upgrade.</summary>
     [JsonIgnore]
-    public bool ChangesNetwork => !IsProgram && Version.Split(", ").Contains(FlagNames.PodNetwork[2..]);
+    public bool IsRollback => IsProgram && Files.Count == 0;
+
+    [JsonIgnore]
+    public TimeSpan WatchTime => Watch ?? DefaultWatch;
+
+    /// <summary>Whether pods cannot talk between changed and unchanged nodes, so that only the end counts.</summary>
+    [JsonIgnore]
+    public bool ChangesNetwork =>
+        !IsProgram && Version.Split(", ").Any(static name => $"--{name}" is FlagNames.PodNetwork or "--pod-mtu");
 
     [JsonIgnore]
     public RolloutWords Words => new(this);
@@ -97,6 +172,7 @@ internal sealed record Release(
     /// <summary>Why a machine that reports takes no part; null if it does.</summary>
     public string? FindExclusion(MachineReport report) => (IsProgram, report.TakesSettings) switch
     {
+        (true, _) when IsRollback && report.Version == Version => "it has that version",
         (true, _) => report.UpgradeExclusion,
         (_, true) => null,
         _ => "it runs an earlier release, or was not started by `keelson up` or `keelson join`",
@@ -104,7 +180,14 @@ internal sealed record Release(
 }
 
 /// <summary>A machine's part of the plan.</summary>
-internal sealed record RolloutOrder(Release Release, RolloutStage Stage, bool HasTurn);
+internal sealed record RolloutOrder(Release Release, RolloutStage Stage, bool HasTurn)
+{
+    /// <summary>Whether it has to go back now, without a turn.</summary>
+    public bool IsRecalled { get; init; }
+
+    /// <summary>Whether it keeps the release for good, if it has that.</summary>
+    public bool IsSettled { get; init; }
+}
 
 internal enum RolloutStage
 {
@@ -123,6 +206,7 @@ internal enum RolloutStage
 /// <summary>Generated, as the native program has no reflection.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     UseStringEnumConverter = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]

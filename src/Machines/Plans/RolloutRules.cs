@@ -23,22 +23,25 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
 
     private readonly ILookup<string, ClusterMachine> _machines = facts.Machines.ToLookup(static each => each.Name);
 
+    /// <summary>What the diagnosis says of the machines that have the release.</summary>
+    public RolloutVerdict Verdict { get; init; } = RolloutVerdict.Passed;
+
     private bool IsUpgrading => plan.Stage == RolloutStage.Upgrading;
 
     /// <summary>Otherwise a machine that is missing from the facts need not have left the cluster.</summary>
     private bool AreAllListed => facts is { Unknown: null, Store.NamesAllMasters: true };
 
-    private bool IsOverdue => age > LongestTurn(plan.Release.Timeout);
+    private bool IsOverdue => age > LongestTurn(plan.Release.Timeout) + plan.Release.Soak;
 
     /// <summary>The time that a guard may take to try the new program, and to go back.</summary>
     public static TimeSpan LongestTurn(TimeSpan timeout) => (timeout * 2) + StopsMax;
 
     /// <summary>The order of a rollout: no node is newer than a master, and the leader changes only once.</summary>
-    public static int RankOf(ClusterMachine machine, MachineFacts facts) => machine.Role switch
+    public static int RankOf(ClusterMachine machine, MachineFacts facts, Release release) => machine.Role switch
     {
         MachineRole.Master => machine.Name == facts.Store?.Leader ? 1 : 0,
-        MachineRole.Arbiter => 2,
-        _ => 3,
+        MachineRole.Arbiter => release.IsRollback ? -1 : 2,
+        _ => release.IsRollback ? -2 : 3,
     };
 
     /// <summary>Null unless the machine reports on this very rollout.</summary>
@@ -61,41 +64,79 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
             return plan;
         }
 
-        // A guard goes on watching after its turn.
-        if (IsUpgrading && !plan.IsLate && plan.Begun.Select(FindFailure).FirstOrDefault(IsKnown) is { } failure)
+        if (IsUpgrading && Review() is { } reviewed)
         {
-            return Fail(plan, failure);
+            return reviewed;
         }
 
         ClusterMachine[] pending = [.. plan.Pending.SelectMany(name => _machines[name].Take(1)).Where(NeedsTurn)];
         RolloutPlan next =
             pending.Length < plan.Pending.Count || pending.Length == 0 ? KeepOnly(pending) : BeginTurn(pending);
-        return IsUpgrading && plan is { MayGoBack: true, Begun.Count: > 0 } && !next.MayGoBack
-            ? CheckPaths(next)
-            : next;
+        return IsUpgrading && !plan.IsLate && next.HasArrived ? Arrive(next) : next;
     }
 
     private static bool IsKnown(string? failure) => failure is not null;
 
-    private static RolloutPlan Fail(RolloutPlan plan, string failure)
-    {
-        plan = plan with { Failure = failure, Awaited = [] };
-        return plan.IsLate ? plan : plan with { Stage = RolloutStage.Returning, Pending = plan.Begun, Absent = [] };
-    }
+    private static RolloutPlan Recall(RolloutPlan plan, IEnumerable<string> machines) =>
+        (plan.Recalled ?? []).Union(machines).ToArray() is [_, ..] all ? plan with { Recalled = all } : plan;
 
-    /// <summary>Machines can each be healthy while their pods are cut off from each other.</summary>
-    /// <param name="final">The step after which the machines could no longer go back.</param>
-    private RolloutPlan CheckPaths(RolloutPlan final)
+    /// <summary>Looks at the machines that have had their turn. Null if they give no reason for a step.</summary>
+    private RolloutPlan? Review()
     {
-        // A node that WireGuard did not reach before must not keep its cluster from every other change.
-        Finding? unheard = plan.Release.ChangesNetwork ? WireGuardDiagnosis.FindUnheard(facts) : null;
-        if ((VxlanDiagnosis.FindFault(facts) ?? (age < PathChecksMax ? null : unheard)) is { } fault)
+        // Once the release is decided, a node goes back alone. But no further node may become newer than a master.
+        IEnumerable<string> failed = plan.Begun.Where(name => !plan.IsLate || (HasGoneBack(name)
+            && (plan.IsWatched || (!IsNode(name) && plan.Pending.Count > 0 && plan.Release.IsProgram))));
+        if ((failed.Select(FindFailure).FirstOrDefault(IsKnown) ?? Verdict.Failure) is { } failure)
         {
-            return Fail(plan, $"{fault.Text}\n{fault.Advice}");
+            return plan.Withdraw(failure);
         }
 
-        return (unheard is not null || VxlanDiagnosis.MayFindFault(facts)) && age < PathChecksMax ? plan : final;
+        // A guard that has gone back without proof against the release asks for another turn.
+        IReadOnlyList<string> watched = plan.IsDecided ? plan.Latecomers ?? [] : plan.Begun;
+        string[] again =
+        [
+            .. watched.Except(plan.Pending)
+                .Where(name => ProgressOf(name)?.Phase is RolloutPhase.Checking or RolloutPhase.Checked),
+        ];
+        if (again.Length > 0)
+        {
+            return plan.Expect(again);
+        }
+
+        // A machine may be silent because it hangs, and its guard needs time to say so.
+        TimeSpan delay = watched.Any(IsSilent) ? LongestTurn(plan.Release.Timeout) : default;
+        bool isWatching = plan.IsWatched || plan.Latecomers is not null;
+        return isWatching && Verdict.HasPassed && age >= plan.Release.WatchTime + delay ? plan.EndWatch() : null;
     }
+
+    /// <param name="final">The step that follows the last turn.</param>
+    private RolloutPlan Arrive(RolloutPlan final)
+    {
+        if (plan.Release.ChangesNetwork && plan.Begun.Count > 0)
+        {
+            // The checks try a few pairs of nodes, but WireGuard knows all.
+            Finding? unheard = WireGuardDiagnosis.FindUnheard(facts);
+            if (unheard is not null && age >= PathChecksMax)
+            {
+                return plan.Withdraw($"{unheard.Text}\n{unheard.Advice}");
+            }
+
+            if (unheard is not null || !Verdict.HasPassed)
+            {
+                return final.Pending.Count < plan.Pending.Count ? plan with { Pending = final.Pending } : plan;
+            }
+        }
+
+        return plan.Begun.Count > 0 && plan.Release.WatchTime > TimeSpan.Zero
+            ? final with { Stage = RolloutStage.Upgrading, IsLate = true, IsWatched = true }
+            : final;
+    }
+
+    private bool IsNode(string name) => _machines[name].Any(static each => each.Role == MachineRole.Node);
+
+    private bool IsSilent(string name) => _machines[name].Any(static each => each.Report is null);
+
+    private bool HasGoneBack(string name) => ProgressOf(name)?.Phase is RolloutPhase.Returning or RolloutPhase.Returned;
 
     private RolloutProgress? ProgressOf(string name) => ProgressOf(_machines[name].FirstOrDefault(), plan.Release);
 
@@ -119,10 +160,44 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
             Pending = [.. plan.Pending.Except(plan.Turn.Except(unfinished))],
             Absent = [.. plan.Absent.Except(plan.Turn), .. unfinished],
         };
-        string? failure = unfinished.Length > 0
-            ? $"{Finding.List(unfinished)}: no response since the restart"
-            : plan.Turn.Select(FindFailure).FirstOrDefault(IsKnown);
-        return IsUpgrading && failure is not null ? Fail(next, failure) : next;
+        if (!IsUpgrading)
+        {
+            return Recall(next, unfinished.Where(IsNode));
+        }
+
+        if (unfinished.Length > 0)
+        {
+            return plan.IsLate ? next : next.Withdraw($"{Finding.List(unfinished)}: no response since the restart");
+        }
+
+        return plan.IsLate ? JudgeLateTurn(next) : JudgeTurn(next, plan.Turn.Union(plan.Begun));
+    }
+
+    /// <param name="next">The plan without the turn.</param>
+    /// <param name="machines">Those whose failure takes all back.</param>
+    private RolloutPlan JudgeTurn(RolloutPlan next, IEnumerable<string> machines)
+    {
+        string? failure = machines.Select(FindFailure).FirstOrDefault(IsKnown) ?? Verdict.Failure;
+        return failure is not null ? next.Withdraw(failure) : Verdict.HasPassed ? next : plan;
+    }
+
+    private RolloutPlan JudgeLateTurn(RolloutPlan next)
+    {
+        next = next with { Failure = plan.Turn.Select(FindFailure).FirstOrDefault(IsKnown) ?? plan.Failure };
+        if (plan.IsWatched)
+        {
+            // A machine that refuses, as for lack of room, says nothing against the release.
+            return JudgeTurn(next, plan.Begun.Where(HasGoneBack));
+        }
+
+        if (plan.Release is { IsProgram: true, WatchTime.Ticks: > 0 })
+        {
+            next = next with { Latecomers = [.. (plan.Latecomers ?? []).Union(plan.Turn)] };
+        }
+
+        return Verdict.Failure is { } failure ? Recall(next with { Failure = failure }, plan.Turn)
+            : Verdict.HasPassed ? next
+            : plan;
     }
 
     private bool HasLeft(string name) => AreAllListed && !_machines.Contains(name);
@@ -156,11 +231,17 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
     private RolloutPlan KeepOnly(ClusterMachine[] pending)
     {
         string[] names = [.. pending.Select(static machine => machine.Name)];
+        bool ends = names.Length == 0 && plan is { IsWatched: false, Latecomers: null };
+        if (!ends && names.Length == plan.Pending.Count)
+        {
+            return plan;
+        }
+
         RolloutStage end = IsUpgrading ? RolloutStage.Done : RolloutStage.Undone;
         string? refusal = IsUpgrading ? plan.Pending.Except(names).Select(FindFailure).FirstOrDefault(IsKnown) : null;
         return plan with
         {
-            Stage = names.Length == 0 ? end : plan.Stage,
+            Stage = ends ? end : plan.Stage,
             Pending = names,
             Absent = [.. plan.Absent.Intersect(names)],
             Awaited = [],
@@ -175,24 +256,24 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
     {
         IGrouping<int, ClusterMachine>? next = pending
             .Where(machine => !plan.Absent.Contains(machine.Name) || IsReady(machine))
-            .GroupBy(machine => RankOf(machine, facts))
+            .GroupBy(machine => RankOf(machine, facts, plan.Release))
             .MinBy(rank => IsUpgrading ? rank.Key : -rank.Key);
         if (next is null)
         {
             return plan.IsLate ? plan : plan with { IsLate = true, Awaited = [] };
         }
 
-        ClusterMachine[] ready = [.. next.Where(IsReady)];
+        ClusterMachine[] first = [.. next.Where(machine => IsUpgrading && machine.Name == plan.Release.First)];
+        ClusterMachine[] due = first.Length > 0 ? first : [.. next];
+        ClusterMachine[] ready = Array.FindAll(due, IsReady);
         if (ready.Length == 0)
         {
-            string[] names = [.. next.Select(static machine => machine.Name)];
-            bool givesUp = IsOverdue || (age > SilenceMax && next.All(static machine => machine.Report is null));
-            return givesUp ? plan with { Absent = [.. plan.Absent, .. names], Awaited = [] } : Await(names);
+            return AwaitOrPassOver(due);
         }
 
         if (ready[0].Role == MachineRole.Node)
         {
-            return Give(ready.Take(CountNodesPerTurn()));
+            return GiveNodes(ready);
         }
 
         // With fewer than three votes nobody is awaited, and writes pause as they would for any restart.
@@ -201,11 +282,29 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
             : Await([.. facts.JudgeStop(ready[0]).Awaited.Select(static member => member.Name)]);
     }
 
-    /// <summary>A turn has no more nodes than have had one, so a program that fails on nodes meets one.</summary>
-    private int CountNodesPerTurn()
+    private RolloutPlan AwaitOrPassOver(ClusterMachine[] machines)
     {
-        int done = plan.Begun.Count(name => _machines[name].Any(static each => each.Role == MachineRole.Node));
-        return Math.Clamp(done, 1, Math.Max(1, facts.Nodes.Count / NodesPerTurnDivisor));
+        string[] names = [.. machines.Select(static machine => machine.Name)];
+        if (!IsOverdue && (age <= SilenceMax || !names.All(IsSilent)))
+        {
+            return Await(names);
+        }
+
+        // The release may be why a node cannot be asked, while the node can still read its order.
+        RolloutPlan next = plan with { Absent = [.. plan.Absent, .. names], Awaited = [] };
+        return IsUpgrading ? next : Recall(next, names.Where(IsNode));
+    }
+
+    /// <summary>A turn has no more nodes than have had one, so a program that fails on nodes meets one.</summary>
+    private RolloutPlan GiveNodes(ClusterMachine[] ready)
+    {
+        string[] done = [.. plan.Begun.Where(IsNode)];
+        string[] silent = Array.FindAll(done, IsSilent);
+
+        // If they hang, their guards go back within the timeout, and the release has not spread meanwhile.
+        return IsUpgrading && !plan.IsLate && silent.Length * 2 > done.Length && age < plan.Release.Timeout
+            ? Await(silent)
+            : Give(ready.Take(Math.Clamp(done.Length, 1, Math.Max(1, facts.Nodes.Count / NodesPerTurnDivisor))));
     }
 
     private RolloutPlan Await(string[] names) =>

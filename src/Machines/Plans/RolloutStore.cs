@@ -34,16 +34,30 @@ internal sealed class RolloutStore(IKeyValueStore store, PlanKind kind)
     /// <inheritdoc cref="PlanKey.WriteAsync" path="/returns|/exception"/>
     public Task<bool> ReplaceAsync(StoredPlan read, RolloutPlan next, CancellationToken stop)
     {
-        byte[] value = JsonSerializer.SerializeToUtf8Bytes(next, RolloutJson.Default.RolloutPlan);
-
         // The second key outlasts the next plan and a restore.
-        byte[][] keys = next is { IsDecided: true, Release.Settings: not null } ? [Key.Bytes, _settled] : [Key.Bytes];
-        return Key.WriteAsync(
-            read.Version,
-            [.. keys.Select(key => new TxnOperation.Put(new PutCommand(key, value)))],
-            begins: next.IsBusy && read.Plan is not { IsBusy: true },
-            stop);
+        TxnOperation[] writes = read.FindSettled(next) is { } settled
+            ? [Put(Key.Bytes, next), Put(_settled, settled)]
+            : [Put(Key.Bytes, next)];
+        return Key.WriteAsync(read.Version, writes, begins: next.IsBusy && read.Plan is not { IsBusy: true }, stop);
     }
+
+    /// <summary>
+    /// Another operation may write what the former release cannot read, and its faults must not be blamed on this one.
+    /// </summary>
+    public static async Task EndWatchesAsync(IKeyValueStore store, PlanKind beginning, CancellationToken stop)
+    {
+        foreach (PlanKind other in PlanKind.Rollouts.Where(each => each != beginning))
+        {
+            var plans = new RolloutStore(store, other);
+            while (await plans.ReadAsync(stop) is { Plan: { IsWatched: true, IsBusy: false } watched } read)
+            {
+                await plans.ReplaceAsync(read, watched.EndWatch(), stop);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="EndWatchesAsync"/>
+    public Task EndOtherWatchesAsync(CancellationToken stop) => EndWatchesAsync(store, kind, stop);
 
     /// <inheritdoc cref="PlanKey.WaitForChangeAsync"/>
     public Task WaitForChangeAsync(StoredPlan read, CancellationToken stop) =>
@@ -75,6 +89,9 @@ internal sealed class RolloutStore(IKeyValueStore store, PlanKind kind)
             await Task.Delay(RetryDelays.AfterFailure, time, stop);
         }
     }
+
+    private static TxnOperation.Put Put(byte[] key, RolloutPlan plan) =>
+        new(new PutCommand(key, JsonSerializer.SerializeToUtf8Bytes(plan, RolloutJson.Default.RolloutPlan)));
 }
 
 /// <param name="Plan">Null if the cluster has had no such rollout.</param>
@@ -82,8 +99,21 @@ internal sealed class RolloutStore(IKeyValueStore store, PlanKind kind)
 /// <param name="Revision">At which it was read.</param>
 internal sealed record StoredPlan(PlanKind Kind, RolloutPlan? Plan, Revision Version, Revision Revision)
 {
-    /// <summary>The cluster's settings, as of the last change that can no longer go back.</summary>
+    /// <summary>The cluster's settings, as of the last change that has reached its machines.</summary>
     public IReadOnlyList<string> Settled { get; init; } = [];
+
+    /// <summary>
+    /// The plan with the cluster's settings once <paramref name="next"/> is written; null if those stay. They count
+    /// from the last turn on, so that a backup and a new machine get them during the watch too.
+    /// </summary>
+    public RolloutPlan? FindSettled(RolloutPlan next) => next switch
+    {
+        { Release.IsProgram: true } => null,
+        { HasArrived: true } => next,
+        { Stage: RolloutStage.Returning } when Plan is { IsWatched: true } =>
+            next with { Release = next.Release with { Settings = next.FormerSettings ?? [] } },
+        _ => null,
+    };
 
     /// <summary>Asking a machine for this makes it read its order, unless it knows this version.</summary>
     public string NoticePath => $"{Kind.Path}/{RolloutPaths.Notice}/{Version.Value}";

@@ -17,24 +17,58 @@ internal sealed record UpgradeState(Release Release, RolloutPhase Phase, string 
     /// <summary>The node that was ready before, and has to be again; null for none.</summary>
     public string? Node { get; init; }
 
-    /// <summary>How often a guard has begun to try the new program.</summary>
+    /// <summary>How often a guard has started in this phase, which it does at each boot.</summary>
     public int Tries { get; init; }
 
     /// <summary>Whether the cluster's upgrade has ended, so that the guard may no longer go back.</summary>
     public bool IsOver { get; init; }
 
+    /// <summary>The <see cref="Evidence"/> that this machine has gathered against the release.</summary>
+    public int Suspicion { get; init; }
+
+    /// <summary>Whether it has gone back for something that need not be the release's fault.</summary>
+    public bool IsUnproven { get; init; }
+
+    /// <summary>When the guard started the previous program again.</summary>
+    public DateTimeOffset? ReturnedAt { get; init; }
+
     [JsonIgnore]
     public bool IsChanging => Phase is RolloutPhase.Trying or RolloutPhase.Returning;
 
+    /// <summary>Whether the machine has the new program, and may still go back.</summary>
     [JsonIgnore]
-    public RolloutProgress Progress => new(Release.Id, Phase, Reason ?? "");
+    public bool IsGuarded => Phase is RolloutPhase.Trying or RolloutPhase.Upgraded && !IsOver;
 
-    /// <summary>The same unless the machine has the new program, and may still go back.</summary>
+    /// <summary>Without proof the machine reports no failure, which would take the whole cluster back.</summary>
+    [JsonIgnore]
+    public RolloutProgress Progress => new(Release.Id, IsUnproven ? RolloutPhase.Checking : Phase, Reason ?? "");
+
+    /// <summary>The same unless it <see cref="IsGuarded"/>.</summary>
     /// <param name="reason">Null if another machine has failed.</param>
-    public UpgradeState TurnBack(string? reason) => Phase is RolloutPhase.Trying or RolloutPhase.Upgraded && !IsOver
-        ? this with { Phase = RolloutPhase.Returning, Reason = reason }
-        : this;
+    public UpgradeState TurnBack(string? reason, Evidence evidence = Evidence.Proof)
+    {
+        int sum = Suspicion + (int)evidence;
+        return IsGuarded
+            ? this with
+            {
+                Phase = RolloutPhase.Returning,
+                Reason = reason,
+                Suspicion = sum,
+                IsUnproven = sum < (int)Evidence.Proof,
+            }
+            : this;
+    }
 
     /// <summary>The same while the guard changes the program.</summary>
-    public UpgradeState End() => IsChanging ? this : this with { IsOver = true };
+    public UpgradeState End() => IsChanging ? this : this with { IsOver = true, IsUnproven = false };
+}
+
+/// <summary>How much a failure says against a release. Two hints are a proof (decision 60).</summary>
+internal enum Evidence
+{
+    /// <summary>It happens with any release, as when a site loses its connection or its power.</summary>
+    None,
+
+    Hint,
+    Proof,
 }

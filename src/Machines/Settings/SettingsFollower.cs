@@ -47,10 +47,13 @@ internal sealed class SettingsFollower(
             return false;
         }
 
+        bool hasNotice = Loop.TakeNotice();
         SettingsOrder order = _plans is null
             ? await new RolloutSource(directory, role, context.Time).ReadSettingsAsync(name, stop)
             : SettingsOrder.Of(await _plans.ReadAsync(stop), name);
-        if (order is { Id: "", Settled: [] } && record is { Settings: null, Trial: null })
+
+        // A master that announces a plan and then shows none refuses this node, which must not drop its settings.
+        if (order is { Id: "", Settled: [] } && (hasNotice || record is { Settings: null, Trial: null }))
         {
             return true;
         }

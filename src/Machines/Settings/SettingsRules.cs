@@ -22,6 +22,10 @@ internal static class SettingsRules
     /// <summary>Whether it runs with settings that its cluster may still take back.</summary>
     public static bool MayGoBack(MachineRecord record) => !record.SettingsInForce.SequenceEqual(record.Settings ?? []);
 
+    /// <summary>Whether its guard may still take its settings back.</summary>
+    public static bool IsGuarded(MachineRecord record) =>
+        record.Trial?.Phase == RolloutPhase.Trying || MayGoBack(record);
+
     /// <summary>The next step of a machine that runs, and is not restarting.</summary>
     public static MachineRecord Follow(
         MachineRecord record, SettingsOrder order, Func<IReadOnlyList<string>, SettingsEffect> check)
@@ -48,7 +52,8 @@ internal static class SettingsRules
             (RolloutPhase.Current, null) => record with { Settings = wanted },
             (RolloutPhase.Checked, null or { Stage: RolloutStage.Upgrading, HasTurn: true }) =>
                 record with { Trial = trial with { Phase = RolloutPhase.Trying, FormerFlags = record.LastFlags } },
-            (RolloutPhase.Upgraded, { Stage: RolloutStage.Returning, HasTurn: true }) => TurnBack(record, reason: null),
+            (RolloutPhase.Upgraded, { Stage: RolloutStage.Returning, HasTurn: true } or { IsRecalled: true }) =>
+                TurnBack(record, reason: null),
             _ => record,
         };
     }
@@ -56,9 +61,9 @@ internal static class SettingsRules
     /// <summary>Before a start reads its flags.</summary>
     public static MachineRecord Start(MachineRecord record) => record.Trial switch
     {
-        { Phase: RolloutPhase.Trying, Starts: < StartsMax } trial =>
-            record with { Trial = trial with { Starts = trial.Starts + 1 } },
-        { Phase: RolloutPhase.Trying } => Start(TurnBack(record, $"it has ended during each of {StartsMax} starts")),
+        { } trial when IsGuarded(record) => trial.Starts < StartsMax
+            ? record with { Trial = trial with { Starts = trial.Starts + 1 } }
+            : Start(TurnBack(record, $"it has ended soon after each of {StartsMax} starts")),
         { Phase: RolloutPhase.Returning } trial => record with
         {
             Trial = trial with { Phase = RolloutPhase.Returned },
@@ -70,15 +75,20 @@ internal static class SettingsRules
         _ => record,
     };
 
-    /// <summary>Ends the trial of a machine that has started with new settings.</summary>
+    /// <summary>Judges a machine that runs with new settings.</summary>
     /// <param name="failure">Null if it is healthy.</param>
     public static MachineRecord Judge(MachineRecord record, string? failure) => (record.Trial, failure) switch
     {
         ({ Phase: RolloutPhase.Trying } trial, null) =>
-            record with { Trial = trial with { Phase = RolloutPhase.Upgraded } },
-        ({ Phase: RolloutPhase.Trying }, _) => TurnBack(record, failure),
+            record with { Trial = trial with { Phase = RolloutPhase.Upgraded, Starts = 0 } },
+        (_, not null) when IsGuarded(record) => TurnBack(record, failure),
         _ => record,
     };
+
+    /// <summary>A start that has lasted shows that the earlier ones did not end because of the settings.</summary>
+    public static MachineRecord Last(MachineRecord record) => record.Trial is { Phase: RolloutPhase.Upgraded } trial
+        ? record with { Trial = trial with { Starts = 0 } }
+        : record;
 
     private static MachineRecord TurnBack(MachineRecord record, string? reason) =>
         record with { Trial = record.Trial! with { Phase = RolloutPhase.Returning, Reason = reason } };

@@ -8,7 +8,8 @@ namespace Keelson.Machines.Status;
 /// <summary>Says which of a cluster's functions work, which fail on which machine, and which were not tried.</summary>
 internal static class CheckDiagnosis
 {
-    private const string Topic = "checks";
+    public const string Topic = "checks";
+
     private const string Restart = "restart the machine's service";
 
     public static IEnumerable<Finding> Of(MachineFacts facts)

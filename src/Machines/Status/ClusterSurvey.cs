@@ -18,6 +18,9 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     /// <inheritdoc cref="MachineSurvey.AsksNode"/>
     public required Func<string, bool> AsksNode { get; init; }
 
+    /// <inheritdoc cref="MachineSurvey.AsksDownNode"/>
+    public required Func<string, bool> AsksDownNode { get; init; }
+
     /// <summary>Unlike the store's survey, this also finds masters without a member.</summary>
     public async Task<MachineFacts> RunAsync()
     {
@@ -112,7 +115,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
                 IsDown = node.Error is not null,
                 IsKubelet = node.IsKubelet,
             };
-            if (machine.IsDown || machine.IsKubelet)
+            if ((machine.IsDown && !AsksDownNode(node.Name)) || machine.IsKubelet)
             {
                 return machine;
             }

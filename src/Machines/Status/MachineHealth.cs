@@ -12,9 +12,9 @@ internal sealed class MachineHealth(string directory, TimeProvider time)
     private const string Unregistered = "it is not registered yet";
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a machine has to be healthy before its turn ends.</summary>
+    /// <summary>How long a machine has to run without a symptom before the masters examine it.</summary>
     public static TimeSpan Steadiness { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>When it was stopped.</summary>
@@ -23,24 +23,24 @@ internal sealed class MachineHealth(string directory, TimeProvider time)
     /// <summary>False if another plugin is to connect the pods, which can only be installed afterwards.</summary>
     public bool AwaitsPodNetwork { get; init; } = true;
 
-    public async Task<string?> FindVoteErrorAsync()
+    /// <summary>
+    /// Finds what would keep the masters from taking this machine back. They can judge everything else themselves.
+    /// </summary>
+    /// <param name="node">The node that has to report; null for none.</param>
+    public async Task<Symptom?> FindSymptomAsync(string? node)
     {
-        MachineFile? machine = MachineFile.Find(directory);
-        if (machine?.Role == MachineRole.Node)
+        try
         {
-            return null;
+            // A restore has stopped such a machine on purpose.
+            return RestoreHold.Find(directory) is not null ? null
+                : ProcessSurvey.Find(directory) is { IsPaused: true } ? new(SymptomKind.Hang, "its process is paused")
+                : await FindSymptomAsync(MachineFile.Find(directory), node);
         }
-
-        var survey = new StoreSurvey(directory, machine, MachineDirectory.ReadSettings(directory), SurveyTimeout, time);
-        StoreFacts store = await survey.RunAsync();
-        StoreMemberFacts? own = store.Members.FirstOrDefault(member => machine is null || member.Name == machine.Name);
-        string? doubt = own is null ? "it does not respond" : own.Error?.Text ?? own.Doubt;
-        return store.IsExternal || doubt is null ? null : $"the vote of its store member does not count: {doubt}";
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return new(SymptomKind.Failure, exception.Message);
+        }
     }
-
-    /// <summary>For a master, whose kubeconfig names its own API server.</summary>
-    public Task<string?> FindServerErrorAsync() => AskAsync(static async (client, end) =>
-        await client.FindAsync<Namespace>("", "kube-system", end) is null ? "its API server has no objects" : null);
 
     public Task<string?> FindNodeErrorAsync(string name) => AskAsync(async (client, end) =>
     {
@@ -58,6 +58,40 @@ internal sealed class MachineHealth(string directory, TimeProvider time)
             ? null
             : ready?.Message ?? Unregistered;
     });
+
+    private async Task<Symptom?> FindSymptomAsync(MachineFile? machine, string? node)
+    {
+        bool isNode = machine?.Role == MachineRole.Node;
+        if (!isNode)
+        {
+            var survey =
+                new StoreSurvey(directory, machine, MachineDirectory.ReadSettings(directory), SurveyTimeout, time);
+            Symptom? symptom = Symptom.Of(await survey.RunAsync(), machine?.Name);
+            if (symptom is not null || machine is { IsArbiter: true })
+            {
+                return symptom;
+            }
+        }
+
+        // A master's kubeconfig names its own API server. A node may always read its own object.
+        Node? own = null;
+        string? error = await AskAsync(async (client, end) =>
+        {
+            own = await client.FindAsync<Node>("", node ?? machine?.Name ?? "none", end);
+            return null;
+        });
+        if (error is not null)
+        {
+            return isNode
+                ? new(SymptomKind.CutOff, $"it reaches no master: {error}")
+                : new(SymptomKind.Failure, $"its API server fails: {error}");
+        }
+
+        NodeCondition? ready = own?.Status.Conditions?.Find(static condition => condition.Type == "Ready");
+        return node is not null && ready?.Status == "Unknown"
+            ? new(SymptomKind.Hang, "its node no longer reports, although the API can be reached from it")
+            : null;
+    }
 
     private async Task<string?> AskAsync(Func<ApiClient, CancellationToken, Task<string?>> ask)
     {

@@ -38,6 +38,9 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
     /// <summary>Nodes that it rejects are left out of the machines.</summary>
     public Func<string, bool> AsksNode { get; init; } = static _ => true;
 
+    /// <summary>The nodes that are asked also if they are not ready, which may cost a timeout for each.</summary>
+    public Func<string, bool> AsksDownNode { get; init; } = static _ => false;
+
     /// <summary>Whether the machines also try what users need, which starts a sandbox on each node.</summary>
     public bool Checks { get; init; }
 
@@ -118,7 +121,12 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         }
 
         facts = await ReadRemovalsAsync(await ReadObjectsAsync(await QueryAsMasterAsync(facts, cluster), cluster));
-        var others = new ClusterSurvey(facts, cluster, timeout, time) { ReportPath = ReportPath, AsksNode = AsksNode };
+        var others = new ClusterSurvey(facts, cluster, timeout, time)
+        {
+            ReportPath = ReportPath,
+            AsksNode = AsksNode,
+            AsksDownNode = AsksDownNode,
+        };
         return await ReadPoliciesAsync(await ReadVolumesAsync(await others.RunAsync()), cluster);
     }
 

@@ -9,7 +9,7 @@ namespace Keelson.Machines.Status;
 /// </summary>
 internal static class VxlanDiagnosis
 {
-    private const string Topic = "vxlan";
+    public const string Topic = "vxlan";
 
     private const string Advice = "nodes drop VXLAN that does not come from a node's address: if a router changes a "
         + $"node's source address, give that node the new address as {FlagNames.PublicAddress}. Otherwise open the "
@@ -41,21 +41,13 @@ internal static class VxlanDiagnosis
     }
 
     /// <summary>Null unless two nodes reach each other's machines, and neither reaches the other's pods.</summary>
-    public static Finding? FindFault(MachineFacts facts) =>
+    private static Finding? FindFault(MachineFacts facts) =>
         FindPairs(facts, static report => report.Cut) is [_, ..] pairs
             ? Finding.Error(
                 Topic,
                 $"these nodes answer each other's pings, but not through VXLAN, which pods need: {Finding.List(pairs)}",
                 $"{Advice}. If a firewall on them drops pings from the pod range, allow those")
             : null;
-
-    /// <summary>Whether a node is still checking a path, or has yet to confirm what another one has found.</summary>
-    public static bool MayFindFault(MachineFacts facts)
-    {
-        ILookup<string, VxlanReport> reports = ReportsOf(facts);
-        return reports.Any(own => own.Any(report => report.IsChecking
-            || report.Cut.Any(peer => reports[peer].Any(other => !other.Silent.Contains(own.Key)))));
-    }
 
     private static string[] FindPairs(MachineFacts facts, Func<VxlanReport, IReadOnlyList<string>> peersOf)
     {

@@ -16,6 +16,9 @@ internal static class UpgradeFolder
 {
     public const string Root = "/var/lib/keelson-upgrade";
 
+    /// <summary>Enough for the state, and for the previous program to start.</summary>
+    public const long ReserveBytes = 32 << 20;
+
     private const int PieceBytes = 2 << 20;
     private const string LockFile = "state.lock";
     private const string TrialFile = "given";
@@ -27,6 +30,9 @@ internal static class UpgradeFolder
 
     public static string PreviousPackage => Path.Combine(Files, "previous.deb");
 
+    /// <summary>Where <see cref="PreviousPackage"/> stays after the upgrade, for a rollback.</summary>
+    public static string KeptPackage => Path.Combine(Root, "previous.deb");
+
     /// <summary>The variables by which the guard finds the service's HTTP proxy.</summary>
     public static string Proxy => Path.Combine(Files, "proxy");
 
@@ -34,6 +40,32 @@ internal static class UpgradeFolder
     public static string Files => Path.Combine(Root, "files");
 
     public static string StatePath => Path.Combine(Root, "state.json");
+
+    private static string Reserve => Path.Combine(Files, "reserve");
+
+    /// <summary>A copy of the previous program on its own file system, so that going back needs no room.</summary>
+    public static string SpareOf(string program) =>
+        Path.Combine(Path.GetDirectoryName(program)!, $".{Path.GetFileName(program)}.previous");
+
+    /// <summary>Holds room that the new program cannot take.</summary>
+    public static void CreateReserve(long bytes)
+    {
+        using var file = File.OpenHandle(Reserve, FileMode.Create, FileAccess.Write, preallocationSize: bytes);
+        RandomAccess.SetLength(file, bytes);
+    }
+
+    public static void ReleaseReserve() => DeleteFile(Reserve);
+
+    /// <summary>Deletes what only a guard needs.</summary>
+    public static void EndGuard(string program)
+    {
+        DeleteFile(SpareOf(program));
+        ReleaseReserve();
+        if (File.Exists(PreviousPackage))
+        {
+            DurableFiles.Rename(PreviousPackage, KeptPackage);
+        }
+    }
 
     /// <exception cref="IOException">The text is no hash.</exception>
     public static string PathOf(string hash) =>
@@ -82,6 +114,7 @@ internal static class UpgradeFolder
     }
 
     /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
+    /// <exception cref="IOException">The disk is full, for example.</exception>
     public static async Task<UpgradeState?> ChangeAsync(Func<UpgradeState?, UpgradeState?> change, TimeProvider time)
     {
         while (true)
@@ -140,9 +173,24 @@ internal static class UpgradeFolder
     {
         if (Directory.Exists(Root))
         {
+            if (ReadState() is { } state)
+            {
+                DeleteFile(SpareOf(state.Program));
+            }
+
             DeleteFiles();
-            OwnFiles.Delete(Root, [Path.GetFileName(Previous), Path.GetFileName(StatePath), TrialFile, LockFile]);
+            string[] names = [Previous, KeptPackage, StatePath, TrialFile, LockFile];
+            OwnFiles.Delete(Root, [.. names.Select(static each => Path.GetFileName(each))]);
             OwnFiles.DeleteIfEmpty(Root);
+        }
+    }
+
+    /// <summary>Deleting fails if the folder is missing or read-only, even without such a file.</summary>
+    private static void DeleteFile(string path)
+    {
+        if (File.Exists(path))
+        {
+            File.Delete(path);
         }
     }
 }

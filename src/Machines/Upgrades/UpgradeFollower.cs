@@ -22,12 +22,14 @@ internal sealed class UpgradeFollower(
     /// <summary>Null unless a check is under way, which a restart begins again.</summary>
     private volatile RolloutProgress? _checking;
 
+    private volatile Replacement? _replacement;
+
     public OrderLoop Loop => LazyInitializer.EnsureInitialized(
         ref field, () => new OrderLoop(Time) { Follow = FollowAsync, Rest = Rest, Failed = Report });
 
     public string? Exclusion => target.Exclusion;
 
-    public RolloutProgress? Progress => Exclusion is null ? _checking ?? UpgradeFolder.ReadState()?.Progress : null;
+    public RolloutProgress? Progress => Exclusion is null ? _checking ?? ReadState()?.Progress : null;
 
     private TimeProvider Time => context.Time;
 
@@ -56,7 +58,7 @@ internal sealed class UpgradeFollower(
     private bool Rest()
     {
         _troubles.Clear(Topic);
-        if (!IsUpgrading)
+        if (!IsUpgrading || UpgradeFolder.ReadState() is { IsOver: true })
         {
             // The release from before an upgrade needs its own files until the upgrade has ended.
             MachineLife.In(directory).Convert(context.Warnings.WriteLine);
@@ -92,6 +94,12 @@ internal sealed class UpgradeFollower(
             return false;
         }
 
+        if (UpgradeFolder.ReadState() is { IsGuarded: true } && ReadState() is { IsGuarded: false })
+        {
+            // The guard must leave a program alone that somebody else has installed.
+            await UpgradeFolder.ChangeAsync(now => now is null ? null : NoteReplacement(now), Time);
+        }
+
         RolloutOrder? order = _plans is null
             ? await _source.ReadOrderAsync(name, stop)
             : (await _plans.ReadAsync(stop)).Plan?.OrderFor(name);
@@ -100,25 +108,66 @@ internal sealed class UpgradeFollower(
 
     private async Task<bool> FollowAsync(RolloutOrder? order, CancellationToken stop)
     {
-        UpgradeState? state =
-            UpgradeFolder.ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
-        switch (order, state)
+        UpgradeState? state = ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
+        if (order is not null && state is not null && UpgradeRules.Follow(order, state, Time.GetUtcNow()) != state)
         {
-            case ({ Stage: RolloutStage.Checking or RolloutStage.Upgrading }, null):
-                await PrepareAsync(order.Release, stop);
-                return !order.HasTurn;
-            case ({ Stage: RolloutStage.Upgrading, HasTurn: true }, { Phase: RolloutPhase.Checked }):
-                await BeginAsync(state);
-                return false;
-            case ({ Stage: RolloutStage.Returning, HasTurn: true } or { Stage: RolloutStage.Undone },
-                { Phase: RolloutPhase.Upgraded, IsOver: false }):
-                await UpgradeFolder.ChangeAsync(static now => now?.TurnBack(reason: null), Time);
+            state = await UpgradeFolder.ChangeAsync(
+                now => now is null ? null : UpgradeRules.Follow(order, NoteReplacement(now), Time.GetUtcNow()), Time);
+            if (state is { IsChanging: true })
+            {
                 await Guard.StartAsync();
                 return false;
-            case (null or { Stage: RolloutStage.Done or RolloutStage.Undone }, _):
+            }
+        }
+
+        switch (UpgradeRules.Choose(order, state))
+        {
+            case UpgradeStep.Prepare:
+                await PrepareAsync(order!.Release, stop);
+                return !order.HasTurn;
+            case UpgradeStep.Begin:
+                await BeginAsync(state!);
+                return false;
+            case UpgradeStep.EndGuard:
+                return await EndGuardAsync();
+            case UpgradeStep.Finish:
                 return await FinishAsync();
             default:
                 return true;
+        }
+    }
+
+    private UpgradeState? ReadState() => UpgradeFolder.ReadState() is { } state ? NoteReplacement(state) : null;
+
+    /// <summary>A machine that somebody has downgraded by hand must not pass for one that has the release.</summary>
+    private UpgradeState NoteReplacement(UpgradeState state)
+    {
+        if (state.Phase != RolloutPhase.Upgraded)
+        {
+            return state;
+        }
+
+        // The guard restarts this process whenever it changes the program, so one look for each release is enough.
+        if (_replacement is not { } known || known.Id != state.Release.Id)
+        {
+            _replacement = known = new(state.Release.Id, IsReplaced(state.Program));
+        }
+
+        return known.HasHappened ? UpgradeRules.Replace(state) : state;
+    }
+
+    private static bool IsReplaced(string program)
+    {
+        try
+        {
+            return File.Exists(UpgradeFolder.Next)
+                ? !FileReplacement.AreEqual(program, UpgradeFolder.Next)
+                : FileReplacement.AreEqual(program, UpgradeFolder.Previous);
+        }
+        catch (IOException)
+        {
+            // The upgrade has ended meanwhile, or somebody has deleted its files.
+            return false;
         }
     }
 
@@ -147,11 +196,15 @@ internal sealed class UpgradeFollower(
         try
         {
             FileReplacement.CopyProgram(state.Program, UpgradeFolder.Previous);
+            FileReplacement.CopyProgram(state.Program, UpgradeFolder.SpareOf(state.Program));
+            long reserve = UpgradeFolder.ReserveBytes;
             if (state.Package is not null)
             {
                 await new DebianPackage(Time).SaveAsync(UpgradeFolder.PreviousPackage);
+                reserve += new FileInfo(UpgradeFolder.PreviousPackage).Length;
             }
 
+            UpgradeFolder.CreateReserve(reserve);
             await Guard.InstallAsync();
             bool hasNode = await new MachineHealth(directory, Time).FindNodeErrorAsync(name) is null;
             state = state with { Phase = RolloutPhase.Trying, Node = hasNode ? name : null };
@@ -183,13 +236,16 @@ internal sealed class UpgradeFollower(
     /// <returns>False if the guard has just begun to go back.</returns>
     private async Task<bool> EndGuardAsync()
     {
-        if (UpgradeFolder.ReadState() is not null
+        if (UpgradeFolder.ReadState() is { IsOver: false }
             && await UpgradeFolder.ChangeAsync(static now => now?.End(), Time) is { IsChanging: true })
         {
             return false;
         }
 
         await Guard.RemoveAsync();
+        UpgradeFolder.EndGuard(target.Program);
         return true;
     }
+
+    private sealed record Replacement(string Id, bool HasHappened);
 }

@@ -14,8 +14,8 @@ internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time
     /// <summary>The flag by which every later program checks a machine, and prints its version.</summary>
     public const string CheckFlag = "--check";
 
-    /// <summary>The previous program, its package and that one's files, and the new one beside the old.</summary>
-    private const int ProgramCopies = 4;
+    /// <summary>The previous program twice, its package, that one's files or reserve, and the new program.</summary>
+    private const int ProgramCopies = 5;
 
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromMinutes(1);
 
@@ -34,6 +34,11 @@ internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time
             .MinBy(static file => file.IsPackage);
         UpgradeFolder.Create();
         UpgradeFolder.KeepOnly(release);
+        if (release.IsRollback)
+        {
+            return await TryAsync(state, () => TakePrevious(isPackaged), stop);
+        }
+
         if (own is null)
         {
             string kind = isPackaged ? "the .deb, from which it was installed," : "a file";
@@ -49,20 +54,49 @@ internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time
             }
         }
 
+        return await TryAsync(state, Unpack, stop);
+
+        string? Unpack()
+        {
+            ReleaseFile.Unpack(UpgradeFolder.PathOf(own.Hash), UpgradeFolder.Next);
+            return isPackaged ? own.Hash : null;
+        }
+    }
+
+    /// <returns>The hash of its package; null if it has none.</returns>
+    private static string? TakePrevious(bool isPackaged)
+    {
+        if (!File.Exists(UpgradeFolder.Previous) || (isPackaged && !File.Exists(UpgradeFolder.KeptPackage)))
+        {
+            throw new IOException("it has kept no earlier program: give `keelson upgrade` the files of that release");
+        }
+
+        FileReplacement.CopyProgram(UpgradeFolder.Previous, UpgradeFolder.Next);
+        string? hash = isPackaged ? ReleaseFile.HashOf(UpgradeFolder.KeptPackage) : null;
+        if (hash is not null)
+        {
+            FileReplacement.CopyProgram(UpgradeFolder.KeptPackage, UpgradeFolder.PathOf(hash));
+        }
+
+        return hash;
+    }
+
+    private static UpgradeState Refuse(UpgradeState state, string reason) =>
+        state with { Phase = RolloutPhase.Refused, Reason = reason };
+
+    /// <param name="provide">Writes <see cref="UpgradeFolder.Next"/>, and returns the package's hash, if any.</param>
+    private async Task<UpgradeState> TryAsync(UpgradeState state, Func<string?> provide, CancellationToken stop)
+    {
         try
         {
             UpgradeFolder.RequireRunnable(UpgradeFolder.Root);
-            ReleaseFile.Unpack(UpgradeFolder.PathOf(own.Hash), UpgradeFolder.Next);
-            return await CheckAsync(state with { Package = isPackaged ? own.Hash : null }, stop);
+            return await CheckAsync(state with { Package = provide() }, stop);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             return Refuse(state, exception.Message);
         }
     }
-
-    private static UpgradeState Refuse(UpgradeState state, string reason) =>
-        state with { Phase = RolloutPhase.Refused, Reason = reason };
 
     private async Task<UpgradeState> CheckAsync(UpgradeState state, CancellationToken stop)
     {
@@ -71,14 +105,17 @@ internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time
             return Refuse(state, "its program was replaced since its start, so it cannot go back: restart it first");
         }
 
-        if (ReleaseFile.HashOf(state.Program) == ReleaseFile.HashOf(UpgradeFolder.Next))
+        if (!state.Release.IsRollback && FileReplacement.AreEqual(state.Program, UpgradeFolder.Next))
         {
             return state with { Phase = RolloutPhase.Current };
         }
 
         long size = new FileInfo(UpgradeFolder.Next).Length;
         (string, long)[] needs =
-            [(UpgradeFolder.Files, ProgramCopies * size), (Path.GetDirectoryName(state.Program)!, size)];
+        [
+            (UpgradeFolder.Files, (ProgramCopies * size) + UpgradeFolder.ReserveBytes),
+            (Path.GetDirectoryName(state.Program)!, 2 * size),
+        ];
         foreach ((string place, long needed) in needs)
         {
             if (DiskSpace.Of(place).FreeBytes < needed)

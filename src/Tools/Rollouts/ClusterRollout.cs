@@ -3,43 +3,72 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Stores;
 using Keelson.Machines.Installation;
 using Keelson.Machines.Plans;
-using Keelson.Machines.Status;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Setup;
 
 namespace Keelson.Tools.Rollouts;
 
-/// <summary>Begins an upgrade or a change of settings, or finds it under way, and shows its progress.</summary>
-internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan timeout, Confirmation confirmation)
+/// <summary>Begins or withdraws an upgrade or a change of settings, and shows its progress.</summary>
+internal sealed class ClusterRollout(PlanKind kind, string directory, RolloutPace pace, Confirmation confirmation)
 {
+    private const string Cancelled = "it was cancelled";
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(30);
 
     private static TimeProvider Time => TimeProvider.System;
 
     /// <param name="read">Returns null to show the latest rollout.</param>
-    public async Task RunAsync(Func<Task<IGivenRelease?>> read)
+    public Task RunAsync(Func<Task<IGivenRelease?>> read) => WithStoresAsync(async (stores, interruption) =>
     {
-        MachineDirectory.RequireMaster(directory);
-        using var interruption = new Interruption { State = "No machine was changed. Repeat this command to begin." };
         IGivenRelease? given = await read();
-        using StoreConnections contacts =
-            StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
-        RolloutStore[] stores = [.. contacts.Select(each => new RolloutStore(each.CreateClient(), kind))];
-        (RolloutStore store, StoredPlan last) = await ReadAsync(stores);
-        if (given is null || await BeginAsync(given, store, last))
+        if (given is not null)
         {
-            interruption.State = $"The masters go on by themselves. `{kind.Command}` shows how far they are.";
-            (RolloutPlan? plan, bool wasBusy) = await FollowAsync(stores);
-            if (plan is null && (wasBusy || given is not null))
-            {
-                throw new IOException($"a restore has ended {kind.Noun}, so the machines may differ: repeat it");
-            }
-
-            await ConcludeAsync(plan);
+            await BeginAsync(given, stores);
         }
-    }
+
+        await ConcludeAsync(stores, interruption, hasBegun: given is not null);
+    });
+
+    /// <summary>Withdraws the release. The machines that have it go back, unless its watch has ended.</summary>
+    public Task CancelAsync() => WithStoresAsync(async (stores, interruption) =>
+    {
+        RolloutPlan? plan = await WithdrawAsync(stores, Cancelled, static _ => true);
+        if (plan is { Stage: RolloutStage.Returning or RolloutStage.Undone })
+        {
+            await AwaitReturnAsync(stores, interruption);
+            return;
+        }
+
+        string rest = kind == PlanKind.Upgrade ? "`keelson upgrade --rollback`" : "another `keelson config set`";
+        string kept = $"The machines that have it keep it, until {rest} takes it back";
+        await Console.Out.WriteLineAsync(plan switch
+        {
+            null => throw new IOException($"expected {kind.Noun} to cancel, found none"),
+            { Failure: Cancelled } => $"The {plan.Release.Words.Title} reaches no further machine. {kept}.",
+            _ => throw new IOException($"the {plan.Release.Words.Title} has ended. {kept}"),
+        });
+    });
+
+    /// <summary>While the guards watch, they take the machines back. Later that needs a rollout of its own.</summary>
+    public Task RollBackAsync() => WithStoresAsync(async (stores, interruption) =>
+    {
+        RolloutPlan? plan = await WithdrawAsync(
+            stores, "it was rolled back", static plan => plan is { IsDecided: false, Release.IsRollback: false });
+        if (plan is { Release.IsRollback: false, Stage: RolloutStage.Returning or RolloutStage.Undone, Begun: [_, ..] })
+        {
+            await AwaitReturnAsync(stores, interruption);
+            return;
+        }
+
+        // Repeating the command must not bring the later program back.
+        if (plan is not { Release.IsRollback: true } || (!plan.IsActive && plan.Stage != RolloutStage.Done))
+        {
+            await BeginAsync(await KeptRelease.ReadAsync(directory), stores);
+        }
+
+        await ConcludeAsync(stores, interruption, hasBegun: true);
+    });
 
     private static async Task<(RolloutStore Store, StoredPlan Read)> ReadAsync(RolloutStore[] stores)
     {
@@ -59,9 +88,54 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
         throw new IOException($"{reason}. `keelson status` shows what to do");
     }
 
-    /// <exception cref="IOException">Not every machine that could be reached has the release.</exception>
-    private async Task ConcludeAsync(RolloutPlan? plan)
+    private async Task WithStoresAsync(Func<RolloutStore[], Interruption, Task> work)
     {
+        MachineDirectory.RequireMaster(directory);
+        using var interruption = new Interruption { State = "No machine was changed. Repeat this command to begin." };
+        using StoreConnections contacts =
+            StoreConnection.Open(directory, MachineDirectory.ReadSettings(directory), RequestTimeout);
+        await work([.. contacts.Select(each => new RolloutStore(each.CreateClient(), kind))], interruption);
+    }
+
+    /// <summary>It may meet a master's restart, so it has as much patience as a turn.</summary>
+    /// <returns>The plan afterwards.</returns>
+    private async Task<RolloutPlan?> WithdrawAsync(
+        RolloutStore[] stores, string reason, Func<RolloutPlan, bool> applies)
+    {
+        for (long started = Time.GetTimestamp(); ; await Task.Delay(RetryDelays.UntilOthersAct))
+        {
+            try
+            {
+                (RolloutStore store, StoredPlan read) = await ReadAsync(stores);
+                if (read.Plan is not { Stage: RolloutStage.Checking or RolloutStage.Upgrading } plan || !applies(plan))
+                {
+                    return read.Plan;
+                }
+
+                await store.ReplaceAsync(read, plan.Withdraw(reason), CancellationToken.None);
+            }
+            catch (IOException) when (Time.GetElapsedTime(started) < pace.Timeout)
+            {
+                // The last failure is reported.
+            }
+        }
+    }
+
+    private async Task AwaitReturnAsync(RolloutStore[] stores, Interruption interruption)
+    {
+        RolloutPlan plan = (await FollowAsync(stores, interruption)).Plan ?? throw Restored();
+        await new RolloutEnd(plan, directory).ReportReturnAsync();
+    }
+
+    /// <exception cref="IOException">Not every machine that can be reached has the release and works.</exception>
+    private async Task ConcludeAsync(RolloutStore[] stores, Interruption interruption, bool hasBegun)
+    {
+        (RolloutPlan? plan, bool wasBusy) = await FollowAsync(stores, interruption);
+        if (plan is null && (wasBusy || hasBegun))
+        {
+            throw Restored();
+        }
+
         if (plan is not { Stage: not RolloutStage.Checking })
         {
             await Console.Out.WriteLineAsync(kind == PlanKind.Upgrade
@@ -70,55 +144,34 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
             return;
         }
 
-        RolloutWords words = plan.Release.Words;
-        string late = plan.Pending.Count == 0 ? "" : $" {Finding.List(plan.Pending)} will follow after coming back.";
-        if (plan.Stage is RolloutStage.Returning or RolloutStage.Undone)
-        {
-            string failure = string.Join('\n', plan.Failure.Split('\n').Select(Finding.Printable));
-            throw new IOException(
-                $"the {words.Title} has failed: {failure}\nThe machines run their {words.Previous}.{late}");
-        }
-
-        MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time).RunAsync();
-        var outcome = new RolloutOutcome(plan, facts);
-        await Console.Out.WriteLineAsync(words.Done + late);
-        foreach (string omission in outcome.Omissions)
-        {
-            await Console.Out.WriteLineAsync($"  {Finding.Printable(omission)}");
-        }
-
-        foreach (Finding finding in VxlanDiagnosis.Of(facts).Concat(ClusterDiagnosis.OfEncryption(facts)))
-        {
-            await Console.Out.WriteLineAsync($"{finding}");
-        }
-
-        string[] failures =
-        [
-            .. outcome.Failures.Union(plan.Failure.Length > 0 ? [plan.Failure] : [])
-                .SelectMany(static text => text.Split('\n')).Select(Finding.Printable),
-        ];
-        if (failures.Length > 0)
-        {
-            throw new IOException($"a machine keeps its {words.Previous}: {string.Join('\n', failures)}");
-        }
+        await new RolloutEnd(plan, directory).ReportAsync();
     }
 
-    /// <returns>Whether there is a rollout to follow.</returns>
-    private async Task<bool> BeginAsync(IGivenRelease given, RolloutStore store, StoredPlan last)
+    private IOException Restored() => new($"a restore has ended {kind.Noun}, so the machines may differ: repeat it");
+
+    /// <summary>Does nothing if the same is under way, so that repeating the command does not end its watch.</summary>
+    private async Task BeginAsync(IGivenRelease given, RolloutStore[] stores)
     {
-        if (last.Plan is not { IsBusy: true, Release: var busy })
+        (RolloutStore store, StoredPlan last) = await ReadAsync(stores);
+        if (last.Plan is { IsBusy: true } or { IsWatched: true, Failure: "", Release.IsProgram: true }
+            && given.IsSameAs(last.Plan.Release))
         {
-            return await new RolloutStart(store, directory, timeout).RunAsync(given, last, confirmation);
+            return;
         }
 
-        return given.IsSameAs(busy)
-            ? true
-            : throw new IOException($"another {busy.Words.Title} is under way: `{kind.Command}` shows it");
+        if (last.Plan is { IsBusy: true, Release: var busy })
+        {
+            throw new IOException(
+                $"another {busy.Words.Title} is under way: `{kind.Command}` shows it, and --cancel takes it back");
+        }
+
+        await new RolloutStart(store, directory, pace).RunAsync(given, last, confirmation);
     }
 
     /// <summary>This master's store is away during its own turn.</summary>
-    private async Task<(RolloutPlan? Plan, bool WasBusy)> FollowAsync(RolloutStore[] stores)
+    private async Task<(RolloutPlan? Plan, bool WasBusy)> FollowAsync(RolloutStore[] stores, Interruption interruption)
     {
+        interruption.State = $"The masters continue by themselves. `{kind.Command}` shows how far they are.";
         long started = Time.GetTimestamp();
         (string Text, long At) shown = ("", started);
         bool wasBusy = false;
@@ -140,7 +193,7 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, TimeSpan t
                     text = RolloutDriver.Describe(plan);
                 }
             }
-            catch (IOException exception) when (Time.GetElapsedTime(seen) > RolloutRules.LongestTurn(timeout))
+            catch (IOException exception) when (Time.GetElapsedTime(seen) > RolloutRules.LongestTurn(pace.Timeout))
             {
                 throw new IOException($"{ServiceStart.Unit} has not come back: {exception.Message}", exception);
             }

@@ -39,6 +39,13 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
             return $"this master takes no part, because {reason}: use another, or upgrade {RolloutWords.ByHand}";
         }
 
+        if (release.First is { } first && !Present.Any(each => each.Name == first && each.Role == MachineRole.Node))
+        {
+            string[] nodes = [.. from each in Present where each.Role == MachineRole.Node select each.Name];
+            return $"--first takes a node that responds and takes part, not {first}; "
+                + (nodes is [] ? "this cluster has none beside its masters" : $"those are {Finding.List(nodes)}");
+        }
+
         ClusterMachine[] members = [.. facts.Machines.Where(static machine => machine.Role != MachineRole.Node)];
         if (members.Where(member => member.Report?.Version != release.Version)
             .FirstOrDefault(member => FindExclusion(member) is not null) is { } manual)
@@ -55,7 +62,7 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
     {
         IEnumerable<string> lines =
             from machine in facts.Machines
-            orderby RolloutRules.RankOf(machine, facts)
+            orderby RolloutRules.RankOf(machine, facts, release), machine.Name != release.First
             group machine.Name by (Role: DescribeRole(machine), Fate: DescribeFate(machine)) into same
             select Finding.Printable($"  {same.Key.Role,-9}{Finding.List(same)}: {same.Key.Fate}");
         string pause = Present.Any(machine => !facts.JudgeStop(machine).KeepsMajority)
@@ -72,7 +79,7 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
     {
         ({ } reason, _) => $"left out, because {reason}",
         (_, null) => $"no response; {release.Words.AbsentFate}",
-        (_, var report) => release.Words.FateOf(report.Version),
+        (_, var report) => release.Words.FateOf(report.Version) + (machine.Name == release.First ? ", alone" : ""),
     };
 
     private string DescribeRole(ClusterMachine machine) =>

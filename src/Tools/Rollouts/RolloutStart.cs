@@ -17,8 +17,7 @@ namespace Keelson.Tools.Rollouts;
 /// What a command does before any machine restarts: the plan, the checks and, for an upgrade, the backup. The masters
 /// do the rest.
 /// </summary>
-/// <param name="timeout">How long a machine may take for its check, and to be healthy.</param>
-internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpan timeout)
+internal sealed class RolloutStart(RolloutStore store, string directory, RolloutPace pace)
 {
     private static readonly TimeSpan SurveyTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(10);
@@ -28,13 +27,15 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
 
     private static TimeProvider Time => TimeProvider.System;
 
+    public static BackupFolder FindBackups(string directory) => new(
+        BackupResult.Find(directory)?.Folder.Folder ?? Path.Combine(directory, "backups"), BackupFolder.BeforeUpgrade);
+
     /// <param name="last">The plan that is replaced.</param>
-    /// <returns>False if no machine needs the release.</returns>
     /// <exception cref="IOException">The rollout has not begun.</exception>
-    public async Task<bool> RunAsync(IGivenRelease given, StoredPlan last, Confirmation confirmation)
+    public async Task RunAsync(IGivenRelease given, StoredPlan last, Confirmation confirmation)
     {
         await store.Key.RequireOthersIdleAsync(CancellationToken.None);
-        Release release = given.Complete(new Release($"{Guid.NewGuid()}", "", [], [], timeout), last);
+        Release release = given.Complete(pace.CreateRelease(), last);
         MachineFacts facts = await FindHealthAsync(release);
         await Console.Out.WriteLineAsync(
             string.Join('\n', given.Describe().Append(new RolloutPreview(facts, release).Describe())));
@@ -46,20 +47,30 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
             release.IsProgram ? "keelson:upgrades" : "keelson:settings",
             [$"{root}/{RolloutPaths.Order}/*", $"{root}/{RolloutPaths.File}/*"],
             "system:nodes");
-        StoredPlan checking = await ReplaceAsync(last, RolloutPlan.Begin(release));
+        await store.EndOtherWatchesAsync(CancellationToken.None);
+
+        // The masters may have taken a step of a watched or late rollout while a person was reading the plan.
+        if (await store.ReadAsync(CancellationToken.None) is { Plan.IsBusy: false } now
+            && now.Plan.Release.Id == last.Plan?.Release.Id && now.Settled.SequenceEqual(last.Settled))
+        {
+            last = now;
+        }
+
+        StoredPlan checking = await ReplaceAsync(
+            last, RolloutPlan.Begin(release) with { FormerSettings = release.IsProgram ? null : last.Settled });
         try
         {
             given.Publish();
-            return await CheckAndBeginAsync(checking);
+            await CheckAndBeginAsync(checking);
         }
         catch (IOException exception)
         {
             await EndAsync(checking, RolloutStage.Undone, exception.Message);
-            throw new IOException($"{exception.Message}\nNo machine was changed.", exception);
+            throw new IOException($"{exception.Message}\nNo machine was changed.{release.Words.WayBack}", exception);
         }
     }
 
-    private async Task<bool> CheckAndBeginAsync(StoredPlan checking)
+    private async Task CheckAndBeginAsync(StoredPlan checking)
     {
         RolloutPlan plan = checking.Plan!;
         var machines = new RolloutPreview(await AwaitChecksAsync(checking), plan.Release);
@@ -75,16 +86,19 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         {
             await EndAsync(checking, RolloutStage.Done, "");
             await Console.Out.WriteLineAsync(plan.Release.Words.Needless);
-            return false;
+            return;
         }
 
         if (plan.Release.IsProgram)
         {
-            await BackUpAsync();
+            string backup = await BackUpAsync();
+            if (!plan.Release.IsRollback)
+            {
+                plan = plan with { Release = plan.Release with { Backup = backup } };
+            }
         }
 
         await ReplaceAsync(checking, plan with { Stage = RolloutStage.Upgrading, Pending = pending, Absent = absent });
-        return true;
     }
 
     private async Task<MachineFacts> FindHealthAsync(Release release)
@@ -114,6 +128,11 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         long started = Time.GetTimestamp();
         for (TimeSpan next = ProgressPeriod; ; await Task.Delay(RetryDelays.AfterFailure))
         {
+            if ((await store.ReadAsync(CancellationToken.None)).Plan is { Stage: RolloutStage.Undone } cancelled)
+            {
+                throw new IOException(cancelled.Failure);
+            }
+
             MachineFacts facts = await NotifyAsync(checking);
             ILookup<RolloutPhase, string> all = new RolloutPreview(facts, release).Present
                 .Select(machine => (machine.Name, Progress: RolloutRules.ProgressOf(machine, release)))
@@ -133,7 +152,7 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
             }
 
             TimeSpan elapsed = Time.GetElapsedTime(started);
-            if (elapsed > timeout)
+            if (elapsed > pace.Timeout)
             {
                 throw new IOException($"the check takes longer than --timeout: {awaited}");
             }
@@ -146,16 +165,17 @@ internal sealed class RolloutStart(RolloutStore store, string directory, TimeSpa
         }
     }
 
-    private async Task BackUpAsync()
+    /// <returns>Where the backup is.</returns>
+    private async Task<string> BackUpAsync()
     {
-        string folder = BackupResult.Find(directory)?.Folder.Folder ?? Path.Combine(directory, "backups");
-        var backups = new BackupFolder(folder, BackupFolder.BeforeUpgrade);
+        BackupFolder backups = FindBackups(directory);
         string file = backups.PathOf(Time.GetUtcNow());
         BackupWork.RemoveKilled(backups);
-        PrivateFiles.CreateDirectory(folder);
+        PrivateFiles.CreateDirectory(backups.Folder);
         await new ClusterBackup(ProcessHost.Console, new DownloadProgress())
             .RunAsync(directory, file, CancellationToken.None);
         await Console.Out.WriteLineAsync($"saved a backup, which stays until you delete it: {file}");
+        return MachineFile.Find(directory) is { } own ? $"{file} on {own.Name}" : file;
     }
 
     private Task<MachineFacts> NotifyAsync(StoredPlan plan) =>

@@ -10,6 +10,9 @@ namespace Keelson.Cli.Tests.Machines;
 [Parallelizable(ParallelScope.All)]
 internal sealed class ConfigCommandTests
 {
+    private static readonly string[] SetEventTtl = ["config", "set", "event-ttl=2h", "--soak=0s"];
+
+    [TestCase("authorization-mode=Node,RBAC", true, "--authorization-mode=Node,RBAC")]
     [TestCase("pod-network=wireguard", true, "--pod-network=wireguard")]
     [TestCase("pod-network wireguard", true, "--pod-network=wireguard")]
     [TestCase("--event-ttl=2h oidc-required-claim=a=b", true, "--event-ttl=2h --oidc-required-claim=a=b")]
@@ -21,7 +24,7 @@ internal sealed class ConfigCommandTests
     [TestCase("max-pods=10", true, "a setting of one machine")]
     [TestCase("cluster-cidr=10.1.0.0/16", true, "keep their addresses")]
     [TestCase("encryption-provider-config", false, "unreadable")]
-    [TestCase("authorization-mode=Node", true, "lock out")]
+    [TestCase("anonymous-auth=false", true, "could join")]
     [TestCase("quota-backend-bytes=1Gi", true, "a full store")]
     [TestCase("event-ttl=", true, "expected NAME=VALUE")]
     [TestCase("event-ttl=1h", false, "expected a name")]
@@ -64,7 +67,7 @@ internal sealed class ConfigCommandTests
         await machines.ExpectAsync(1, audit, 1, "m1: it does not start", "their previous settings");
         Assert.That((await machines.RunAsync(1, "config")).Text, Does.Not.Contain("audit"));
 
-        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 0, "2h, in place of 3h", "is done");
+        await machines.ExpectAsync(1, SetEventTtl, 0, "2h, in place of 3h", "is done");
         await machines.ExpectAsync(1, ["config"], 0, "the cluster, in place of 3h from the command line");
         await machines.ExpectStatusAsync(1, 1, "event-ttl: 3h from the command line has no effect");
 
@@ -82,21 +85,21 @@ internal sealed class ConfigCommandTests
         await machines.UpAsync(1, "--simulated-nodes=0", "--allow-privileged=false");
         await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
         string[] earlyLine = await machines.CreateLineAsync(1, "--master");
-        await machines.ExpectAsync(2, ["config", "unset", "allow-privileged"], 0, "is done");
+        await machines.ExpectAsync(2, ["config", "unset", "allow-privileged", "--soak=0s"], 0, "is done");
         await machines.JoinAsync(3, earlyLine);
         await AwaitAsync(3, "allow-privileged +the default +the cluster");
 
         await machines[3].KillAsync();
-        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 1, "would cost the store its majority");
+        await machines.ExpectAsync(1, SetEventTtl, 1, "would cost the store its majority");
         await machines.JoinAsync(3, "join");
         await machines.JoinAsync(4, await machines.CreateLineAsync(1, "--master"));
         await machines.JoinAsync(5, await machines.CreateLineAsync(1, "--master"));
         await machines[3].KillAsync();
-        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 0, "m3 will follow");
+        await machines.ExpectAsync(1, SetEventTtl, 0, "m3 will follow");
         await machines.JoinAsync(3, "join");
 
         await Task.WhenAll(Enumerable.Range(1, 5).Select(machine => AwaitAsync(machine, "event-ttl +2h +the cluster")));
-        await machines.ExpectAsync(1, ["config", "set", "event-ttl=2h"], 0, "No machine needs a restart");
+        await machines.ExpectAsync(1, SetEventTtl, 0, "No machine needs a restart");
 
         Task AwaitAsync(int machine, string row) => machines.UntilAsync(
             row, async () => Regex.IsMatch((await machines.RunAsync(machine, "config")).Text, row));

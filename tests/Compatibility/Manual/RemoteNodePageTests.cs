@@ -76,6 +76,8 @@ internal sealed partial class RemoteNodePageTests : PageFixture
             "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})";
         string[] change = [.. ManualPage.Read(Networking).Section("Changing over").Commands];
 
+        master.Replacements["config set "] = "config set --soak 1s ";
+        master.Replacements["config unset "] = "config unset --soak 1s ";
         node.Run("nft 'add table ip closed; add chain ip closed in { type filter hook input priority 0; }'");
         node.Run("nft add rule ip closed in udp dport 8473 drop");
         master.Run($"systemd-run --unit change {change[0]}");

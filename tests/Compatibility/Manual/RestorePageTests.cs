@@ -122,7 +122,7 @@ internal sealed class RestorePageTests : PageFixture
     {
         (PageMachine real, PageMachine other) = (SetUp("")[0], BootForSetup());
         real.Run(
-            "keelson config set load-balancer-range=10.0.0.200/29",
+            "keelson config set load-balancer-range=10.0.0.200/29 --soak 0s",
             "kubectl run db --image localhost/shell:1",
             "kubectl create service loadbalancer db --tcp 80",
             "kubectl wait pod/db --for condition=Ready --timeout 100s",

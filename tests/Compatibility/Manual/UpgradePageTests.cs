@@ -8,11 +8,12 @@ namespace Keelson.Compatibility.Manual;
 /// LatestRelease begin with the real release. In the others, each release is a script around this build, with a version
 /// and a fault of its own.
 /// </summary>
-internal sealed class UpgradePageTests : PageFixture
+internal sealed partial class UpgradePageTests : PageFixture
 {
     private const string Page = "docs/operations/upgrading.md";
     private const string Program = "/usr/bin/keelson";
     private const string IsClean = "test ! -e /var/lib/keelson-upgrade/files -a ! -e /etc/systemd/system/*-upgrade.*";
+    private const string Quick = "--soak 1s --watch 1s";
     private const int TimedOut = 124;
 
     /// <summary>The one upgrade on machines that runs for each change.</summary>
@@ -39,6 +40,18 @@ internal sealed class UpgradePageTests : PageFixture
         });
     }
 
+    /// <summary>The guards are those of the release, and this build has written nothing that it cannot read.</summary>
+    [Test]
+    public void LatestRelease_ComesBackWithItsDataAndPods_AtARollbackDuringTheWatch()
+    {
+        UpgradeLatestRelease(ReleasePrograms.WriteCurrent, static (all, before, result) =>
+        {
+            result.RequireSuccess();
+            Assert.That(Follow(all[0], "keelson upgrade --rollback").Text, Does.Contain("previous program"));
+            Assert.That(all.Select(HashOfService), Has.All.EqualTo(before));
+        });
+    }
+
     [Test]
     [Follows(Page, "Upgrade a cluster")]
     public void FiveMachines_AreUpgradedUnderLoad_AndGoBackTogether()
@@ -60,7 +73,7 @@ internal sealed class UpgradePageTests : PageFixture
         // apt makes systemd run itself anew like this when it upgrades libc.
         Pack(first, "2.0.0", "[ $(hostname) != m4 ] || for i in 1 2 3; do systemctl daemon-reexec; done");
         string command = ManualPage.Read(Page).Section("Upgrade a cluster").Commands.Single();
-        first.Replacements["keelson_*_arm64.deb"] = "";
+        first.Replacements["keelson_*_arm64.deb"] = Quick;
         Assert.That(first.Start(command, "upgrading").Output, Does.Contain("m5: no response").And.Contain("a backup"));
         first.Run("pkill -INT -f '[k]eelson upgrade keelson_'");
         Assert.That(Follow(first, command).RequireSuccess(), Does.Contain("The cluster runs 2.0.0. m5 will follow"));
@@ -99,7 +112,7 @@ internal sealed class UpgradePageTests : PageFixture
             @"printf '[Service]\nLimitNOFILE=300\n' >keelson-upgrade.service.d/files.conf");
         Pack(master, "3.0.0", fault: "[ $(hostname) != m2 ] || exec sleep 9999");
         Assert.That(
-            Follow(master, "keelson upgrade keelson_*.deb --timeout 40s").Errors,
+            Follow(master, "keelson upgrade keelson_*.deb --timeout 40s --soak 1s").Errors,
             Does.Contain("m2: still waiting for the service to start"));
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
         master.Await("keelson status");
@@ -118,7 +131,7 @@ internal sealed class UpgradePageTests : PageFixture
         all[0].Await("keelson status");
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
 
-        all[0].Start("keelson upgrade keelson_*.deb", "a backup");
+        all[0].Start($"keelson upgrade keelson_*.deb {Quick}", "a backup");
         List<PageMachine> uncut = [.. all];
         for (int looks = 0; uncut.Count > 0 && all[0].Try(IsClean).ExitCode != 0; looks++)
         {

@@ -45,7 +45,7 @@ internal sealed class SettingsModel
         {
             Settings = StoredSettings.Change(_stored.Settled, change),
         };
-        Store(RolloutPlan.Begin(release));
+        Store(RolloutPlan.Begin(release) with { FormerSettings = _stored.Settled });
         Array.ForEach([.. Machines], Step);
         Store(Plan! with { Stage = RolloutStage.Upgrading, Pending = [.. Machines], Absent = [.. Off] });
     }
@@ -68,9 +68,9 @@ internal sealed class SettingsModel
             return;
         }
 
-        bool wasRestarting = SettingsRules.IsRestarting(record);
-        _records[name] = wasRestarting
-            ? SettingsRules.Judge(record, Harmful.Contains((name, ValueOf(name))) ? "it is not ready" : null)
+        bool isHarmed = Harmful.Contains((name, ValueOf(name)));
+        _records[name] = SettingsRules.IsRestarting(record) || (isHarmed && SettingsRules.IsGuarded(record))
+            ? SettingsRules.Judge(record, isHarmed ? "it is not ready" : null)
             : SettingsRules.Follow(
                 record,
                 SettingsOrder.Of(_stored, name),
@@ -94,8 +94,11 @@ internal sealed class SettingsModel
     private FlagSet FlagsOf(string name, IEnumerable<string> settings) =>
         StoredSettings.Apply(FlagSet.Parse(_records[name].LastFlags!), settings);
 
-    private void Store(RolloutPlan plan) =>
-        _stored = _stored with { Plan = plan, Settled = plan.IsDecided ? plan.Release.Settings! : _stored.Settled };
+    private void Store(RolloutPlan plan) => _stored = _stored with
+    {
+        Plan = plan,
+        Settled = _stored.FindSettled(plan)?.Release.Settings ?? _stored.Settled,
+    };
 
     private MachineResponse Respond(MachineReport report) => Off.Contains(report.Name)
         ? ClusterSample.Silence

@@ -26,8 +26,27 @@ internal sealed class SettingsRulesTests
             Assert.That(model.Machines.Count(name => SettingsRules.IsRestarting(model[name])), Is.AtMost(1));
         }
 
-        Assert.That(model.Plan!.Stage, Is.EqualTo(fails ? RolloutStage.Undone : RolloutStage.Done));
+        Assert.That(model.Plan!.Stage, Is.EqualTo(fails ? RolloutStage.Undone : RolloutStage.Upgrading));
+        Assert.That(model.Plan.IsWatched, Is.EqualTo(!fails));
         Assert.That(model.Machines.Select(model.ValueOf).Append(model.Settled), Is.All.EqualTo(fails ? null : "a"));
+    }
+
+    [Test]
+    public void Change_ThatFailsDuringItsWatch_IsTakenBack_AlsoInTheStore()
+    {
+        var model = new SettingsModel();
+        foreach (string value in (string[])["a", "b"])
+        {
+            model.Begin(value);
+            Run(model);
+            Assert.That((model.Settled, model.Plan!.IsWatched), Is.EqualTo((value, true)));
+        }
+
+        model.Harmful.Add(("n1", "b"));
+        Run(model);
+
+        Assert.That(model.Plan!.Stage, Is.EqualTo(RolloutStage.Undone));
+        Assert.That(model.Machines.Select(model.ValueOf).Append(model.Settled), Is.All.EqualTo("a"));
     }
 
     [Test]
@@ -39,7 +58,7 @@ internal sealed class SettingsRulesTests
             Array.ForEach([.. model.Off], model.Start);
             for (int round = 0; round < 60; round++)
             {
-                model.Drive(TimeSpan.Zero);
+                model.Drive(TimeSpan.FromHours(model.Plan is { IsWatched: true, Pending.Count: 0 } ? 2 : 0));
                 Array.ForEach([.. model.Machines], model.Step);
             }
 
@@ -88,6 +107,15 @@ internal sealed class SettingsRulesTests
         SettingsOrder order = new SettingsOrder("1", all, change).ForNodes(shared);
 
         Assert.That(order.Settled.Concat(order.Change!.Release.Settings!), Is.EqualTo([all[1], all[1]]));
+    }
+
+    private static void Run(SettingsModel model)
+    {
+        for (int round = 0; round < 100; round++)
+        {
+            model.Drive(TimeSpan.Zero);
+            Array.ForEach([.. model.Machines], model.Step);
+        }
     }
 
     private static SettingsModel Disturb(Random random)

@@ -40,4 +40,26 @@ internal sealed class PlanKeyTests : HostFixture
             }
         }
     }
+
+    [Test]
+    public async Task Watch_HoldsNewerFormatsBack_UntilAnotherOperationEndsIt()
+    {
+        await using ControlPlaneHost plane = await StartAsync(Options);
+        var upgrades = new RolloutStore(plane.KeyValues, PlanKind.Upgrade);
+        RolloutPlan watched = RolloutPlan.Begin(UpgradeSample.Release) with
+        {
+            Stage = RolloutStage.Upgrading,
+            IsLate = true,
+            IsWatched = true,
+        };
+        await upgrades.ReplaceAsync(await upgrades.ReadAsync(default), watched, default);
+        Task settling = upgrades.WaitUntilSettledAsync(TimeProvider.System, default);
+
+        await new PlanKey(plane.KeyValues, PlanKind.Rotation).RequireOthersIdleAsync(default);
+        Assert.That(settling.IsCompleted, Is.False);
+
+        await RolloutStore.EndWatchesAsync(plane.KeyValues, PlanKind.Rotation, default);
+        await settling;
+        Assert.That((await upgrades.ReadAsync(default)).Plan!.IsDecided, Is.True);
+    }
 }

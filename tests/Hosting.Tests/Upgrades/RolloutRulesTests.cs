@@ -2,7 +2,6 @@ using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
-using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Hosting.Tests.Upgrades;
@@ -10,13 +9,12 @@ namespace Keelson.Hosting.Tests.Upgrades;
 /// <summary>Goal: machines get their turns in order, never at the majority's cost, and end in one version.</summary>
 internal sealed class RolloutRulesTests
 {
-    private static readonly Release Release = new("id", "2.0.0", [], [], TimeSpan.FromMinutes(5));
+    private static readonly Release Release = UpgradeSample.Release with { Watch = TimeSpan.Zero };
 
     private readonly Dictionary<string, RolloutPhase> _phases = [];
     private readonly HashSet<string> _silent = [];
     private readonly HashSet<string> _failing = [];
     private readonly List<string> _turns = [];
-    private readonly Dictionary<string, VxlanReport> _paths = [];
     private RolloutPlan _plan = null!;
     private PeerReport? _peers;
 
@@ -27,7 +25,6 @@ internal sealed class RolloutRulesTests
         _silent.Clear();
         _failing.Clear();
         _turns.Clear();
-        _paths.Clear();
     }
 
     [TestCase("m1", "m1")]
@@ -131,28 +128,92 @@ internal sealed class RolloutRulesTests
     }
 
     [Test]
-    public void Upgrade_ThatCutsPodsOff_IsUndone_OnceBothNodesSaySo([Values] bool hasAbsentNode)
+    public void Node_ThatTheOperatorNames_GoesFirst_UnlessItIsOff([Values] bool isOff)
     {
-        Begin(hasAbsentNode ? "m1 n1 n2" : "m1 n1");
-        _silent.Add("n2");
-        _plan = _plan with { Absent = hasAbsentNode ? ["n2"] : [] };
-        (_paths["m1"], _paths["n1"]) = (new(false, [], []), new(IsChecking: true, [], []));
-        Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
-
-        _paths["n1"] = new(false, ["m1"], ["m1"]);
-        Assert.That((Run(), _plan.MayGoBack), Is.EqualTo(("m1 n1", true)));
-
-        _paths["m1"] = new(false, ["n1"], ["n1"]);
-        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 n1 m1", RolloutStage.Undone)));
-        Assert.That(_plan.Failure, Does.Contain("m1 and n1").And.Contain("--public-address"));
+        Begin("m1 n1 n2 n3", Release with { First = "n3" });
+        _silent.Add(isOff ? "n3" : "");
+        Assert.That(Run(), Is.EqualTo(isOff ? "m1" : "m1 n3 n1 n2"));
+        Assert.That(Run(TimeSpan.FromMinutes(1)), Is.EqualTo(isOff ? "m1 n1 n2" : "m1 n3 n1 n2"));
     }
 
     [Test]
-    public void Upgrade_IsOnlyDelayed_ByTheWordOfOneNode()
+    public void Nodes_Wait_WhileMostOfThoseWithTheReleaseAreSilent()
     {
-        Begin("m1 n1");
-        (_paths["m1"], _paths["n1"]) = (new(false, [], []), new(IsChecking: true, ["m1"], ["m1"]));
-        Assert.That((Run(TimeSpan.FromMinutes(3)), _plan.Stage), Is.EqualTo(("m1 n1", RolloutStage.Done)));
+        Begin("m1 n1 n2");
+        Run(steps: 4);
+        _silent.Add("n1");
+        Assert.That(Run(TimeSpan.FromMinutes(4)), Is.EqualTo("m1 n1"));
+        Assert.That(Run(TimeSpan.FromMinutes(6)), Is.EqualTo("m1 n1 n2"));
+    }
+
+    [Test]
+    public void Rollback_BeginsWithTheNodes()
+    {
+        Begin("m1 m2 a1 n1", Release with { Files = [] });
+        Assert.That(Run(), Is.EqualTo("n1 a1 m2 m1"));
+    }
+
+    [Test]
+    public void Watch_LastsAnHour_AndAFailureInIt_TakesAllBack([Values] bool fails)
+    {
+        Begin("m1 n1 n2", Release with { Watch = null });
+        Run(TimeSpan.FromMinutes(59));
+        Assert.That((_plan.IsBusy, _plan.MayGoBack, _plan.OrderFor("n1").IsSettled), Is.EqualTo((false, true, false)));
+
+        _phases["n1"] = fails ? RolloutPhase.Returned : RolloutPhase.Upgraded;
+        Assert.That(Run(TimeSpan.FromMinutes(61)), Is.EqualTo(fails ? "m1 n1 n2 n2 m1" : "m1 n1 n2"));
+        Assert.That(_plan.Stage, Is.EqualTo(fails ? RolloutStage.Undone : RolloutStage.Done));
+    }
+
+    [Test]
+    public void Machine_ThatComesAfterTheWatch_IsGuardedForAnHourOfItsOwn()
+    {
+        Begin("m1 n1", Release with { Watch = null });
+        _silent.Add("n1");
+        Run(TimeSpan.FromHours(2));
+        _silent.Clear();
+        Assert.That(Run(), Is.EqualTo("m1 n1"));
+        Assert.That((_plan.OrderFor("m1").IsSettled, _plan.OrderFor("n1").IsSettled), Is.EqualTo((true, false)));
+        Assert.That(_plan.MayGoBack, Is.False);
+
+        Run(TimeSpan.FromHours(1));
+        Assert.That(_plan.Stage, Is.EqualTo(RolloutStage.Done));
+    }
+
+    [Test]
+    public void Release_ThatAMasterNoLongerRuns_ReachesNoFurtherNode([Values] bool isWatched)
+    {
+        Begin("m1 n1", isWatched ? Release with { Watch = null } : Release);
+        _silent.Add("n1");
+        Run(TimeSpan.FromMinutes(1));
+        _phases["m1"] = RolloutPhase.Returned;
+        _silent.Clear();
+        Assert.That((Run(), _plan.IsActive, _plan.Failure), Is.EqualTo(("m1", false, "m1: it fails")));
+    }
+
+    [Test]
+    public void Withdrawal_InATurn_TakesThatMachineBackToo()
+    {
+        Begin("m1 n1 n2");
+        Run(steps: 3);
+        _plan = _plan.Withdraw("cancelled");
+        Assert.That(_plan.OrderFor("n1"), Is.EqualTo(new RolloutOrder(Release, RolloutStage.Returning, HasTurn: true)));
+        _phases["n1"] = RolloutPhase.Returned;
+        Assert.That((Run(), _plan.Stage), Is.EqualTo(("m1 n1 m1", RolloutStage.Undone)));
+    }
+
+    [Test]
+    public void Plan_OfRelease060_IsRead_AndIsWatchedToo()
+    {
+        _plan = RolloutPlan.Parse("""
+            {"release":{"id":"id","version":"2.0.0","files":[{"architecture":"amd64","isPackage":false,"hash":"h",
+            "bytes":1}],"servers":[],"timeout":"00:05:00"},"stage":"Upgrading","pending":["n1"],"turn":[],
+            "begun":["m1"],"absent":[],"awaited":[],"isLate":false,"failure":""}
+            """u8);
+        (_phases["m1"], _phases["n1"]) = (RolloutPhase.Upgraded, RolloutPhase.Checked);
+
+        // 0.6.0's command ends once the plan is late and has no turn.
+        Assert.That((Run(), _plan.IsWatched, _plan.IsLate), Is.EqualTo(("n1", true, true)));
     }
 
     [Test]
@@ -170,11 +231,11 @@ internal sealed class RolloutRulesTests
         Assert.That(_plan.Failure, isBlocked ? Does.Contain("open or forward UDP") : Is.Empty);
     }
 
-    private void Begin(string machines)
+    private void Begin(string machines, Release? release = null)
     {
         string[] names = machines.Split(' ');
         Array.ForEach(names, name => _phases[name] = RolloutPhase.Checked);
-        _plan = RolloutPlan.Begin(Release) with { Stage = RolloutStage.Upgrading, Pending = names };
+        _plan = RolloutPlan.Begin(release ?? Release) with { Stage = RolloutStage.Upgrading, Pending = names };
     }
 
     /// <summary>Takes steps until the rules wait. A machine finishes its turn at once.</summary>
@@ -211,7 +272,6 @@ internal sealed class RolloutRulesTests
                 Settings = new(Release.Id, _phases[report.Name], "it fails"),
                 TakesSettings = true,
                 WireGuard = _peers,
-                Vxlan = _paths.GetValueOrDefault(report.Name),
             },
             null);
 }

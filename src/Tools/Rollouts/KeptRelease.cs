@@ -1,0 +1,69 @@
+using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
+using Keelson.Hosting.Text;
+using Keelson.Machines.Plans;
+using Keelson.Machines.Upgrades;
+using Keelson.NodeAgent.Files;
+
+namespace Keelson.Tools.Rollouts;
+
+/// <summary>The program that each machine has kept from before its latest upgrade.</summary>
+/// <param name="Backup">This master's newest backup from before an upgrade; null if it has none.</param>
+internal sealed record KeptRelease(string Version, string? Backup) : IGivenRelease
+{
+    private static readonly TimeSpan VersionTimeout = TimeSpan.FromSeconds(30);
+
+    /// <exception cref="IOException">This master has kept no other program.</exception>
+    public static async Task<KeptRelease> ReadAsync(string directory)
+    {
+        if (UpgradeFolder.ReadState() is not { } state || !File.Exists(UpgradeFolder.Previous)
+            || FileReplacement.AreEqual(state.Program, UpgradeFolder.Previous))
+        {
+            throw new IOException(
+                "this master has kept no earlier program than the one that it runs. Use another master, or give "
+                + "`keelson upgrade` the files of the release that you want");
+        }
+
+        var program = new Tool(UpgradeFolder.Previous, TimeProvider.System) { Timeout = VersionTimeout, Input = "" };
+        string version = ProgramVersion.Shorten(await program.RunAsync(["--version"], CancellationToken.None));
+        await RequireSettingsAsync(program, version, directory);
+        BackupFolder backups = RolloutStart.FindBackups(directory);
+        return new(version, backups.FindTimes("").OrderDescending().Select(backups.PathOf).FirstOrDefault());
+    }
+
+    /// <summary>A rollback saves a backup too, which is not the one to restore.</summary>
+    public Release Complete(Release empty, StoredPlan last) =>
+        empty with { Version = Version, Backup = last.Plan?.Release.Backup ?? Backup };
+
+    public IEnumerable<string> Describe() => [];
+
+    public bool IsSameAs(Release release) => release.IsRollback && release.Version == Version;
+
+    /// <summary>Each machine has its own file.</summary>
+    public void Publish()
+    {
+    }
+
+    /// <summary>0.6.0 would start without the cluster's stored settings, and its check says nothing.</summary>
+    private static async Task RequireSettingsAsync(Tool program, string version, string directory)
+    {
+        if (MachineLife.In(directory).Read().SettingsInForce is not [_, ..] stored)
+        {
+            return;
+        }
+
+        try
+        {
+            await program.RunAsync(["config", "--data-dir", directory], CancellationToken.None);
+        }
+        catch (IOException exception)
+        {
+            throw new IOException(
+                $"{version} cannot read the settings that are stored in the cluster ({string.Join(' ', stored)}), so "
+                + "nothing was changed. Either follow \"Downgrading\" in the manual, or install that release on the "
+                + "masters by hand, and restore the backup from before the upgrade, which is in "
+                + $"{RolloutStart.FindBackups(directory).Folder} on the master that began it",
+                exception);
+        }
+    }
+}

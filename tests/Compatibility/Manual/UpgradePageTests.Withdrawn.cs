@@ -1,0 +1,127 @@
+namespace Keelson.Compatibility.Manual;
+
+/// <summary>Releases that fail, or that the operator withdraws.</summary>
+internal sealed partial class UpgradePageTests
+{
+    private const string Upgrade = "keelson upgrade keelson_*.deb --soak 2s --timeout 30s";
+
+    /// <summary>A flaw that shows later waits for this file, which the test makes after the last turn.</summary>
+    private const string Trigger = "/run/flaw";
+
+    private static readonly Dictionary<string, string> Flaws = new()
+    {
+        ["crashes"] = "exit 1",
+        ["exits"] = "exit 0",
+        ["never starts"] = "exec sleep 9999",
+        ["fills the disk"] = "{ cat /dev/zero >/var/lib/keelson-upgrade/flood; exit 1; }",
+        ["cuts the pod network"] = Dropping("forward", "ip saddr 0.0.0.0/0"),
+        ["breaks DNS"] = Dropping("input", "th dport 53"),
+        ["cuts the machine off"] = Dropping("output", "tcp dport 6443"),
+        ["hangs later"] = Later("kill -STOP $$"),
+        ["crashes later"] = Later("kill -KILL $$"),
+        ["cuts the pod network later"] = Dropping("forward", "ip saddr 0.0.0.0/0", isLater: true),
+    };
+
+    /// <param name="machine">The master m1, the node m2, or a pattern for both.</param>
+    [TestCase("crashes", "m1")]
+    [TestCase("exits", "m2")]
+    [TestCase("never starts", "m1")]
+    [TestCase("fills the disk", "m2")]
+    [TestCase("cuts the pod network", "m2")]
+    [TestCase("breaks DNS", "m1")]
+    [TestCase("cuts the machine off", "m2")]
+    [TestCase("hangs later", "m?")]
+    [TestCase("crashes later", "m2")]
+    [TestCase("cuts the pod network later", "m?")]
+    [Category("Slow")]
+    public void BadRelease_EndsInAWorkingClusterOfOneVersion(string flaw, string machine)
+    {
+        PageMachine[] all = SetUp("");
+        all[1].Run("mkdir -p /var/lib/keelson-upgrade", "mount -t tmpfs -o size=64m none /var/lib/keelson-upgrade");
+        Pack(all[0], "2.0.0", $"case $(hostname) in {machine}) {Flaws[flaw]} ;; esac");
+
+        ProcessResult result = Follow(all[0], Upgrade);
+        Assert.That(result.Succeeded, Is.EqualTo(flaw.EndsWith("later", StringComparison.Ordinal)), result.Text);
+        Array.ForEach(all, static each => each.Run($"touch {Trigger}"));
+
+        Array.ForEach(all, static each => AwaitLong(each, IsClean));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
+        all[0].Await("keelson status");
+        Assert.That(all[0].Try("keelson upgrade").Errors, Does.Contain("has failed"));
+    }
+
+    [Test]
+    [Category("Slow")]
+    public void GoodRelease_Stays_ThoughPingsAreDropped_AndANodeGoesOfflineInTheWatch()
+    {
+        PageMachine[] all = SetUp("");
+        all[0].Run("keelson config set pod-network=vxlan --soak 0s");
+        Pack(all[0], "2.0.0", Dropping("input", "iifname != eth0 ip protocol icmp"));
+        Follow(all[0], $"{Upgrade} --watch 100s").RequireSuccess();
+
+        Switch.Ip("link set m2 down");
+        AwaitLong(all[1], $"{Program} --version | grep -q 1.0.0");
+        Switch.Ip("link set m2 up");
+
+        Array.ForEach(all, static each => AwaitLong(each, IsClean));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("2.0.0"), all[0].Try("keelson upgrade").Text);
+    }
+
+    [Test]
+    [Category("Slow")]
+    [Follows(Page, "Cancel or roll back")]
+    public void Release_IsCancelledAtItsFirstNode_AndLaterRolledBack_UnlessTheDataIsNewer()
+    {
+        PageMachine[] all = SetUp("", "");
+        PageMachine master = all[0];
+        string[] commands = [.. ManualPage.Read(Page).Section("Cancel or roll back").Commands];
+        master.Replacements["--rollback"] = $"--rollback {Quick}";
+        Pack(master, "2.0.0");
+
+        master.Start("keelson upgrade keelson_*.deb --first m3 --soak 20s", "upgrading m1");
+        AwaitLong(all[2], "grep -q Upgraded /var/lib/keelson-upgrade/state.json");
+
+        // The first may take longer than a command of a test may, and its repetition says the same.
+        master.Try(commands[0]);
+        Assert.That(master.Run(commands[0]), Does.Contain("is withdrawn"));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
+        all[1].Run("test ! -e /var/lib/keelson-upgrade/previous");
+
+        Follow(master, $"keelson upgrade keelson_*.deb {Quick}").RequireSuccess();
+        Array.ForEach(all, static each => each.Await(IsClean));
+        const string Previous = "/var/lib/keelson-upgrade/previous";
+        all[1].Run($"cp {Previous} previous");
+        all[1].Write("refusing", ScriptOf("1.0.0", check: "echo 'written by a newer Keelson' >&2; exit 1"));
+        all[1].Run($"cat refusing >{Previous}");
+        Assert.That(
+            master.Try(commands[1]).Errors,
+            Does.Match("(?s)on m2 .*newer Keelson.*No machine was changed.*before-upgrade-.*setup --restore"));
+
+        all[1].Run($"cat previous >{Previous}");
+        Assert.That(Follow(master, commands[1]).RequireSuccess(), Does.Contain("The cluster runs 1.0.0"));
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
+        Assert.That(master.Run("dpkg-query --show keelson"), Is.EqualTo("keelson\t1.0.0\n"));
+    }
+
+    /// <summary>Runs a script that outlives the service, whose process is <c>$$</c>.</summary>
+    private static string Beside(string script) => $"systemd-run --quiet sh -c \"{script}\"";
+
+    private static string Later(string action) =>
+        Beside($"until [ -e {Trigger} ]; do sleep 1; kill -0 $$ || exit; done; {action}");
+
+    /// <summary>Packets are dropped for as long as the release's process runs.</summary>
+    private static string Dropping(string hook, string match, bool isLater = false)
+    {
+        string script = $"nft 'add table ip flaw$$; add chain ip flaw$$ c {{ type filter hook {hook} priority 0; }}; "
+            + $"add rule ip flaw$$ c {match} drop'; tail --pid $$ -f /dev/null; nft delete table ip flaw$$";
+        return isLater ? Later(script) : Beside(script);
+    }
+
+    /// <summary>For what takes longer than one command of a test may.</summary>
+    private static void AwaitLong(PageMachine machine, string condition)
+    {
+        machine.Try($"until {condition}; do sleep 1; done");
+        machine.Try($"until {condition}; do sleep 1; done");
+        machine.Await(condition);
+    }
+}
