@@ -58,7 +58,7 @@ internal sealed class MachineFlags(Command root)
 
     /// <summary>Gives the options of a master or node that has joined their values.</summary>
     public ParseResult Bind(MachineSettings joined) => joined.IsMaster
-        ? Parse("up", [new(FlagNames.SimulatedNodes, "0"), .. joined.Merged])
+        ? Parse("up", joined.Merged.WithDefaults([new(FlagNames.SimulatedNodes, "0")]))
         : Parse(CommandOf(joined.Role), joined.Merged);
 
     /// <summary>The arguments for a restart within this process.</summary>

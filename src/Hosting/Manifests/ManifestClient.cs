@@ -13,6 +13,18 @@ internal sealed class ManifestClient(ApiClient client, string fieldManager)
     public async Task ApplyAsync(ManifestObject manifest, CancellationToken cancellation)
     {
         KindDescription kind = await FindKindAsync(manifest, cancellation);
+        // Such a name would become a part of the path, which the server then does not find.
+        string[] names = [manifest.Name, kind.IsNamespaced ? manifest.Namespace : ""];
+        if (Array.Find(names, static name => name is "." or ".." || name.AsSpan().ContainsAny('/', '%')) is { } invalid)
+        {
+            throw new ApiException(new()
+            {
+                Code = 422,
+                Reason = "Invalid",
+                Message = $"{manifest}: the name \"{invalid}\" is invalid: it may not be . or .., or contain / or %",
+            });
+        }
+
         var request = new ApiRequest(ApiVerb.Patch, kind)
         {
             Namespace = !kind.IsNamespaced ? "" : manifest.Namespace.Length > 0 ? manifest.Namespace : "default",

@@ -17,7 +17,7 @@ internal sealed class MasterTests
         await machines.UntilAsync("the first election", async () => await FindLeaderAsync(machines, 1) == "m1");
         string[] line = await machines.CreateLineAsync(1, "--master");
         await machines.JoinAsync(2, line);
-        await machines.JoinAsync(3, line);
+        await machines.JoinAsync(3, [.. line, "--simulated-nodes", "0"]);
         await WriteAsync(machines, 3, "before");
 
         await machines[1].KillAsync();

@@ -112,13 +112,14 @@ internal sealed class ManifestFolderTests : HostFixture
         File.CreateSymbolicLink($"{Folder}/f-device.yaml", "/dev/zero");
         Write("g/1/2/3/4/5/6/7/8/deep.yaml", MapWith(""));
         Write("g0-half.json", """{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "\ud83d"}}""");
+        Write("g1-slash.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: a/b}}");
         Write("h-good.yaml", MapWith(""));
         string[] causes =
         [
             $"may have {ManifestFiles.BytesMax >> 20} MiB", "is not UTF-8",
             "policy/v1beta1 is not served; this cluster has PodDisruptionBudget in "
             + "policy/v1", "has Ingress in networking.k8s.io/v1", "lower case", "not a regular file", "deep",
-            "surrogate", "",
+            "surrogate", "the name \"a/b\" is invalid", "",
         ];
 
         await using ControlPlaneHost plane = await StartAsync(Options with { ManifestDirectory = Folder });
