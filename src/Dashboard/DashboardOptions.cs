@@ -1,4 +1,5 @@
 using Keelson.Client.Connections;
+using Keelson.Client.History;
 
 namespace Keelson.Dashboard;
 
@@ -8,6 +9,9 @@ internal sealed record DashboardOptions(HttpConnection Server, string ServerName
 {
     /// <summary>Empty for all.</summary>
     public string Namespace { get; init; } = "";
+
+    /// <summary>Writes the commands that the page shows, so that they reach this cluster.</summary>
+    public UndoCommand Undo { get; init; } = new([], null);
 
     /// <summary>0 for any that is free.</summary>
     public int Port { get; init; }

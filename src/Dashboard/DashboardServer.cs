@@ -1,6 +1,7 @@
 using System.Net;
 using Keelson.Dashboard.Following;
 using Keelson.Dashboard.Serving;
+using Keelson.Dashboard.Verdicts;
 using Keelson.Rpc.Server;
 
 namespace Keelson.Dashboard;
@@ -29,15 +30,19 @@ internal sealed class DashboardServer : IAsyncDisposable
     /// <exception cref="Client.ApiException">The API server does not accept the user.</exception>
     public static async Task<DashboardServer> StartAsync(DashboardOptions options)
     {
-        var view = new ClusterView(new ClusterSummary(options.ServerName, options.Namespace));
-        var follower = new ClusterFollower(options.Server, view, TimeProvider.System);
+        var record = new ClusterRecord(new ClusterFacts(options.ServerName, options.Namespace), TimeProvider.System);
+        var view = new ClusterView();
+        Judgement first = record.Judge();
+        view.Show(first.Summary, first.Rows);
+        var follower = new ClusterFollower(options.Server, record, view, TimeProvider.System);
         await follower.CheckAsync(CancellationToken.None);
         var dashboard = new DashboardServer(options.Port);
         try
         {
             HttpServer server = dashboard._server;
             dashboard._access.Renewed += () => options.LinkRenewed(dashboard.Link);
-            var api = new ApiReads(options.Server);
+            var history = new HistoryReads(new ChangeReads(options.Server), record, options.Undo);
+            var api = new ApiReads(options.Server, history);
             await server.StartAsync(new PageApplication(dashboard._access, view, api, server.Stopping), default);
             dashboard._following = follower.RunAsync(server.Stopping);
             return dashboard;

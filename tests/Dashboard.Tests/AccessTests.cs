@@ -72,12 +72,14 @@ internal sealed class AccessTests
     [TestCase("GET /api/log?namespace=..&pod=b", "", 404)]
     [TestCase("GET /api/tail?namespace=a&pod=..", "", 404)]
     [TestCase("GET /api/changes?namespace=..", "", 404)]
+    [TestCase("GET /api/undo?namespace=..", "", 404)]
     public async Task Request_WithTheSession_IsJudged(string request, string header, int code) =>
         Assert.That((await SendAsync(request, _session, header)).Code, Is.EqualTo(code));
 
     [TestCase("/api/view")]
     [TestCase("/api/store")]
-    [TestCase("/api/status")]
+    [TestCase("/api/suspects?id=Pod/a/b")]
+    [TestCase("/api/undo")]
     [TestCase("/api/usage")]
     [TestCase("/api/changes")]
     [TestCase("/api/log?namespace=a&pod=b")]

@@ -8,6 +8,9 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
     private const int NarrowWidth = 360;
     private const int WideWidth = 1280;
 
+    private const string Has =
+        "(s, p) => [...document.querySelectorAll(s)].some(e => new RegExp(p, 's').test(e.innerText))";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     public IPage Page => page;
@@ -49,16 +52,21 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
 
     public Task MissAsync(string selector, string pattern = "") => UntilAsync(selector, pattern, isThere: false);
 
-    /// <summary>Clicks the first element whose text matches, with the mouse.</summary>
-    public async Task ClickAsync(string selector, string pattern)
-    {
-        await SeeAsync(selector, pattern);
-        await using IJSHandle found = await page.EvaluateFunctionHandleAsync(
-            "(s, p) => [...document.querySelectorAll(s)].find(e => new RegExp(p, 's').test(e.innerText))",
-            selector,
-            pattern);
-        await ((IElementHandle)found).ClickAsync();
-    }
+    /// <summary>
+    /// Clicks the first element whose text matches. It is found and clicked in one step, because a live page may move
+    /// it at any time.
+    /// </summary>
+    public Task ClickAsync(string selector, string pattern) => UntilAsync(selector, pattern, isThere: true, """
+        (s, p) => {
+          const found = [...document.querySelectorAll(s)].find(e => new RegExp(p, 's').test(e.innerText));
+          found?.scrollIntoView({ block: 'center' });
+          const box = found?.getClientRects()[0];
+          const hit = box && document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2);
+          const isOnTop = Boolean(hit && found.contains(hit));
+          isOnTop && (found.focus(), found.click());
+          return isOnTop;
+        }
+        """);
 
     /// <summary>What axe finds against WCAG AA in both colour schemes, and whatever overflows the window.</summary>
     public async Task<List<string>> AuditAsync()
@@ -122,12 +130,10 @@ internal sealed class BrowserTab(IBrowser browser, IPage page) : IAsyncDisposabl
         }
     }
 
-    private async Task UntilAsync(string selector, string pattern, bool isThere)
+    private async Task UntilAsync(string selector, string pattern, bool isThere, string test = Has)
     {
-        const string Has =
-            "(s, p) => [...document.querySelectorAll(s)].some(e => new RegExp(p, 's').test(e.innerText))";
-        for (DateTime end =
-            DateTime.UtcNow + Patience; await page.EvaluateFunctionAsync<bool>(Has, selector, pattern) != isThere;)
+        DateTime end = DateTime.UtcNow + Patience;
+        while (await page.EvaluateFunctionAsync<bool>(test, selector, pattern) != isThere)
         {
             if (DateTime.UtcNow > end)
             {

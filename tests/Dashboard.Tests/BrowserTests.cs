@@ -8,7 +8,7 @@ namespace Keelson.Dashboard.Tests;
 /// <summary>Goal: in a real browser, the page tells the truth about a real cluster, to everybody.</summary>
 /// <remarks>The tests share a cluster, so that the first ones fill the wait for a node's death.</remarks>
 [Category("System")]
-internal sealed class BrowserTests
+internal sealed partial class BrowserTests
 {
     private const string Markup = "<img src=x onerror=alert(1)>";
 
@@ -26,7 +26,7 @@ internal sealed class BrowserTests
         await _cluster.CreateAsync<Namespace>("""{"metadata":{"name":"shop"}}""");
         _dashboard = await _cluster.StartDashboardAsync();
         await _tab.Page.GoToAsync(LiveCluster.LinkOf(_dashboard).AbsoluteUri);
-        await _tab.SeeAsync(".clear", "Everything is healthy");
+        await _tab.SeeAsync(".headline.good", "Everything is healthy");
         await RequireProblemOfTheStatusAsync();
         await CreateServicesAndClaimsAsync();
         await CreateSilentNodeAsync();
@@ -170,17 +170,19 @@ internal sealed class BrowserTests
 
     [Test]
     [DependsOnTest(nameof(LongStatus_InANarrowWindow_LeavesRoomForTheLastColumn))]
-    public async Task Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods()
+    public async Task Node_ThatFallsSilent_IsAFaultOfTheStatus_AndStandsForItsPods()
     {
         await _tab.GoAsync("#/");
-        await _tab.SeeAsync("a.problem:first-child", "silent.*NotReady.*1 pod.*stopped posting");
+        await _tab.SeeAsync("a.problem", "^Nodes.*Fault.*1 pod.*not ready: silent");
+        await _tab.MissAsync("a.problem", "^silent");
+        await _tab.SeeAsync(".tile", @"Nodes\s+2 of 3 ready");
         await _tab.MissAsync("a.problem", "lonely");
-        await _tab.ClickAsync("a.problem", "silent");
+        await _tab.ClickAsync("a.problem", "not ready: silent");
         await _tab.SeeAsync("tr", "lonely.*NodeLost");
     }
 
     [Test]
-    [DependsOnTest(nameof(Node_ThatFallsSilent_IsTheFirstProblem_AndStandsForItsPods))]
+    [DependsOnTest(nameof(Node_ThatFallsSilent_IsAFaultOfTheStatus_AndStandsForItsPods))]
     public async Task ServicesAndClaims_AreProblems_UnlessTheyAreNewOrWaitOnPurpose()
     {
         await CreateServiceAsync("young", """ "selector":{"a":"none"} """);
@@ -221,12 +223,21 @@ internal sealed class BrowserTests
     }
 
     [Test]
-    [DependsOnTest(nameof(Crash_AfterARestart_ShowsTheLastLines_AndTheChangeBeforeTheRestart))]
+    [DependsOnTest(nameof(Browser_IsStartedWithAFile_ThatLeadsToTheLink))]
     public async Task Master_KilledAndRestarted_IsReported_AndThePageCatchesUp()
     {
-        await _tab.GoAsync("#/workloads");
+        await _tab.GoAsync("#/pods?ns=shop");
+        await _tab.SeeAsync(".badge.good", "Running");
+        _cluster.Master.Signal("STOP");
+        await _tab.MissAsync(".badge.good");
+        await _tab.SeeAsync(".notice", "^The API server does not respond in time. This is the last known state");
         await _cluster.Master.KillAsync();
-        await _tab.SeeAsync(".notice", "API server does not respond.*last known state");
+        await _tab.GoAsync("#/?ns=empty");
+        await _tab.SeeAsync("section > .stack > :first-child", "^API server.*Connection refused");
+        await _tab.SeeAsync(".gaps", "The store, the masters and the nodes");
+        await _tab.SeeAsync(".count", "^[1-9]");
+        Assert.That(await _tab.Page.GetTitleAsync(), Does.Match(@"^\(\d+\) Overview"));
+        await _tab.GoAsync("#/workloads?ns=shop");
         await _tab.SeeAsync("tr", "web");
         Assert.That(await _tab.AuditAsync(), Is.Empty);
 
@@ -237,7 +248,7 @@ internal sealed class BrowserTests
         await _tab.GoAsync("#/object?id=Deployment/shop/web");
         await _tab.SeeAsync("main", "Deleted.*deleted Deployment web.*missing:3");
         await _tab.SeeAsync(
-            ".undo pre", @"^keelson history deployments.apps/web -n shop --at \S+Z \| kubectl apply -f -$");
+            ".command pre", @"^keelson history deployments.apps/web -n shop --at \S+Z --kubeconfig .* \| kubectl ");
     }
 
     [Test]
@@ -261,10 +272,18 @@ internal sealed class BrowserTests
         await _tab.SeeAsync("h1", "not signed in");
 
         await _tab.GoAsync(LiveCluster.LinkOf(second).Fragment);
-        await _tab.SeeAsync(".notice", "^Nodes cannot be read.*forbidden");
+        await _tab.SeeAsync(".gaps", "you may not read /keelson/status.*Nodes");
+        await _tab.MissAsync(".notice, .empty");
+        await _tab.GoAsync("#/nodes");
+        await _tab.SeeAsync(".empty", "nodes are not shown.*forbidden");
+        await _tab.GoAsync("#/timeline");
         await _tab.SeeAsync(".empty", "history cannot be read.*forbidden");
         await _tab.GoAsync("#/pods");
         await _tab.SeeAsync("tr", "lonely");
+
+        KeelsonProcess misspelt = await _cluster.StartDashboardAsync("-n", "shpo");
+        await _tab.Page.GoToAsync(LiveCluster.LinkOf(misspelt).AbsoluteUri);
+        await _tab.SeeAsync("a.problem", "There is no namespace shpo");
     }
 
     private Task<Deployment> SetImageAsync(string image) => _cluster.PatchAsync<Deployment>(
@@ -377,9 +396,14 @@ internal sealed class BrowserTests
     {
         string file = Path.Combine(
             Directory.CreateDirectory(Path.Combine(_cluster.DataDirectory, "troubles")).FullName, "sample.trouble");
-        await File.WriteAllLinesAsync(file, ["logs", "the folder is full", "make room"]);
+        await File.WriteAllLinesAsync(file, ["logs", "the folder is full", "make room; see `df -h`"]);
         await _tab.SeeAsync("a.problem", "Logs.*the folder is full. Next: make room");
+        await _tab.SeeAsync(".command pre", "^df -h$");
+        await _tab.SeeAsync(".count", "^1$");
+        await _tab.Page.ReloadAsync();
+        await _tab.SeeAsync("h1", "Overview");
+        Assert.That(await _tab.Page.QuerySelectorAllAsync(".headline.good"), Is.Empty);
         File.Delete(file);
-        await _tab.SeeAsync(".clear", "Everything is healthy");
+        await _tab.SeeAsync(".headline.good", "Everything is healthy");
     }
 }

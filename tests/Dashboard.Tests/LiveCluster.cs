@@ -32,8 +32,22 @@ internal sealed partial class LiveCluster : IDisposable
         where T : KubernetesObject, IDescribedKind =>
         (T)ObjectJson.Read(T.Definition, Encoding.UTF8.GetBytes(json));
 
-    public async Task StartMasterAsync() => Master = await StartAsync(
-        "up", "--data-dir", _folder, "--api-port", _port, "--simulated-nodes", "2", "--kubelet-insecure-tls");
+    public Task StartMasterAsync() => StartMasterAsync("--simulated-nodes", "2", "--kubelet-insecure-tls");
+
+    public async Task StartMasterAsync(params string[] flags) =>
+        Master = await StartAsync(["up", "--data-dir", _folder, "--api-port", _port, .. flags]);
+
+    /// <summary>Runs a line as a user pastes it into a shell whose KUBECONFIG names another cluster.</summary>
+    public async Task<ProcessResult> PasteAsync(string line)
+    {
+        string other = Path.Combine(_folder, "other.kubeconfig");
+        await File.WriteAllTextAsync(other, (await File.ReadAllTextAsync(Kubeconfig)).Replace($":{_port}", ":1"));
+        string program = string.Join(' ', KeelsonProcess.Program.Select(static word => $"'{word}'"));
+        string path = $"{ManualPage.Root}/.peers/bin:{Environment.GetEnvironmentVariable("PATH")}";
+        return await Subprocess.RunAsync(
+            "env", $"KUBECONFIG={other}", $"PATH={path}", $"HOME={_folder}", "sh", "-c",
+            $"keelson() {{ {program} \"$@\"; }}; {line}");
+    }
 
     public Task<KeelsonProcess> StartDashboardAsync(params string[] flags) =>
         StartAsync(["dashboard", "--no-browser", .. flags.Contains("--kubeconfig")

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.Dashboard.Following;
 using Keelson.Dashboard.Rows;
+using Keelson.Dashboard.Verdicts;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
@@ -102,18 +103,19 @@ internal sealed class RowTests
     [TestCase(10_000)]
     public void Reader_AmongManyRows_GetsOnlyTheLastStateOfWhatChanged(int count)
     {
-        var view = new ClusterView(new ClusterSummary("", ""));
+        var view = new ClusterView();
+        ClusterSummary summary = new TestRecord().Judge().Summary;
         static ObjectRow RowOf(int index, string status) =>
             new("Pod", "n", $"p{index}", new Verdict(Health.Good, status));
-        Enumerable.Range(0, count).ToList().ForEach(index => view.Set(RowOf(index, "first")));
+        ObjectRow[] rows = [.. Enumerable.Range(0, count).Select(static index => RowOf(index, "first"))];
+        view.Show(summary, rows);
         using ClusterView.Subscriber subscriber = view.Open();
         Assert.That(Drain(subscriber), Has.Count.EqualTo(count));
 
-        view.Set(RowOf(0, "first"));
+        view.Show(summary, [RowOf(0, "first"), .. rows[1..]]);
         Assert.That(subscriber.Changed.IsCompleted, Is.False);
-        view.Set(RowOf(1, "second"));
-        view.Set(RowOf(1, "third"));
-        view.Keep("Pod", [.. Enumerable.Range(0, count - 1).Select(static index => $"Pod/n/p{index}")]);
+        view.Show(summary, [rows[0], RowOf(1, "second"), .. rows[2..]]);
+        view.Show(summary, [rows[0], RowOf(1, "third"), .. rows[2..^1]]);
         Assert.That(subscriber.Changed.IsCompleted, Is.True);
         Assert.That(Drain(subscriber), Is.EquivalentTo(["Pod/n/p1 third", $"Pod/n/p{count - 1} "]));
     }

@@ -40,6 +40,7 @@ internal static class DashboardCommand
             new DashboardOptions(UserFlags.Connect(access), access.Server.Authority)
             {
                 Namespace = flags.GetValue(Namespace) ?? "",
+                Undo = User.PinCluster(flags),
                 Port = flags.GetValue(Port),
                 LinkRenewed = static link =>
                     Console.WriteLine($"\nThat link is used up. For another browser:\n  {link}"),

@@ -111,7 +111,7 @@ internal static class HistoryCommand
         bool hasColors = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
         var run = new ChangeLogPrinter(
             UserFlags.Connect(access),
-            request with { Namespace = space },
+            request with { Namespace = space, Undo = User.RepeatCluster(flags) },
             new ChangeText(TimeZoneInfo.Local, hasColors),
             Console.Out,
             Console.Error);

@@ -1,4 +1,5 @@
 using Keelson.Client.Connections;
+using Keelson.Client.History;
 using Keelson.Machines.Status;
 
 namespace Keelson.Cli.Flags;
@@ -19,6 +20,18 @@ internal sealed class UserFlags
     /// <exception cref="FormatException">The configuration is invalid, or there is none.</exception>
     public ServerAccess Read(ParseResult flags) =>
         ConfigurationFiles.ReadKubeconfig(flags.GetValue(_kubeconfig) ?? FindOwn(), flags.GetValue(_context));
+
+    /// <summary>For commands that are pasted into the same shell: they need only the flags that were typed.</summary>
+    public UndoCommand RepeatCluster(ParseResult flags) =>
+        new((flags.GetValue(_kubeconfig) ?? FindOwn()) is { } file ? [file] : [], flags.GetValue(_context));
+
+    /// <summary>For commands that are pasted into any shell, also after the current context has changed.</summary>
+    public UndoCommand PinCluster(ParseResult flags)
+    {
+        (string[] files, string? context) =
+            ConfigurationFiles.Locate(flags.GetValue(_kubeconfig) ?? FindOwn(), flags.GetValue(_context));
+        return new(files, context);
+    }
 
     public static HttpConnection Connect(ServerAccess access) =>
         ServerConnector.Connect(access, UserAgent.Default, TimeProvider.System, KeepAlive);

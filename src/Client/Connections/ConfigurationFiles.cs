@@ -32,6 +32,14 @@ internal static class ConfigurationFiles
         return Load(new Kubeconfig(), files).Resolve(context ?? "");
     }
 
+    /// <summary>The full paths and the context that these choose now. A pod's service account has neither.</summary>
+    public static (string[] Files, string? Context) Locate(string? path, string? context)
+    {
+        List<string> files =
+            path is null ? [.. FindDefaults(Environment.GetEnvironmentVariable("KUBECONFIG"))] : [path];
+        return ([.. files.Select(Path.GetFullPath)], Load(new Kubeconfig(), files).ChooseContext(context ?? ""));
+    }
+
     /// <summary>Whether the environment names a cluster, even by a file that is missing.</summary>
     public static bool HasDefault() =>
         Environment.GetEnvironmentVariable("KUBECONFIG") is { Length: > 0 } || FindDefaults(null).Any()

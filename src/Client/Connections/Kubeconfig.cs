@@ -19,12 +19,15 @@ internal sealed class Kubeconfig
     /// <exception cref="FormatException">The text is no YAML.</exception>
     public void Add(string text, string folder) => _files.Add((folder, ConfigNode.Parse(text)));
 
+    /// <summary>The given context, or else the current one; null if there is neither.</summary>
+    public string? ChooseContext(string context) => _files.Select(static file => file.Root["current-context"].Text)
+        .Prepend(context).FirstOrDefault(static name => name.Length > 0);
+
     /// <param name="context">Empty for the current context.</param>
     /// <exception cref="FormatException">Something is missing or wrong; the message says what.</exception>
     public ServerAccess Resolve(string context)
     {
-        IEnumerable<string> names = _files.Select(static file => file.Root["current-context"].Text).Prepend(context);
-        string chosen = names.FirstOrDefault(static name => name.Length > 0) ?? (IsForWebhook ? "" : null)
+        string chosen = ChooseContext(context) ?? (IsForWebhook ? "" : null)
             ?? throw new FormatException("invalid configuration: no configuration has been provided");
         ConfigNode entry = Find("contexts", "context", chosen)?.Node
             ?? (chosen.Length == 0 ? ConfigNode.Parse("{}") : null)

@@ -4,6 +4,7 @@ using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Client.History;
 using Keelson.Dashboard.Rows;
+using Keelson.Dashboard.Verdicts;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
@@ -13,11 +14,16 @@ using Keelson.Objects.StorageV1;
 
 namespace Keelson.Dashboard.Following;
 
-/// <summary>Keeps the view current: the objects, the change log, and whether the API server responds.</summary>
-internal sealed class ClusterFollower(HttpConnection server, ClusterView view, TimeProvider time)
+/// <summary>Keeps the record current: the objects, the diagnosis, the change log, and whether reads work.</summary>
+internal sealed class ClusterFollower(HttpConnection server, ClusterRecord record, ClusterView view, TimeProvider time)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>A diagnosis takes up to about 45 s when its checks fail.</summary>
+    private static readonly TimeSpan DiagnosisTimeout = TimeSpan.FromSeconds(90);
+
+    private static readonly TimeSpan ShowInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Returns when it is stopped.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -25,7 +31,7 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
         var client = new ApiClient(server);
         Task FollowAsync<T>(Func<T, ObjectRow> rowOf, string selector = "")
             where T : KubernetesObject, IDescribedKind =>
-            new KindFollower<T>(client, view, rowOf, time) { FieldSelector = selector }.RunAsync(stop);
+            new KindFollower<T>(client, record, rowOf, time) { FieldSelector = selector }.RunAsync(stop);
 
         try
         {
@@ -44,7 +50,12 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
                 FollowAsync<PersistentVolumeClaim>(ClaimRows.Of),
                 FollowAsync<StorageClass>(ClaimRows.Of),
                 FollowAsync<Event>(EventRows.Of, "type=Warning"),
+                record.Facts.Namespace.Length > 0
+                    ? Task.CompletedTask
+                    : FollowAsync<Namespace>(static space => ObjectRow.Of(space, new(Health.Idle, space.Status.Phase))),
                 FollowChangeLogAsync(stop),
+                FollowDiagnosisAsync(stop),
+                KeepShowingAsync(stop),
                 KeepCheckingAsync(stop));
         }
         catch (Exception) when (stop.IsCancellationRequested)
@@ -64,11 +75,12 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
             using HttpResponseMessage response = await server.OpenAsync("/version", either.Token);
             using var body = JsonDocument.Parse(await response.Content.ReadAsByteArrayAsync(either.Token));
             string version = body.RootElement.GetProperty("gitVersion").ToString();
-            view.Change(state => state with { Version = version, Error = null });
+            record.Change(facts => facts with { Version = version });
         }
-        catch (OperationCanceledException exception) when (!stop.IsCancellationRequested)
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            throw new HttpRequestException($"timed out after {CheckTimeout.TotalSeconds} s", exception);
+            string text = $"timed out after {CheckTimeout.TotalSeconds} s";
+            throw new HttpRequestException(HttpRequestError.ConnectionError, text, new TimeoutException(text));
         }
         catch (Exception exception) when (exception
             is JsonException or KeyNotFoundException or InvalidOperationException)
@@ -77,19 +89,95 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
         }
     }
 
+    /// <summary>This read goes to the store, so it also notices a server that responds but cannot read.</summary>
+    private async Task<bool> IsNamespaceMissingAsync(CancellationToken stop)
+    {
+        using var timeout = new CancellationTokenSource(CheckTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        string space = record.Facts.Namespace;
+        try
+        {
+            string name = Uri.EscapeDataString(space.Length > 0 ? space : "default");
+            using HttpResponseMessage response = await server.OpenAsync($"/api/v1/namespaces/{name}", either.Token);
+            return false;
+        }
+        catch (ApiException refusal) when (refusal.Code is 403 or 404)
+        {
+            return refusal.Code == 404 && space.Length > 0;
+        }
+    }
+
+    private async Task KeepShowingAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            if (record.IsDue)
+            {
+                Judgement judgement = record.Judge();
+                view.Show(judgement.Summary, judgement.Rows);
+            }
+
+            await Task.Delay(ShowInterval, time, stop);
+        }
+    }
+
+    /// <summary>A diagnosis makes work for every machine, so it is asked for only while a page is open.</summary>
+    private async Task FollowDiagnosisAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(view.IsWatched ? await DiagnoseAsync(stop) : ShowInterval, time, stop);
+        }
+    }
+
+    /// <returns>How long to wait before the next.</returns>
+    private async Task<TimeSpan> DiagnoseAsync(CancellationToken stop)
+    {
+        using var timeout = new CancellationTokenSource(DiagnosisTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
+        try
+        {
+            using HttpResponseMessage response = await server.OpenAsync("/keelson/status", either.Token);
+            StatusReport? report = JsonSerializer.Deserialize(
+                await response.Content.ReadAsByteArrayAsync(either.Token), ViewJson.Default.StatusReport);
+            var diagnosis = new Diagnosis(
+                report?.Findings is { Count: > 0 } findings ? findings : throw new JsonException(), time.GetUtcNow());
+            record.Change(facts => facts with { Diagnosis = diagnosis });
+            return CheckInterval;
+        }
+        catch (Exception exception) when (!stop.IsCancellationRequested)
+        {
+            var failure = ReadFailure.Of(exception);
+            record.Change(facts => facts with { Diagnosis = new Diagnosis([], null) { Failure = failure } });
+            return failure.IsLasting ? RetryDelays.WithoutEvent : CheckInterval;
+        }
+    }
+
+    /// <summary>A namespace that is gone can still be chosen, to find out who deleted it.</summary>
+    private async Task RecallNamespacesAsync(CancellationToken stop)
+    {
+        var query = new Dictionary<string, string> { ["resource"] = "namespaces" };
+        ChangeList list = await new ChangeReads(server).SearchAsync("", query, static _ => true, int.MaxValue, stop);
+        record.AddNamespaces(list.Items.Select(static change => change.Name));
+    }
+
     private async Task KeepCheckingAsync(CancellationToken stop)
     {
         while (true)
         {
-            await Task.Delay(CheckInterval, time, stop);
             try
             {
                 await CheckAsync(stop);
+                bool isMissing = await IsNamespaceMissingAsync(stop);
+                record.Change(facts =>
+                    facts with { Failure = null, ReadAt = time.GetUtcNow(), IsNamespaceMissing = isMissing });
             }
             catch (Exception exception) when (!stop.IsCancellationRequested)
             {
-                view.Change(state => state with { Error = exception.Message });
+                record.Change(facts => facts with { Failure = ReadFailure.Of(exception) });
             }
+
+            await Task.Delay(CheckInterval, time, stop);
         }
     }
 
@@ -102,11 +190,16 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
             try
             {
                 using HttpResponseMessage response =
-                    await server.OpenAsync($"{ChangeList.PathOf(view.State.Namespace)}?watch=true", stop);
+                    await server.OpenAsync($"{ChangeList.PathOf(record.Facts.Namespace)}?watch=true", stop);
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(stop));
+                if (record.Facts.Namespace.Length == 0)
+                {
+                    await RecallNamespacesAsync(stop);
+                }
+
                 do
                 {
-                    view.Change(static state => state with { History = state.History + 1 });
+                    record.Change(static facts => facts with { History = facts.History + 1, HasHistory = true });
                 }
                 while (await lines.ReadLineAsync(stop) is not null);
             }
@@ -115,6 +208,7 @@ internal sealed class ClusterFollower(HttpConnection server, ClusterView view, T
                 // The page gets the same error when it lists.
                 if (exception is ApiException { Code: 403 or 404 })
                 {
+                    record.Change(static facts => facts with { HasHistory = false });
                     delay = RetryDelays.WithoutEvent;
                 }
             }

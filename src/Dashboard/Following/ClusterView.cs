@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Keelson.Dashboard.Rows;
+using Keelson.Dashboard.Verdicts;
 
 namespace Keelson.Dashboard.Following;
 
@@ -7,59 +8,56 @@ namespace Keelson.Dashboard.Following;
 /// The rows of all objects, as JSON. Each subscriber has only the ids of what it has not seen, so a slow one gets fewer
 /// updates instead of a longer queue.
 /// </summary>
-internal sealed class ClusterView(ClusterSummary state)
+internal sealed class ClusterView
 {
     /// <summary>A message is parsed in one go, which must not stall the page.</summary>
     private const int RowsPerMessageMax = 2000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, byte[]> _rows = [];
     private readonly List<Subscriber> _subscribers = [];
+    private Dictionary<string, (ObjectRow Row, byte[] Json)> _rows = [];
+    private byte[] _summary = "null"u8.ToArray();
 
-    public ClusterSummary State => state;
-
-    public void Change(Func<ClusterSummary, ClusterSummary> change)
+    /// <summary>Whether a page is open.</summary>
+    public bool IsWatched
     {
-        lock (_lock)
+        get
         {
-            ClusterSummary before = state;
-            state = change(state);
-            _subscribers.ForEach(subscriber => subscriber.WakeIf(state != before));
-        }
-    }
-
-    public void Set(ObjectRow row)
-    {
-        (string id, byte[] json) = (row.Id, JsonSerializer.SerializeToUtf8Bytes(row, ViewJson.Default.ObjectRow));
-        lock (_lock)
-        {
-            if (!_rows.TryGetValue(id, out byte[]? before) || !json.AsSpan().SequenceEqual(before))
+            lock (_lock)
             {
-                _rows[id] = json;
-                _subscribers.ForEach(subscriber => subscriber.Mark(id));
+                return _subscribers.Count > 0;
             }
         }
     }
 
-    public void Remove(string id)
+    /// <summary>Replaces all that is shown, in one step. Only one caller may do so at a time.</summary>
+    public void Show(ClusterSummary summary, IEnumerable<ObjectRow> rows)
     {
-        lock (_lock)
+        byte[] text = JsonSerializer.SerializeToUtf8Bytes(summary, ViewJson.Default.ClusterSummary);
+        Dictionary<string, (ObjectRow Row, byte[] Json)> next = new(_rows.Count);
+        List<string> changed = [];
+        foreach (ObjectRow row in rows)
         {
-            if (_rows.Remove(id))
+            string id = row.Id;
+            (ObjectRow? old, byte[]? before) = _rows.GetValueOrDefault(id);
+            byte[] json = row == old ? before : JsonSerializer.SerializeToUtf8Bytes(row, ViewJson.Default.ObjectRow);
+            next[id] = (row, json);
+            if (!json.AsSpan().SequenceEqual(before))
             {
-                _subscribers.ForEach(subscriber => subscriber.Mark(id));
+                changed.Add(id);
             }
         }
-    }
 
-    /// <summary>Removes the rows of a kind that a new list did not have.</summary>
-    public void Keep(string kind, HashSet<string> listed)
-    {
+        changed.AddRange(_rows.Keys.Where(id => !next.ContainsKey(id)));
         lock (_lock)
         {
-            string prefix = $"{kind}/";
-            _rows.Keys.Where(id => id.StartsWith(prefix, StringComparison.Ordinal) && !listed.Contains(id)).ToList()
-                .ForEach(Remove);
+            bool isNew = !text.AsSpan().SequenceEqual(_summary);
+            (_rows, _summary) = (next, text);
+            foreach (Subscriber subscriber in _subscribers)
+            {
+                changed.ForEach(subscriber.Mark);
+                subscriber.WakeIf(isNew);
+            }
         }
     }
 
@@ -99,14 +97,14 @@ internal sealed class ClusterView(ClusterSummary state)
                 unseen.ExceptWith(ids);
                 json.WriteStartObject();
                 json.WritePropertyName("cluster"u8);
-                JsonSerializer.Serialize(json, view.State, ViewJson.Default.ClusterSummary);
+                json.WriteRawValue(view._summary, skipInputValidation: true);
                 json.WriteBoolean("hasMore"u8, unseen.Count > 0);
                 json.WriteStartObject("rows"u8);
                 foreach (string id in ids)
                 {
                     json.WritePropertyName(id);
-                    json.WriteRawValue(
-                        view._rows.TryGetValue(id, out byte[]? row) ? row : "null"u8, skipInputValidation: true);
+                    byte[]? row = view._rows.GetValueOrDefault(id).Json;
+                    json.WriteRawValue(row is null ? "null"u8 : row, skipInputValidation: true);
                 }
 
                 json.WriteEndObject();

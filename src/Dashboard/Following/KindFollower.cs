@@ -2,6 +2,7 @@ using Keelson.Base;
 using Keelson.Client;
 using Keelson.Client.Caches;
 using Keelson.Dashboard.Rows;
+using Keelson.Dashboard.Verdicts;
 using Keelson.Objects;
 using Keelson.Objects.MetaV1;
 
@@ -11,7 +12,8 @@ namespace Keelson.Dashboard.Following;
 /// Keeps the rows of one kind current. Unlike an informer it keeps no objects, tells the page why it fails, and retries
 /// within a second, since a person is waiting.
 /// </summary>
-internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T, ObjectRow> rowOf, TimeProvider time)
+internal sealed class KindFollower<T>(
+    ApiClient client, ClusterRecord record, Func<T, ObjectRow> rowOf, TimeProvider time)
     where T : KubernetesObject, IDescribedKind
 {
     /// <summary>Empty while a list is needed.</summary>
@@ -19,7 +21,7 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
 
     public string FieldSelector { get; init; } = "";
 
-    private string Namespace => T.Definition.IsNamespaced ? view.State.Namespace : "";
+    private string Namespace => T.Definition.IsNamespaced ? record.Facts.Namespace : "";
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -43,7 +45,7 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
             {
                 // After an outage the cluster may be a restored one, whose versions mean something else.
                 _version = "";
-                Report(exception.Message);
+                Report(ReadFailure.Of(exception));
                 if (exception is ApiException { Code: 403 or 404 })
                 {
                     delay = RetryDelays.WithoutEvent;
@@ -54,6 +56,8 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
         }
     }
 
+    private static bool IsShown(T value) => !WellKnown.IsOfCheck(value.Metadata.Namespace, value.Metadata.Name);
+
     private async Task<string> ListAsync(CancellationToken stop)
     {
         HashSet<string> listed = [];
@@ -61,17 +65,17 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
         while (true)
         {
             ObjectList<T> page = await client.ListAsync<T>(Namespace, options, stop);
-            foreach (ObjectRow row in page.Items.Select(rowOf))
+            foreach (ObjectRow row in page.Items.Where(IsShown).Select(rowOf))
             {
-                view.Set(row);
+                record.Set(row);
                 listed.Add(row.Id);
             }
 
             options.Continue = page.Metadata.Continue;
             if (options.Continue.Length == 0)
             {
-                view.Keep(T.Definition.Name, listed);
-                Report("");
+                record.Keep(T.Definition.Name, listed);
+                Report(null);
                 return page.Metadata.ResourceVersion;
             }
         }
@@ -86,15 +90,15 @@ internal sealed class KindFollower<T>(ApiClient client, ClusterView view, Func<T
             _version = change.Object.Metadata.ResourceVersion;
             if (change.Type == WatchEventType.Deleted)
             {
-                view.Remove(ObjectRow.IdOf(change.Object));
+                record.Remove(ObjectRow.IdOf(change.Object));
             }
-            else if (change.Type != WatchEventType.Bookmark)
+            else if (change.Type != WatchEventType.Bookmark && IsShown(change.Object))
             {
-                view.Set(rowOf(change.Object));
+                record.Set(rowOf(change.Object));
             }
         }
     }
 
-    private void Report(string error) =>
-        view.Change(state => state with { Kinds = state.Kinds.SetItem(T.Definition.Name, error) });
+    private void Report(ReadFailure? failure) =>
+        record.Change(facts => facts with { Kinds = facts.Kinds.SetItem(T.Definition.Name, failure) });
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Keelson.Dashboard.Rows;
+using Keelson.Dashboard.Verdicts;
 
 namespace Keelson.Dashboard.Following;
 
@@ -10,4 +11,7 @@ namespace Keelson.Dashboard.Following;
         true)]
 [JsonSerializable(typeof(ObjectRow))]
 [JsonSerializable(typeof(ClusterSummary))]
+[JsonSerializable(typeof(StatusReport))]
+[JsonSerializable(typeof(Suspicion))]
+[JsonSerializable(typeof(UndoAdvice))]
 internal sealed partial class ViewJson : JsonSerializerContext;

@@ -6,16 +6,27 @@ import { linesOf, ResponseError, request } from './session.js';
 const RETRY_MS = 1000;
 
 /** The server sends a message every five seconds at least. */
-const SILENCE_MS = 20000;
-
-/** These kinds only refine a verdict, so nobody is told who may not read them. */
-const REFINING = ['StorageClass', 'ReplicaSet', 'ReplicationController'];
+const SILENCE_MS = 12000;
 
 export const cluster = {
   /** @type {'connecting' | 'open' | 'lost' | 'refused'} */
   link: 'connecting',
   /** @type {ClusterSummary} */
-  state: { server: '', namespace: '', version: '', kinds: {}, history: 0 },
+  state: {
+    server: '',
+    namespace: '',
+    version: '',
+    headline: { health: 'Unknown', status: '' },
+    isLive: false,
+    hasLoaded: false,
+    kinds: {},
+    problems: [],
+    unchecked: [],
+    store: [],
+    namespaces: [],
+    history: 0,
+    hasHistory: true,
+  },
   /** @type {Map<string, ObjectRow>} */
   rows: new Map(),
 };
@@ -35,7 +46,6 @@ function indexOf(rows) {
       (row) => row.namespace,
     ),
     byNode: Map.groupBy(byKind.get('Pod') ?? [], (row) => row.pod?.node),
-    namespaces: [...new Set(all.map((row) => row.namespace))].filter(Boolean).sort(),
   };
 }
 
@@ -56,21 +66,6 @@ export const podsOn = (node) => current().byNode.get(node) ?? [];
 
 /** Its pods and workloads. @param {string} namespace */
 export const inNamespace = (namespace) => current().byNamespace.get(namespace) ?? [];
-
-/** Whether all objects of these kinds are known. @param {string[]} kinds */
-export const canSee = (...kinds) => kinds.every((kind) => cluster.state.kinds[kind] === '');
-
-/** The kinds that cannot be read, and why. */
-export const unreadable = () =>
-  Object.entries(cluster.state.kinds).filter(([kind, error]) => error && !REFINING.includes(kind));
-
-export const namespaces = () => current().namespaces;
-
-/** Until then, an empty list does not mean that there is nothing. */
-export const hasLoaded = () =>
-  ['Pod', 'Node', 'Deployment', 'Service', 'EndpointSlice', 'PersistentVolumeClaim'].every(
-    (kind) => kind in cluster.state.kinds,
-  );
 
 /** @param {AbortController} connection */
 async function receive(connection) {
@@ -101,7 +96,10 @@ async function receive(connection) {
 /** A hidden tab gives its connection up: a browser has only six for all tabs of a server. */
 export async function follow() {
   let connection = new AbortController();
-  document.addEventListener('visibilitychange', () => connection.abort('hidden'));
+  document.addEventListener('visibilitychange', () => {
+    connection.abort('hidden');
+    cluster.link = cluster.link === 'open' ? 'connecting' : cluster.link;
+  });
   for (;;) {
     connection = new AbortController();
     const error = document.hidden ? null : await receive(connection).catch((/** @type {unknown} */ cause) => cause);

@@ -1,10 +1,11 @@
 /** The frame around the views, and the start. */
 
-import { cluster, follow, hasLoaded, namespaces, unreadable } from './cluster.js';
-import { objectProblems } from './problems.js';
+import { cluster, follow } from './cluster.js';
 import { sweep } from './reads.js';
 import { drawWith, redraw } from './redraw.js';
 import { choose, chosenNamespace, linkTo, nameIn, parameter, viewName } from './route.js';
+import { shownProblems } from './rows.js';
+import { arrive, settle } from './scroll.js';
 import { enter } from './session.js';
 import { visible } from './text.js';
 import { h, render } from './vendor/preact.js';
@@ -16,7 +17,7 @@ import { empty, header } from './views/parts.js';
 import { store } from './views/store.js';
 import { timeline } from './views/timeline.js';
 
-/** Ages, and what is overdue, change without any news. */
+/** Ages change without any news. */
 const TICK_MS = 1000;
 
 /** @type {[name: string, title: string, view: () => Child][]} */
@@ -34,7 +35,7 @@ let hasMoved = false;
 
 function namespacePicker() {
   const chosen = chosenNamespace();
-  const names = cluster.state.namespace ? [chosen] : [...new Set(['', ...namespaces(), chosen])];
+  const names = cluster.state.namespace ? [chosen] : [...new Set(['', ...cluster.state.namespaces, chosen])];
   return h(
     'select',
     {
@@ -48,7 +49,7 @@ function namespacePicker() {
 
 /** @param {number} problems */
 function sidebar(problems) {
-  const isLive = cluster.link === 'open' && !cluster.state.error;
+  const isLive = cluster.link === 'open' && cluster.state.isLive;
   const links = VIEWS.map(([name, title]) =>
     h(
       'a',
@@ -75,16 +76,10 @@ function sidebar(problems) {
 
 /** Says why the page may not show the present. */
 function notices() {
-  const stale = 'This is the last known state; trying again.';
   if (cluster.link === 'lost') {
-    return [`The connection to keelson dashboard is lost. ${stale}`];
+    return ['The connection to keelson dashboard is lost. This is the last known state; trying again.'];
   }
-  if (cluster.state.error) {
-    return [`The API server does not respond: ${cluster.state.error}. ${stale}`];
-  }
-  const failed = unreadable();
-  const kinds = failed.map(([kind]) => `${kind}s`).join(', ');
-  return failed.slice(0, 1).map(([, error]) => `${kinds} cannot be read: ${error}`);
+  return cluster.state.notice ? [cluster.state.notice] : [];
 }
 
 /** @returns {[title: string, content: Child]} */
@@ -93,7 +88,7 @@ function content() {
     const advice = 'Each link works once. The terminal in which keelson dashboard runs shows the next one.';
     return ['Not signed in', [header('This browser is not signed in'), empty(advice)]];
   }
-  if (!hasLoaded()) {
+  if (!cluster.state.hasLoaded) {
     return ['Loading', [header('Keelson'), empty('Loading the cluster…')]];
   }
   if (viewName() === 'object') {
@@ -106,7 +101,7 @@ function content() {
 const focusHeading = () => document.querySelector('h1')?.focus({ preventScroll: true });
 
 function draw() {
-  const problems = objectProblems().length;
+  const problems = shownProblems().length;
   const [title, view] = content();
   const banners = notices().map((text) => h('p', { class: 'notice' }, visible(text)));
   render(
@@ -117,17 +112,19 @@ function draw() {
     ],
     document.body,
   );
-  document.title = `${problems > 0 ? `(${problems}) ` : ''}${title} · Keelson`;
+  document.title = `${problems > 0 ? `(${problems}) ` : ''}${visible(title)} · Keelson`;
+  document.body.classList.toggle('stale', cluster.link !== 'open');
   sweep();
+  settle();
   if (hasMoved) {
     hasMoved = false;
-    scrollTo(0, 0);
     focusHeading();
   }
 }
 
 addEventListener('hashchange', async () => {
   await enter();
+  arrive();
   hasMoved = true;
   redraw();
 });
@@ -142,6 +139,7 @@ addEventListener('keydown', (event) => {
 document.addEventListener('visibilitychange', () => (document.hidden ? sweep() : redraw()));
 
 await enter();
+arrive();
 document.body.replaceChildren();
 drawWith(draw);
 setInterval(redraw, TICK_MS);

@@ -72,12 +72,7 @@ async function takeLines(response, read) {
 }
 
 export const readStore = () =>
-  /** @type {Result<StoreReport>} */ (want('/api/store', { everyMs: 5000, version: cluster.state.error }, takeJson));
-
-export const readStatus = () =>
-  /** @type {Result<ClusterStatus>} */ (
-    want('/api/status', { everyMs: 15000, version: cluster.state.error }, takeJson)
-  );
+  /** @type {Result<StoreReport>} */ (want('/api/store', { everyMs: 5000, version: cluster.state.isLive }, takeJson));
 
 export const readUsage = () =>
   /** @type {Result<NodeMetricsList>} */ (want('/api/usage', { everyMs: 15000 }, takeJson));
@@ -90,6 +85,19 @@ export const readChanges = (query) =>
   /** @type {Result<ChangeList>} */ (
     want(`/api/changes?${new URLSearchParams(query)}`, { everyMs: 10000, version: cluster.state.history }, takeJson)
   );
+
+/** @param {ObjectRow} row */
+export function readSuspects({ id, state }) {
+  const when = { everyMs: 5000, version: `${cluster.state.history} ${state.status}` };
+  return /** @type {Result<Suspicion>} */ (want(`/api/suspects?${new URLSearchParams({ id })}`, when, takeJson));
+}
+
+/** @param {ChangeEntry} deletion */
+export function readUndo({ resource, namespace, name, restoreAt = '' }) {
+  const query = new URLSearchParams({ resource, namespace, name, at: restoreAt });
+  const when = { everyMs: 10000, version: cluster.state.history };
+  return /** @type {Result<UndoAdvice>} */ (want(`/api/undo?${query}`, when, takeJson));
+}
 
 /** The end of the log of a pod's crashed container. It changes only with a restart. @param {ObjectRow} row */
 export function readTail({ namespace, name, pod }) {

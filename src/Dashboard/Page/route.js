@@ -41,6 +41,6 @@ export function nameIn(id) {
  * @param {Record<string, string>} changes
  */
 export function choose(changes) {
-  history.replaceState(null, '', linkHere({ page: '', continue: '', ...changes }));
+  history.replaceState(history.state, '', linkHere({ page: '', continue: '', ...changes }));
   redraw();
 }

@@ -4,8 +4,6 @@
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they begin with the escape character.
 const COLOURS = /\u001b\[[0-9;]*m/g;
 
-const SETTLING_MS = 30000;
-
 const MAGNITUDES = /** @type {const} */ ([
   ['d', 86400],
   ['h', 3600],
@@ -31,13 +29,6 @@ export function age(time) {
   const [unit, size] = MAGNITUDES.find(([, length]) => seconds >= 2 * length) ?? ['s', 1];
   return Number.isNaN(seconds) ? '' : `${Math.floor(seconds / size)}${unit}`;
 }
-
-/** What is younger has had no time to settle, and is no problem yet. @param {string | undefined} time */
-export const isRecent = (time) => Date.now() - Date.parse(time ?? '') < SETTLING_MS;
-
-/** @param {string[]} words */
-export const shellLine = (words) =>
-  words.map((word) => (/^[\w./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(' ');
 
 /** @param {string} time */
 export const clock = (time) => new Date(time).toLocaleTimeString('en-GB');

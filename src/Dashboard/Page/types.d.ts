@@ -1,13 +1,12 @@
 // What the dashboard's server and the API server send. The C# records of the same names say what the fields mean.
 
-type Health = 'Good' | 'Busy' | 'Bad' | 'Idle';
+type Health = 'Good' | 'Busy' | 'Bad' | 'Idle' | 'Warning' | 'Unknown';
 
 interface Verdict {
   health: Health;
   status: string;
   why?: string | undefined;
   since?: string | undefined;
-  overdueAt?: string;
 }
 
 interface ObjectName {
@@ -23,11 +22,13 @@ interface ObjectRow extends ObjectName {
   owner?: string;
   containers?: { name: string; image: string }[];
   labels?: Record<string, string>;
+  isWorkload: boolean;
+  problems?: Problem[];
+  crashed?: string;
   replicas?: RolloutCounts;
   pod?: { node: string; restarts: number; container: string; sources: string[]; hasCrashed: boolean; claims: string[] };
   node?: { address: string; version: string; cpu: number; memory: number; pods: number };
   service?: { selector: Record<string, string>; hasPorts: boolean };
-  slice?: { isReady: boolean; hasPorts: boolean };
   claim?: { className: string; volume: string; hasNode: boolean };
 }
 
@@ -42,9 +43,18 @@ interface ClusterSummary {
   server: string;
   namespace: string;
   version: string;
-  error?: string;
+  headline: Verdict;
+  isLive: boolean;
+  hasLoaded: boolean;
+  notice?: string;
   kinds: Record<string, string>;
+  problems: Problem[];
+  unchecked: string[];
+  store: Problem[];
+  nodes?: string;
+  namespaces: string[];
   history: number;
+  hasHistory: boolean;
 }
 
 interface ViewMessage {
@@ -90,25 +100,29 @@ interface StoreReport {
   quotaBytes: number;
 }
 
-interface ClusterStatus {
-  findings: { severity: 'ok' | 'warning' | 'fault'; topic: string; text: string; advice: string }[];
+interface Suspicion {
+  changes: ChangeEntry[];
+  restart?: ChangeEntry;
+}
+
+interface UndoAdvice {
+  text: string;
+  command?: string;
 }
 
 interface NodeMetricsList {
   items: { metadata: { name: string }; usage: { cpu: string; memory: string } }[] | null;
 }
 
-/** Something that is wrong, with all objects that it is wrong with. */
 interface Problem {
-  key: string;
   title: string;
-  place: string;
-  link: string;
   state: Verdict;
-  /** How far it reaches: "3 pods". */
-  extent: string;
-  /** A pod whose log may say why. */
-  crashed?: ObjectRow | undefined;
+  rank: number;
+  subject?: string;
+  view: string;
+  pods: number;
+  crashed?: string;
+  commands: string[];
 }
 
 type Child = import('preact').ComponentChildren;

@@ -3,7 +3,7 @@ using Keelson.Objects.StorageV1;
 
 namespace Keelson.Dashboard.Rows;
 
-/// <summary>The rows from which the page tells whether a claim should have a volume by now.</summary>
+/// <summary>The rows that tell whether a claim should have a volume by now.</summary>
 internal static class ClaimRows
 {
     public static ObjectRow Of(PersistentVolumeClaim claim)

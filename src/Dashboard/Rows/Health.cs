@@ -11,4 +11,10 @@ internal enum Health
 
     /// <summary>The object has finished, or is not meant to run.</summary>
     Idle,
+
+    /// <summary>It works, but somebody should act.</summary>
+    Warning,
+
+    /// <summary>It has not been checked, or what is known of it is out of date.</summary>
+    Unknown,
 }

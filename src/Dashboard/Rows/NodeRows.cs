@@ -2,7 +2,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Dashboard.Rows;
 
-/// <summary>Says how a node is doing, and why.</summary>
+/// <summary>Repeats a node's conditions. Whether it works is for the cluster's diagnosis to say.</summary>
 internal static class NodeRows
 {
     public static ObjectRow Of(Node node)

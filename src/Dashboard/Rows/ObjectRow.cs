@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Keelson.Objects;
 
 namespace Keelson.Dashboard.Rows;
@@ -20,6 +21,35 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
     /// <summary>The labels of a pod, or of the pods that a workload makes.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
+    /// <summary>Whether it makes pods or Jobs, and no Deployment speaks for it.</summary>
+    public bool IsWorkload { get; init; }
+
+    /// <summary>Which pods a workload lacks, as a sentence; null if it has all that it should.</summary>
+    [JsonIgnore]
+    public string? Shortfall { get; init; }
+
+    /// <summary>How long a workload waits on purpose between two pods.</summary>
+    [JsonIgnore]
+    public TimeSpan Pause { get; init; }
+
+    /// <summary>When a CronJob last made a Job.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? LastRun { get; init; }
+
+    /// <summary>When the dashboard first saw the workload with its present counts. The API has no such time.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? StillSince { get; init; }
+
+    /// <summary>Whether the dashboard saw it change then. Otherwise it may have been so for much longer.</summary>
+    [JsonIgnore]
+    public bool WasSeenChanging { get; init; }
+
+    /// <summary>What is wrong with it, or with its pods. Each thing is said once, on the row of its cause.</summary>
+    public IReadOnlyList<Problem>? Problems { get; init; }
+
+    /// <summary>The id of the pod whose log may say why it fails.</summary>
+    public string? Crashed { get; init; }
+
     public RolloutCounts? Replicas { get; init; }
 
     public PodDetails? Pod { get; init; }
@@ -28,6 +58,7 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
 
     public ServiceDetails? Service { get; init; }
 
+    [JsonIgnore]
     public SliceDetails? Slice { get; init; }
 
     public ClaimDetails? Claim { get; init; }

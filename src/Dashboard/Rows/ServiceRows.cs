@@ -3,7 +3,7 @@ using Keelson.Objects.DiscoveryV1;
 
 namespace Keelson.Dashboard.Rows;
 
-/// <summary>The rows from which the page tells whether a Service leads anywhere.</summary>
+/// <summary>The rows that tell whether a Service leads anywhere.</summary>
 internal static class ServiceRows
 {
     /// <summary>Only a Service that should have endpoints of its selector gets that selector.</summary>

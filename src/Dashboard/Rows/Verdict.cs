@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Keelson.Dashboard.Rows;
 
 /// <summary>How an object is doing, and why.</summary>
@@ -6,9 +8,8 @@ namespace Keelson.Dashboard.Rows;
 /// <param name="Since">When it began, if that is known.</param>
 internal sealed record Verdict(Health Health, string Status, string? Why = null, DateTimeOffset? Since = null)
 {
-    /// <summary>
-    /// If it is still busy then, that is a problem. The page has the clock, so no row changes with time.
-    /// </summary>
+    /// <summary>If it is still busy then, that is a problem.</summary>
+    [JsonIgnore]
     public DateTimeOffset? OverdueAt { get; init; }
 
     /// <summary>Messages can have megabytes.</summary>

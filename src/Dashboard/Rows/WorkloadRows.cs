@@ -20,9 +20,9 @@ internal static class WorkloadRows
                 condition is { Type: "Progressing", Reason: not "NewReplicaSetAvailable" }) == true;
         Verdict state =
             failure is not null ? new(Health.Bad, failure.Reason, failure.Message, failure.LastTransitionTime)
-            : value.Spec.Paused ? new(Health.Idle, "Paused")
+            : value.Spec.Paused && counts.Ready >= counts.Desired ? new(Health.Idle, "Paused")
             : Judge(counts, isRolling || counts.Updated < counts.Total);
-        return Of(value, state, value.Spec.Template) with { Replicas = counts };
+        return Count(Of(value, state, value.Spec.Template), counts, value.Spec.MinReadySeconds);
     }
 
     public static ObjectRow Of(StatefulSet value)
@@ -33,7 +33,7 @@ internal static class WorkloadRows
         int kept = value.Spec.UpdateStrategy.RollingUpdate?.Partition ?? 0;
         bool isRolling = value.Spec.UpdateStrategy.Type != "OnDelete" && status.UpdateRevision != status.CurrentRevision
             && (kept == 0 || counts.Updated < counts.Desired - kept);
-        return Of(value, Judge(counts, isRolling), value.Spec.Template) with { Replicas = counts };
+        return Count(Of(value, Judge(counts, isRolling), value.Spec.Template), counts, value.Spec.MinReadySeconds);
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ internal static class WorkloadRows
             value.Metadata.OwnerReferences?.Exists(static owner => owner is { Controller: true, Kind: "Deployment" })
             == true;
         ObjectRow row = hasDeployment ? ObjectRow.Of(value, state) : Of(value, state, value.Spec.Template);
-        return row with { Replicas = counts };
+        return Count(row, counts, value.Spec.MinReadySeconds);
     }
 
     public static ObjectRow Of(ReplicationController value)
@@ -58,7 +58,8 @@ internal static class WorkloadRows
         ReplicationControllerStatus status = value.Status;
         var counts = new RolloutCounts(
             value.Spec.Replicas ?? 1, status.ReadyReplicas, status.Replicas, status.Replicas);
-        return Of(value, Judge(counts, isRolling: false), value.Spec.Template ?? new()) with { Replicas = counts };
+        ObjectRow row = Of(value, Judge(counts, isRolling: false), value.Spec.Template ?? new());
+        return Count(row, counts, value.Spec.MinReadySeconds);
     }
 
     public static ObjectRow Of(DaemonSet value)
@@ -70,25 +71,62 @@ internal static class WorkloadRows
             status.UpdatedNumberScheduled,
             status.CurrentNumberScheduled);
         bool isRolling = value.Spec.UpdateStrategy.Type != "OnDelete" && counts.Updated < counts.Desired;
-        return Of(value, Judge(counts, isRolling), value.Spec.Template) with { Replicas = counts };
+        ObjectRow row = Of(value, Judge(counts, isRolling), value.Spec.Template);
+        // Only its controller says how many pods it should have.
+        return status.ObservedGeneration < value.Metadata.Generation
+            ? row with
+            {
+                State = new(Health.Busy, "Rolling out"),
+                Replicas = counts,
+                Shortfall = "Its controller has not acted on its last change.",
+            }
+            : Count(row, counts, value.Spec.MinReadySeconds);
     }
 
-    public static ObjectRow Of(Job value) => Of(
-        value,
-        value.Status.Conditions?.Find(
+    public static ObjectRow Of(Job value)
+    {
+        JobStatus status = value.Status;
+        int parallelism = value.Spec.Parallelism ?? 1;
+        // Without a number of completions, no pod is added after the first success.
+        int wanted = value.Spec.Completions is { } all ? Math.Min(parallelism, all - status.Succeeded)
+            : status.Succeeded > 0 ? status.Active
+            : parallelism;
+        string? shortfall = DescribeShortfall(wanted, status.Active, status.Ready ?? status.Active);
+        Verdict state = status.Conditions?.Find(
             static condition => condition is { Type: "Complete" or "Failed", Status: "True" }) switch
         {
             { Type: "Failed" } end =>
                 new(Health.Bad, end.Reason.Length > 0 ? end.Reason : "Failed", end.Message, end.LastTransitionTime),
             not null => new(Health.Idle, "Complete"),
-            _ => value.Spec.Suspend == true ? new(Health.Idle, "Suspended") : new(Health.Good, "Running"),
-        },
-        value.Spec.Template);
+            _ when value.Spec.Suspend == true || parallelism == 0 => new(Health.Idle, "Suspended"),
+            _ when shortfall is not null => new(Health.Busy, "Waiting for pods"),
+            _ => status.Active > 0 ? new(Health.Good, "Running") : new(Health.Busy, "Finishing"),
+        };
+        return Of(value, state, value.Spec.Template) with
+        {
+            Shortfall = state.Health == Health.Busy ? shortfall : null,
+        };
+    }
 
     public static ObjectRow Of(CronJob value) => Of(
         value,
         value.Spec.Suspend == true ? new(Health.Idle, "Suspended") : new(Health.Good, "Scheduled", value.Spec.Schedule),
-        value.Spec.JobTemplate.Spec.Template);
+        value.Spec.JobTemplate.Spec.Template) with
+    {
+        LastRun = value.Status.LastScheduleTime,
+    };
+
+    private static ObjectRow Count(ObjectRow row, RolloutCounts counts, int minReadySeconds) => row with
+    {
+        Replicas = counts,
+        Shortfall = DescribeShortfall(counts.Desired, counts.Total, counts.Ready),
+        Pause = TimeSpan.FromSeconds(minReadySeconds),
+    };
+
+    private static string? DescribeShortfall(int wanted, int existing, int ready) =>
+        existing < wanted ? $"It has {existing} of the {wanted} pods that it should have."
+        : ready < wanted ? $"Only {ready} of its {wanted} pods are ready."
+        : null;
 
     private static Verdict Judge(RolloutCounts counts, bool isRolling) =>
         counts is { Desired: 0, Total: 0 } ? new(Health.Idle, "No replicas")
@@ -101,6 +139,7 @@ internal static class WorkloadRows
     private static ObjectRow Of(KubernetesObject value, Verdict state, PodTemplateSpec template) =>
         ObjectRow.Of(value, state) with
         {
+            IsWorkload = true,
             Labels = template.Metadata.Labels,
             Containers =
                 [.. (template.Spec.Containers ?? []).Select(

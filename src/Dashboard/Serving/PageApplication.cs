@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text.Json;
 using Keelson.Client;
 using Keelson.Dashboard.Following;
+using Keelson.Dashboard.Verdicts;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -51,7 +52,7 @@ internal sealed class PageApplication(PageAccess access, ClusterView view, ApiRe
             // 401 is for the page's own session.
             int code =
                 exception is ApiException { Code: not 401 } refusal ? refusal.Code : StatusCodes.Status502BadGateway;
-            await ReplyAsync(context.Response, code, exception.Message);
+            await ReplyAsync(context.Response, code, ReadFailure.Of(exception).Text);
         }
     }
 
@@ -95,11 +96,7 @@ internal sealed class PageApplication(PageAccess access, ClusterView view, ApiRe
             {
                 await SendViewAsync(response, end);
             }
-            else if (ApiReads.PathFor(request) is { } path)
-            {
-                await api.SendAsync(path, response, end);
-            }
-            else
+            else if (!await api.TrySendAsync(http, end))
             {
                 await ReplyAsync(response, StatusCodes.Status404NotFound, "no such path");
             }

@@ -158,11 +158,7 @@ internal sealed class ChangeLogPrinter(
 
         if (_newest is { RestoreAt: { } at } gone && (request.Name.Length > 0 || gone.Resource == Namespaces))
         {
-            string[] space = gone.Namespace.Length > 0 ? ["-n", gone.Namespace] : [];
-            string[] what =
-                gone.Resource == Namespaces ? ["-n", gone.Name] : [$"{gone.Resource}/{gone.Name}", .. space];
-            string line = ShellLine.Of(["keelson", "history", .. what, "--at", at]);
-            yield return $"To bring it back: {line} | kubectl apply -f -";
+            yield return $"To bring it back: {request.Undo.Write(gone.Resource, gone.Namespace, gone.Name, at)}";
         }
 
         if (last.Note is { } note)

@@ -18,6 +18,9 @@ internal sealed record ChangeLogRequest(string Resource, string Name)
 
     public bool HasControllers { get; init; }
 
+    /// <summary>Writes the command that undoes a deletion in the same cluster.</summary>
+    public UndoCommand Undo { get; init; } = new([], null);
+
     /// <summary>0 for no limit.</summary>
     public int Limit { get; init; }
 

@@ -43,7 +43,7 @@ internal static class LayerRules
             ["Processes", "Progress", "Settings"], ["Stores"],
             ["Backups", "Changes", "Machines", "Migration", "Serving"], ["Keys", "Units"], ["Setup"], ["Rollouts"]),
         new("Keelson.Tools.Keys", ["Lines", "Sources"], [Layers.Top]),
-        new("Keelson.Dashboard", ["Rows"], ["Following"], ["Serving"], [Layers.Top]),
+        new("Keelson.Dashboard", ["Rows"], ["Verdicts"], ["Following"], ["Serving"], [Layers.Top]),
         new("Keelson.Hosting",
             ["Flags", "HostContext.cs", "Text"], ["Clients", "Local", "Scheduling", "Stores"], ["Nodes"],
             ["ControlPlane"], ["Manifests"], [Layers.Top]),

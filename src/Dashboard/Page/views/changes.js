@@ -1,10 +1,11 @@
 /** Changes, with their diffs. */
 
+import { readUndo } from '../reads.js';
 import { redraw } from '../redraw.js';
-import { idOf } from '../route.js';
-import { clock, day, shellLine, shortUser, visible } from '../text.js';
+import { idOf, parameter } from '../route.js';
+import { clock, day, shortUser, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
-import { empty, objectLink } from './parts.js';
+import { command, empty, objectLink } from './parts.js';
 
 const FIELDS_SHOWN = 2;
 
@@ -56,19 +57,24 @@ function summary(change) {
 }
 
 /**
- * The command that undoes a deletion. One click selects it.
+ * The command that undoes a deletion.
  * @param {ChangeEntry} change
  */
-export function undoOf({ action, resource, namespace, name, restoreAt }) {
+export function undoOf(change) {
+  const { action, resource, restoreAt } = change;
   if (!restoreAt) {
     const isSecret = resource === 'secrets' && action.startsWith('delet');
     return isSecret && h('p', { class: 'muted' }, 'Only a backup can bring a Secret back.');
   }
-  const isNamespace = resource === 'namespaces';
-  const what = isNamespace ? ['-n', name] : [`${resource}/${name}`, ...(namespace ? ['-n', namespace] : [])];
-  const line = `${shellLine(['keelson', 'history', ...what, '--at', restoreAt])} | kubectl apply -f -`;
-  const label = isNamespace ? 'To bring it back, with all that people made in it but Secrets:' : 'To bring it back:';
-  return h('div', { class: 'undo' }, h('p', null, label), h('pre', null, visible(line)));
+  const { value, error } = readUndo(change);
+  if (error || !value) {
+    return h(
+      'p',
+      { class: 'muted' },
+      error ? visible(`Whether it can be brought back is not known: ${error}`) : 'Loading…',
+    );
+  }
+  return value.command ? command(value.text, value.command) : h('p', { class: 'muted' }, value.text);
 }
 
 /** @param {ChangeEntry} change */
@@ -117,6 +123,8 @@ export function changesOr({ value, error }, draw = changeCard) {
     return empty(error ? `The history cannot be read: ${error}` : 'Loading…');
   }
   const since = `${day(value.completeSince)}, ${clock(value.completeSince)}`;
-  const none = value.continue ? 'None among the latest changes.' : `No changes since ${since}.`;
+  const none = value.continue
+    ? 'None among the latest changes.'
+    : `No ${parameter('q') ? 'matching ' : ''}changes since ${since}.`;
   return value.items.length > 0 ? draw(value.items) : empty(none);
 }

@@ -1,8 +1,8 @@
 /** Nodes, with their usage and their pods. */
 
 import { podsOn, rowsOf } from '../cluster.js';
-import { byUrgency, stateOf } from '../problems.js';
 import { readUsage } from '../reads.js';
+import { byUrgency, gapIn } from '../rows.js';
 import { bytes, count, quantity, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { none } from './lists.js';
@@ -28,10 +28,10 @@ export function usageOf({ name, node }) {
 /** @param {ObjectRow} row */
 function nodeCard(row) {
   const pods = byUrgency(podsOn(row.name)).filter((pod) => pod.state.health !== 'Idle');
-  const failing = pods.filter((pod) => stateOf(pod).health === 'Bad').length;
+  const failing = pods.filter((pod) => pod.state.health === 'Bad').length;
   const dots = pods
     .slice(0, DOTS_MAX)
-    .map((pod) => h('span', { key: pod.id, class: stateOf(pod).health.toLowerCase(), title: pod.name }));
+    .map((pod) => h('span', { key: pod.id, class: pod.state.health.toLowerCase(), title: pod.name }));
   return h(
     'article',
     { key: row.id, class: 'card node' },
@@ -49,6 +49,6 @@ export function nodes() {
     header('Nodes', filterBox('Filter nodes')),
     rows.length > 0
       ? paged(rows, NODES_PER_PAGE, (page) => h('div', { class: 'grid' }, page.map(nodeCard)))
-      : none('nodes'),
+      : none('nodes', gapIn('Node')),
   ];
 }

@@ -1,12 +1,9 @@
 /** One object: its state, the change before its failure, and its history. It need not exist any more. */
 
-import { usersOf } from '../claims.js';
 import { cluster, ownedBy, podsOn } from '../cluster.js';
-import { crashedPodOf, failingPodOf, stateOf, warningsOf } from '../problems.js';
-import { readChanges } from '../reads.js';
+import { readChanges, readSuspects } from '../reads.js';
 import { nameIn, parameter } from '../route.js';
-import { selectedBy, selectorText } from '../services.js';
-import { suspectsFor } from '../suspect.js';
+import { usersOf, warningsOf } from '../rows.js';
 import { age, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { changeItem, changesOr, undoOf } from './changes.js';
@@ -17,6 +14,12 @@ import { badge, objectLink, section, table } from './parts.js';
 import { historyPager } from './timeline.js';
 
 const WARNINGS_MAX = 10;
+
+/** @param {Record<string, string>} selector */
+const selectorText = (selector) =>
+  Object.entries(selector)
+    .map((pair) => pair.join('='))
+    .join(', ');
 
 /** @param {ObjectRow} row */
 function facts(row) {
@@ -34,7 +37,7 @@ function facts(row) {
     ['Version', visible(row.node?.version ?? '')],
     ['Age', age(row.created)],
   ];
-  const { health, why } = stateOf(row);
+  const { health, why } = row.state;
   const shown = all.filter(([, value]) => value);
   return h(
     'div',
@@ -51,22 +54,24 @@ function facts(row) {
 
 /** @param {ObjectRow} row */
 function suspect(row) {
-  const pod = row.node ? undefined : failingPodOf(row);
-  const [change, restart] = pod && stateOf(pod).status !== 'NodeLost' ? suspectsFor(pod) : [];
-  const card = change && h('div', { class: 'card suspect' }, changeItem(change, true));
+  const { changes = [], restart } = readSuspects(row).value ?? {};
+  const card =
+    changes.length > 0 &&
+    h(
+      'div',
+      { class: 'card suspect' },
+      changes.map((change) => changeItem(change, true)),
+    );
   const later = restart && [
     h('p', { class: 'muted' }, 'Its pods were then restarted:'),
     h('div', { class: 'card' }, changeItem(restart)),
   ];
-  return card && section('The last change before it failed', null, card, later);
+  return card && section(`The ${changes.length > 1 ? 'changes' : 'change'} that may have caused it`, null, card, later);
 }
 
 /** @param {ObjectRow} row */
 function podsOf(row) {
-  if (row.service) {
-    return selectedBy(row).filter(({ pod }) => pod);
-  }
-  if (row.claim) {
+  if (row.service || row.claim) {
     return usersOf(row);
   }
   return row.node ? podsOn(row.name) : ownedBy(row.id, 'Pod');
@@ -88,12 +93,14 @@ export function object() {
   const { kind, namespace, name } = nameIn(id);
   const row = cluster.rows.get(id);
   const pods = row ? podsOf(row) : ownedBy(id, 'Pod');
-  const crashed = row && !row.pod && !row.node ? crashedPodOf(row) : undefined;
+  const crashed = row?.pod ? undefined : cluster.rows.get(row?.crashed ?? '');
   const jobs = ownedBy(id, 'Job');
   const resource = parameter('resource') || kind;
   const read = readChanges({ resource, namespace, name, continue: parameter('continue'), limit: '20' });
   const [newest] = parameter('continue') ? [] : (read.value?.items ?? []);
-  const isGone = !row && (cluster.state.kinds[kind] === '' || newest?.action === 'deleted');
+  const isFollowed = kind !== 'EndpointSlice' && kind !== 'Event' && cluster.state.kinds[kind] === '';
+  const isElsewhere = cluster.state.namespace && namespace && namespace !== cluster.state.namespace;
+  const isGone = !row && ((isFollowed && !isElsewhere) || newest?.action === 'deleted');
   return [
     h(
       'div',
@@ -104,12 +111,12 @@ export function object() {
         h('p', { class: 'muted' }, visible(namespace ? `${kind} in ${namespace}` : kind)),
         h('h1', { tabindex: -1 }, visible(name)),
       ),
-      row ? badge(stateOf(row)) : isGone && badge({ health: 'Idle', status: 'Deleted' }),
+      row ? badge(row.state) : isGone && badge({ health: 'Idle', status: 'Deleted' }),
     ),
     row && facts(row),
     !row && newest?.restoreAt && h('div', { key: 'undo', class: 'card facts' }, undoOf(newest)),
     crashed && tailOf(crashed),
-    row && suspect(row),
+    row?.state.health === 'Bad' && suspect(row),
     row?.pod && logOf(row),
     pods.length > 0 && section('Pods', null, podTable(pods)),
     jobs.length > 0 && section('Jobs', null, workloadTable(jobs)),

@@ -1,5 +1,6 @@
 /** Pieces that several views have. */
 
+import { redraw } from '../redraw.js';
 import { choose, linkHere, linkTo, nameIn, parameter } from '../route.js';
 import { visible } from '../text.js';
 import { h } from '../vendor/preact.js';
@@ -13,6 +14,28 @@ export const objectLink = (id, resource = '') =>
 
 /** @param {string} text */
 export const empty = (text) => h('p', { class: 'empty' }, visible(text));
+
+/** What the button of the last command that was copied says. */
+let copied = { line: '', word: '' };
+
+/** A line for a shell, with a button that copies it. @param {string} label @param {string} line */
+export function command(label, line) {
+  /** @param {Event} event */
+  const onClick = async ({ currentTarget }) => {
+    const text = /** @type {HTMLElement} */ (currentTarget).previousElementSibling;
+    try {
+      await navigator.clipboard.writeText(line);
+      copied = { line, word: 'Copied' };
+    } catch {
+      // The browser does not let the page write to the clipboard, but the user can still press Ctrl+C.
+      text && getSelection()?.selectAllChildren(text);
+      copied = { line, word: 'Selected' };
+    }
+    redraw();
+  };
+  const button = h('button', { type: 'button', class: 'button', onClick }, copied.line === line ? copied.word : 'Copy');
+  return h('div', { class: 'command' }, h('p', null, label), h('pre', null, visible(line)), button);
+}
 
 /** @param {string} title @param {Child} aside @param {Child[]} content */
 export const section = (title, aside, ...content) =>
@@ -40,7 +63,7 @@ export function meter(label, used, all, text) {
     'div',
     { class: 'meter' },
     h('span', null, label),
-    bar(`${Math.round(fraction * 100)}%`, [fraction > 0.9 ? 'bad' : 'used', fraction]),
+    bar(`${Math.round(fraction * 100)}%`, ['used', fraction]),
     h('span', { class: 'number' }, text),
   );
 }

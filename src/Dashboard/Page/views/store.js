@@ -1,6 +1,6 @@
-/** The store's members, leader and size. */
+/** What the diagnosis says of the store, and its members, leader and size. */
 
-import { storeProblems } from '../problems.js';
+import { cluster } from '../cluster.js';
 import { readStore } from '../reads.js';
 import { bytes, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
@@ -10,7 +10,7 @@ import { badge, empty, header, meter, section } from './parts.js';
 /** @param {StoreReport['members'][number]} member @param {string | null} leader */
 function memberCard({ name, error, isLearner }, leader) {
   const role = name === leader ? 'Leader' : isLearner ? 'Learner' : 'Follower';
-  const state = badge(error ? { health: 'Bad', status: 'Down' } : { health: 'Good', status: role });
+  const state = badge({ health: 'Idle', status: error ? 'No response' : role });
   return h(
     'article',
     { key: name, class: 'card node' },
@@ -30,14 +30,15 @@ function size({ usedBytes, quotaBytes }) {
 
 export function store() {
   const { value, error } = readStore();
-  if (!value) {
-    return [header('Store'), empty(error ? `The store's state cannot be read: ${error}` : 'Loading…')];
+  const findings = h('div', { key: 'findings', class: 'stack' }, cluster.state.store.map(problemCard));
+  if (error || !value) {
+    return [header('Store'), findings, empty(error ? `The store's members are not shown: ${error}` : 'Loading…')];
   }
-  const problems = storeProblems(value);
   const members = value.members.map((member) => memberCard(member, value.leader));
   return [
     header('Store'),
-    problems.length > 0 && h('div', { class: 'stack' }, problems.map(problemCard)),
+    findings,
+    value.alarms.length > 0 && section('Alarms', null, empty(value.alarms.join(', '))),
     section(value.isExternal ? 'External endpoints' : 'Members', null, h('div', { class: 'grid' }, members)),
     section('Size', null, size(value)),
   ];

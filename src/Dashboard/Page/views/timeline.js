@@ -5,7 +5,7 @@ import { choose, chosenNamespace, linkHere, parameter } from '../route.js';
 import { clock, day, visible } from '../text.js';
 import { h } from '../vendor/preact.js';
 import { changeCard, changesOr } from './changes.js';
-import { header, section } from './parts.js';
+import { filterBox, header, section } from './parts.js';
 
 /** @param {ChangeEntry[]} changes */
 const byDay = (changes) =>
@@ -33,6 +33,7 @@ export function timeline() {
     controllers: `${hasControllers}`,
     continue: parameter('continue'),
     limit: '50',
+    q: parameter('q'),
   });
   const toggle = h('input', {
     type: 'checkbox',
@@ -40,7 +41,11 @@ export function timeline() {
     onChange: () => choose({ controllers: hasControllers ? '' : 'yes' }),
   });
   return [
-    header('Timeline', h('label', { class: 'toggle' }, toggle, 'Also changes by controllers')),
+    header(
+      'Timeline',
+      filterBox('Filter changes'),
+      h('label', { class: 'toggle' }, toggle, 'Also changes by controllers'),
+    ),
     changesOr(read, byDay),
     read.value && historyPager(read.value),
   ];
