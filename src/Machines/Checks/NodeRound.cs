@@ -15,6 +15,9 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
     /// <summary>With these, all pairs of up to nine nodes are tried.</summary>
     public const int PeersMax = 4;
 
+    /// <summary>A group is checked at once, so no node's check lapses while others take their time.</summary>
+    private const int GroupSize = 31;
+
     private static readonly QueryFailure Unsupported = new("its release has no checks", FailureKind.Unsupported);
 
     private readonly string _id = Guid.NewGuid().ToString("N");
@@ -45,6 +48,23 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
     /// <returns>Both kinds of nodes. A partner has no results.</returns>
     public async Task<CheckedMachine[]> RunAsync(IReadOnlyList<string> names, IReadOnlyList<string> partners)
     {
+        List<CheckedMachine> all = [];
+        foreach (string[] some in names.Chunk(GroupSize))
+        {
+            // The first node takes part in every group, so that no group is checked only within itself.
+            all.AddRange(await RunGroupAsync(some, all.Count == 0 ? partners : [names[0]]));
+        }
+
+        return
+        [
+            .. from node in all
+               group node by node.Name into same
+               select same.First() with { Echoes = [.. same.SelectMany(static each => each.Echoes)] },
+        ];
+    }
+
+    private async Task<CheckedMachine[]> RunGroupAsync(string[] names, IReadOnlyList<string> partners)
+    {
         CheckedMachine[] begun = await ManyMachines.AskAsync(
             [.. names, .. partners], name => AskAsync(new CheckedMachine(name), CheckPages.Begin, _id));
         CheckedMachine[] ring = Array.FindAll(begun, static node => node.Echoes.Count > 0);
@@ -52,11 +72,11 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
             static each => each.Item.Name,
             each => PeersOf(ring, each.Index).SelectMany(static peer => peer.Echoes).ToArray());
         CheckedMachine[] done = await ManyMachines.AskAsync(
-            begun[..names.Count], node => CheckAsync(node, echoes.GetValueOrDefault(node.Name, [])));
+            begun[..names.Length], node => CheckAsync(node, echoes.GetValueOrDefault(node.Name, [])));
         // A node that does not get this ends the check by itself a little later.
         await ManyMachines.AskAsync(
             Array.FindAll(begun, static node => node.Error is null), node => AskAsync(node, CheckPages.End, _id));
-        return [.. done, .. begun[names.Count..].Select(static node => node with { Results = [], Error = null })];
+        return [.. done, .. begun[names.Length..].Select(static node => node with { Results = [], Error = null })];
     }
 
     private async Task<CheckedMachine> CheckAsync(CheckedMachine node, string[] echoes)

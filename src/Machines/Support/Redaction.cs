@@ -12,6 +12,8 @@ internal static partial class Redaction
     /// <summary>Shorter values, such as "true" or "admin", occur in any log.</summary>
     public const int ValueLengthMin = 6;
 
+    private const int HeadLength = 32;
+
     /// <summary>Hides what has the form of a credential, or follows the name of one.</summary>
     public static string HideForms(string text) => Credential().Replace(text, $"${{name}}{Mark}");
 
@@ -23,10 +25,13 @@ internal static partial class Redaction
             .. (from value in values
                 from form in Encoding.UTF8.GetString(value).Split('\n').Append(Convert.ToBase64String(value))
                 where value.Length >= ValueLengthMin && form.Trim().Length >= ValueLengthMin
-                select form.Trim()).Distinct().OrderByDescending(static word => word.Length),
+                select form.Trim()).Distinct(),
         ];
-        var any = SearchValues.Create(words, StringComparison.Ordinal);
-        ILookup<string, string> byStart = words.ToLookup(static word => word[..ValueLengthMin]);
+        // A search for whole values would need many times their size, and those of Helm's releases are large.
+        string[] heads = [.. words.Select(static word => word[..Math.Min(word.Length, HeadLength)]).Distinct()];
+        var any = SearchValues.Create(heads, StringComparison.Ordinal);
+        ILookup<string, string> byStart = words.Union(heads).OrderByDescending(static word => word.Length)
+            .ToLookup(static word => word[..ValueLengthMin]);
         return text => Hide(text, any, byStart);
     }
 

@@ -9,7 +9,7 @@ namespace Keelson.NodeAgent.Checks;
 /// </summary>
 internal sealed class SharedPost(AgentContext agent, NodeNetwork? network) : IAsyncDisposable
 {
-    /// <summary>A master begins the check on all its nodes before it goes on with any.</summary>
+    /// <summary>A master begins the check on a group of nodes before it goes on with any.</summary>
     private static readonly TimeSpan Lapse = TimeSpan.FromMinutes(3);
 
     private readonly Lock _lock = new();

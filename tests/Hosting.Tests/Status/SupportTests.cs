@@ -30,6 +30,8 @@ internal sealed class SupportTests
         Assert.That(
             hide("swordfish-2, c3dvcmRmaXNo, second line, true, swordfish"),
             Is.EqualTo("(hidden), (hidden), (hidden), true, (hidden)"));
+        string large = new('x', 100);
+        Assert.That(Redaction.ForValues([Encoding.UTF8.GetBytes(large)])($"a {large} b"), Is.EqualTo("a (hidden) b"));
         Assert.That(Redaction.ForValues([])("text"), Is.EqualTo("text"));
     }
 
