@@ -11,17 +11,7 @@ internal static class ExchangeDiagnosis
     /// <param name="isOnNode">A node cannot ask others for an echo.</param>
     public static IEnumerable<Finding> Of(IReadOnlyList<CheckedMachine> nodes, bool isOnNode)
     {
-        ILookup<string, string> owners =
-            nodes.SelectMany(static node => node.Echoes, static (node, echo) => (Echo: echo, node.Name))
-                .ToLookup(static each => each.Echo, static each => each.Name);
-        Exchange[] all =
-        [
-            .. from node in nodes
-               from result in node.Results
-               where result.Kind is CheckKinds.Connection or CheckKinds.LargePackets
-               from peer in owners[result.Target]
-               select new Exchange(node.Name, peer, result),
-        ];
+        Exchange[] all = List(nodes);
         if (all.Length > 0 && Array.TrueForAll(all, static each => each.HasPassed))
         {
             int pairs = all.DistinctBy(static each => each.Pair).Count();
@@ -48,6 +38,25 @@ internal static class ExchangeDiagnosis
         {
             yield return Finding.Unchecked(Topic, "only `keelson status` on a master tries the way to other nodes");
         }
+    }
+
+    /// <summary>The pairs of nodes whose pods have talked, as <see cref="Finding.Pair"/> names them.</summary>
+    public static IEnumerable<string> ListWorkingPairs(CheckFacts? checks) =>
+        from exchange in List(checks?.Nodes ?? []) where exchange.HasPassed select exchange.Pair;
+
+    private static Exchange[] List(IReadOnlyList<CheckedMachine> nodes)
+    {
+        ILookup<string, string> owners =
+            nodes.SelectMany(static node => node.Echoes, static (node, echo) => (Echo: echo, node.Name))
+                .ToLookup(static each => each.Echo, static each => each.Name);
+        return
+        [
+            .. from node in nodes
+               from result in node.Results
+               where result.Kind is CheckKinds.Connection or CheckKinds.LargePackets
+               from peer in owners[result.Target]
+               select new Exchange(node.Name, peer, result),
+        ];
     }
 
     /// <summary>A node none of whose exchanges has passed is named alone, and not in each of its pairs.</summary>

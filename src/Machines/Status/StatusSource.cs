@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Keelson.Base.Tasks;
 using Keelson.Machines.Checks;
+using Keelson.NodeAgent.Checks;
 
 namespace Keelson.Machines.Status;
 
@@ -15,8 +16,11 @@ internal sealed class StatusSource(
 {
     private static readonly TimeSpan StatusAgeMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Checks start a sandbox on each node, so a dashboard that stays open gets them less often.</summary>
+    /// <summary>Checks are work for each node, so a dashboard that stays open gets them less often.</summary>
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(30);
+
+    /// <summary>A sandbox costs megabytes of writes, and many nodes have a memory card for a disk.</summary>
+    private static readonly TimeSpan SandboxPeriod = TimeSpan.FromMinutes(10);
 
     /// <summary>For each master, so that a cluster whose masters are all scraped is checked this often.</summary>
     private static readonly TimeSpan MetricPeriod = TimeSpan.FromMinutes(5);
@@ -27,21 +31,21 @@ internal sealed class StatusSource(
     private volatile Dated<CheckFacts?>? _checked;
     private volatile Dated<StatusPage>? _page;
 
+    /// <summary>Whether a sandbox failed at the last check that started any.</summary>
+    private volatile Dated<bool>? _sandboxes;
+
     private SharedWork<StatusPage> Pages =>
         LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseAsync, StatusAgeMax, time));
 
     private SharedWork<Dated<CheckFacts?>> Checks =>
         LazyInitializer.EnsureInitialized(ref field, () => new(CheckAsync, TimeSpan.Zero, time));
 
-    private SharedWork<StatusPage> LightPages =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseLightlyAsync, StatusAgeMax, time));
+    private SharedWork<StatusPage> ScrapedPages =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseForScrapeAsync, StatusAgeMax, time));
 
     public Task<StatusPage> ReadAsync(CancellationToken cancellation) => Pages.GetAsync(cancellation);
 
-    /// <summary>
-    /// A scrape gets the latest diagnosis at once, and starts the next if that is due. Scrapes never end, so they start
-    /// sandboxes only while there is a fault.
-    /// </summary>
+    /// <summary>A scrape gets the latest diagnosis at once, and starts the next if that is due.</summary>
     public void AddTo(Meter meter)
     {
         meter.CreateObservableGauge(
@@ -62,7 +66,7 @@ internal sealed class StatusSource(
         if (last is null || time.GetElapsedTime(last.Timestamp) >= PeriodAfter(last.Value))
         {
             // A diagnosis that fails leaves the timestamp behind, for which there is an alert.
-            _ = (last?.Value.HasFault == true ? Pages : LightPages).GetAsync(CancellationToken.None).IgnoreFailure();
+            _ = ScrapedPages.GetAsync(CancellationToken.None).IgnoreFailure();
         }
 
         return from finding in last?.Value.Findings ?? []
@@ -95,10 +99,10 @@ internal sealed class StatusSource(
         return Conclude(facts with { Checks = facts.Unknown is null ? known?.Value : null });
     }
 
-    private async Task<StatusPage> DiagnoseLightlyAsync()
+    private async Task<StatusPage> DiagnoseForScrapeAsync()
     {
         MachineFacts facts = await survey();
-        return Conclude(facts with { Checks = await check(facts, false) });
+        return Conclude(facts with { Checks = await TryAsync(facts, wantsSandboxes: false) });
     }
 
     private StatusPage Conclude(MachineFacts facts) =>
@@ -106,8 +110,24 @@ internal sealed class StatusSource(
 
     private async Task<Dated<CheckFacts?>> CheckAsync()
     {
-        CheckFacts? checks = await check(await survey(), true);
+        bool areDue = _sandboxes is not { } last || time.GetElapsedTime(last.Timestamp) >= SandboxPeriod;
+        CheckFacts? checks = await TryAsync(await survey(), areDue);
         return _checked = new(checks, time.GetTimestamp());
+    }
+
+    /// <summary>A sandbox that has failed is always tried again, so that its fault stays until it has ended.</summary>
+    private async Task<CheckFacts?> TryAsync(MachineFacts facts, bool wantsSandboxes)
+    {
+        bool startsSandboxes = wantsSandboxes || _sandboxes is { Value: true };
+        CheckFacts? checks = await check(facts, startsSandboxes);
+        if (startsSandboxes && checks is not null)
+        {
+            bool hasFailed = checks.Nodes.SelectMany(static node => node.Results)
+                .Any(static each => each is { Kind: CheckKinds.Sandbox, Outcome: CheckOutcome.Failed });
+            _sandboxes = new(hasFailed, time.GetTimestamp());
+        }
+
+        return checks;
     }
 
     private sealed record Dated<T>(T Value, long Timestamp);

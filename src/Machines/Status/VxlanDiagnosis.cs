@@ -57,7 +57,8 @@ internal static class VxlanDiagnosis
             from peer in own.SelectMany(peersOf)
             where peer != own.Key && reports[peer].SelectMany(peersOf).Contains(own.Key)
             select Finding.Pair(own.Key, peer);
-        return [.. pairs.Distinct()];
+        // Where the packets of pods have passed, a firewall drops only the pings.
+        return [.. pairs.Except(ExchangeDiagnosis.ListWorkingPairs(facts.Checks))];
     }
 
     private static ILookup<string, VxlanReport> ReportsOf(MachineFacts facts) => facts.Machines

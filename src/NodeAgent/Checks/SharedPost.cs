@@ -47,9 +47,9 @@ internal sealed class SharedPost(AgentContext agent, NodeNetwork? network) : IAs
                 lapse.Dispose();
             }
 
-            if (_checks.Count == 0 && _current is { } last)
+            if (_checks.Count == 0 && _current is not null)
             {
-                (_current, _closing) = (null, CloseAsync(last));
+                (_closing, _current) = (CloseAsync(), null);
             }
 
             return _closing;
@@ -67,8 +67,10 @@ internal sealed class SharedPost(AgentContext agent, NodeNetwork? network) : IAs
         await _closing;
     }
 
-    private static async Task CloseAsync(Task<CheckPost> opening)
+    /// <summary>Called under the lock, which it leaves after it has taken the present post.</summary>
+    private async Task CloseAsync()
     {
+        Task<CheckPost> opening = _current!;
         await Task.Yield();
         // The next post removes a link that this one leaves, and reports it if it cannot.
         await (await opening).DisposeAsync().AsTask().IgnoreFailure();

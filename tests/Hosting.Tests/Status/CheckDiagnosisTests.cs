@@ -64,6 +64,16 @@ internal sealed class CheckDiagnosisTests
     }
 
     [Test]
+    public void Pings_ThatAreLost_AreNoFault_WherePodsHaveTalked()
+    {
+        MachineFacts facts = ClusterSample.Of("m1 n1", static report => new(
+            report with { Vxlan = new(IsChecking: false, Silent: ["m1", "n1"], Cut: ["m1", "n1"]) }, null));
+
+        Assert.That(VxlanDiagnosis.Of(facts).Count(), Is.EqualTo(1));
+        Assert.That(VxlanDiagnosis.Of(facts with { Checks = new([], Nodes()) }), Is.Empty);
+    }
+
+    [Test]
     public void Pods_WithOneAddress_AreAFault()
     {
         CheckedMachine[] nodes = Nodes();

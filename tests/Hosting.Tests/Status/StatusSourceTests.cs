@@ -20,7 +20,7 @@ internal sealed class StatusSourceTests : HostFixture
         _error = "no response";
         StatusSource source = CreateSource();
 
-        for (int second = 0; second < 25; second += 5)
+        for (int second = 0; second < 300; second += 5)
         {
             Assert.That((await source.ReadAsync(default)).IsHealthy, Is.False);
             Clock.Advance(TimeSpan.FromSeconds(5));
@@ -33,7 +33,7 @@ internal sealed class StatusSourceTests : HostFixture
     }
 
     [Test]
-    public async Task Scrapes_FollowAFault_AndStartNoSandboxWithoutOne()
+    public async Task Scrapes_FollowAFault_AndStartNoSandbox()
     {
         const string Fault = "keelson_status_findings{severity=\"fault\",topic=\"DNS\"} 1";
         using var page = new ComponentMetrics(new Meter("test"), "v1.34.0");
@@ -46,12 +46,12 @@ internal sealed class StatusSourceTests : HostFixture
             Assert.That(page.Render(), Does.Not.Contain(Fault).And.Match(@"\nkeelson_status_timestamp_seconds 1"));
         }
 
-        Assert.That(_checks, Is.EqualTo(1));
         _error = "no response";
         bool ShowsFault() => page.Render().Contains(Fault, StringComparison.Ordinal);
         await AdvanceUntilAsync(TimeSpan.FromSeconds(30), ShowsFault);
         _error = null;
         await AdvanceUntilAsync(TimeSpan.FromSeconds(30), () => !ShowsFault());
+        Assert.That(_checks, Is.EqualTo(1));
     }
 
     private StatusSource CreateSource() => new(
