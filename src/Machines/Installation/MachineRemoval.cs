@@ -58,7 +58,8 @@ internal sealed class MachineRemoval(HostContext context)
             new ArbiterRevocation(master, name, [.. members.Where(other => other.ID != member?.ID)], context.Output);
         // A removal that was cut short, or whose arbiter had left under an earlier release, is finished now.
         bool isArbiter = member?.IsArbiter()
-            ?? (master.HasMember && members.All(other => other.Name != name) && await arbiter.IsKnownAsync());
+            ?? (node is null && master.HasMember && members.All(other => other.Name != name)
+                && await arbiter.IsKnownAsync());
         if (!wasInStore && !isNode && !isOwn && !isArbiter)
         {
             throw new IOException(

@@ -95,15 +95,16 @@ internal sealed record ClusterJoin(IReadOnlyList<string> Servers, string Token, 
     }
 
     /// <summary>
-    /// Gives a node that has missed a rotation of the CAs the new ones, and lets it ask for a new certificate.
+    /// Lets a node ask for a new certificate, and gives it the new CAs if it has missed a rotation.
     /// </summary>
+    /// <param name="hasSameCAs">That proves the cluster, also if a restore has taken the machine's Node away.</param>
     /// <returns>False if the cluster does not know this machine as that node. Nothing is changed then.</returns>
     /// <exception cref="IOException">The cluster does not respond, or refuses.</exception>
-    public async Task<bool> TryReturnAsync(string directory, MachineFile node, TimeProvider time)
+    public async Task<bool> TryReturnAsync(string directory, MachineFile node, bool hasSameCAs, TimeProvider time)
     {
         JoinConnection master = await JoinConnection.OpenAsync(Servers, Hash, Token, time);
-        if (await RetryAsync(time, () => master.Client.FindAsync<Node>("", node.Name)) is not { } known
-            || !IsThisMachine(known, node))
+        Node? known = await RetryAsync(time, () => master.Client.FindAsync<Node>("", node.Name));
+        if (known is null ? !hasSameCAs : !IsThisMachine(known, node))
         {
             return false;
         }

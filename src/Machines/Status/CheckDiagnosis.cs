@@ -59,7 +59,7 @@ internal static class CheckDiagnosis
         },
         new(CheckKinds.Dns, "DNS")
         {
-            Passed = "pods resolve a name on",
+            Passed = "pods resolve a Service's name on",
             Failed = static (machines, server) => $"pods on {machines} resolve no name at {server}",
             Advice = $"let pods reach port 53 of that address through the machine's firewall. If they may, {Restart}",
         },

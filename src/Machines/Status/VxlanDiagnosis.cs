@@ -18,7 +18,7 @@ internal static class VxlanDiagnosis
     /// <summary>A master judges all pairs. A node knows only its own side.</summary>
     public static IEnumerable<Finding> Of(MachineFacts facts)
     {
-        if (facts is { IsNode: true, Runs: true, Vxlan.Cut: [_, ..] cut })
+        if (facts is { IsNode: true, Runs: true, Unknown: null, Vxlan.Cut: [_, ..] cut })
         {
             yield return Finding.Warn(
                 Topic, $"the pods of {Finding.List(cut)} cannot be reached, although those machines respond", Advice);

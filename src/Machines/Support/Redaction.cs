@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.RegularExpressions;
+using Keelson.Machines.Status;
 
 namespace Keelson.Machines.Support;
 
@@ -16,6 +17,15 @@ internal static partial class Redaction
 
     /// <summary>Hides what has the form of a credential, or follows the name of one.</summary>
     public static string HideForms(string text) => Credential().Replace(text, $"${{name}}{Mark}");
+
+    /// <summary>The error of a manifest quotes its file, which may have a Secret that was never stored.</summary>
+    public static string HideManifestErrors(string log) => ManifestError().Replace(log, $"${{start}}\"{Mark}\"}}");
+
+    /// <inheritdoc cref="HideManifestErrors"/>
+    public static Finding HideManifestError(Finding finding) =>
+        finding is { IsProblem: true, Topic: "manifests" or "static pods" }
+            ? finding with { Text = $"a file has an error: {Mark}" }
+            : finding;
 
     /// <summary>Gives a function that hides these values, as text and in Base64, and each line of them.</summary>
     public static Func<string, string> ForValues(IEnumerable<byte[]> values)
@@ -55,6 +65,9 @@ internal static partial class Redaction
 
         return result.Append(text).ToString();
     }
+
+    [GeneratedRegex("""(?<start>"msg":"a manifest [^\n]*?"reason":)[^\n]*""", RegexOptions.NonBacktracking)]
+    private static partial Regex ManifestError();
 
     /// <summary>A private key, a join token, a JSON web token, a URL's login, and a value after its name.</summary>
     [GeneratedRegex(

@@ -44,11 +44,12 @@ internal sealed class SupportBundle(StatusPage status, Action<string> print, Tim
         ];
         Array.ForEach(gaps, gap => print(Finding.Printable(gap)));
         Func<string, string> hide = Redaction.ForValues(secrets?.SelectMany(ValuesOf) ?? []);
+        var shown = new StatusPage(Facts, [.. status.Findings.Select(Redaction.HideManifestError)]);
         IEnumerable<(string Name, string Text)> files =
         [
             ("about.txt", $"Written by keelson {ProgramVersion.Text} at {Facts.Now:u}.\n{HintFile.TextOf(gaps)}"),
-            ("status.txt", $"{status.ToText()}\n"),
-            ("status.json", $"{status.ToJson()}\n"),
+            ("status.txt", $"{shown.ToText()}\n"),
+            ("status.json", $"{shown.ToJson()}\n"),
             .. machines.SelectMany(static machine => machine.Files),
         ];
         byte[] archive = Pack(files.Select(file => (file.Name, Redaction.HideForms(hide(file.Text)))));
@@ -80,7 +81,8 @@ internal sealed class SupportBundle(StatusPage status, Action<string> print, Tim
         }
 
         (string? log, error) = await requests.ReadAsync(name, SupportPages.LogPath(LogLines, default, isWhole: false));
-        return new MachineTexts(name, [($"{folder}/settings.txt", about), ($"{folder}/log.txt", log ?? "")], error);
+        log = Redaction.HideManifestErrors(log ?? "");
+        return new MachineTexts(name, [($"{folder}/settings.txt", about), ($"{folder}/log.txt", log)], error);
     }
 
     private byte[] Pack(IEnumerable<(string Name, string Text)> files)

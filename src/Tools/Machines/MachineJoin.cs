@@ -6,6 +6,7 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Membership;
+using Keelson.StoreServer.Membership;
 using Keelson.Tools.Settings;
 
 namespace Keelson.Tools.Machines;
@@ -45,6 +46,11 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
         else if (machine.Role == MachineRole.Node && masters.Length > 0)
         {
             machine = ClusterJoin.Renew(_directory, machine, masters, _request.Token);
+        }
+        else if (machine.IsArbiter && _request.Key is not null
+            && IdentityFile.FindOrigin(Path.Combine(_directory, "store")) is null)
+        {
+            await RenewArbiterAsync();
         }
 
         if (settings.Name is { } chosen && chosen != MachineDirectory.FindName(_directory) && chosen != machine.Name)
@@ -89,14 +95,14 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             return;
         }
 
-        if (hash.Equals(ClusterInfo.Read(_directory).Hash, StringComparison.OrdinalIgnoreCase)
-            && !(machine.Role == MachineRole.Node && await IsCertificateRefusedAsync()))
+        bool hasSameCAs = hash.Equals(ClusterInfo.Read(_directory).Hash, StringComparison.OrdinalIgnoreCase);
+        if (hasSameCAs && !(machine.Role == MachineRole.Node && await IsCertificateRefusedAsync()))
         {
             return;
         }
 
         if (machine.Role != MachineRole.Node
-            || !await CreateJoin().TryReturnAsync(_directory, machine, TimeProvider.System))
+            || !await CreateJoin().TryReturnAsync(_directory, machine, hasSameCAs, TimeProvider.System))
         {
             throw new IOException(
                 $"{_directory} has joined another cluster, or was removed from this one before it got new CAs: name "
@@ -104,7 +110,21 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
                 + "rotation of the CAs, leave out its token, hash and key");
         }
 
-        await Console.Out.WriteLineAsync($"the node {machine.Name} has the cluster's new CAs");
+        await Console.Out.WriteLineAsync(
+            $"the node {machine.Name} {(hasSameCAs ? "asks for a new certificate" : "has the cluster's new CAs")}");
+    }
+
+    /// <summary>An earlier line may have given an arbiter a revoked certificate, with which it never got in.</summary>
+    private async Task RenewArbiterAsync()
+    {
+        try
+        {
+            ArbiterFiles.Install(_directory, (await CreateJoin().OpenSecretsAsync(TimeProvider.System)).Files);
+        }
+        catch (IOException exception)
+        {
+            await Console.Error.WriteLineAsync($"the arbiter keeps its certificate: {exception.Message}");
+        }
     }
 
     /// <summary>

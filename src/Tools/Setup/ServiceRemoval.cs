@@ -37,6 +37,8 @@ internal static class ServiceRemoval
         await new GuardUnit(TimeProvider.System).RemoveAsync();
         UpgradeFolder.Delete();
         await new Uninstallation(directory, ProcessHost.Console) { HasData = hasData }.RunAsync(former.FindRuntime());
+        // The name of a copy belongs to its original, which `keelson leave` would remove.
+        bool isCopy = HintFile.Copy.IsIn(directory);
         string data = $"There is no data in {directory}; --data-dir names another directory.";
         if (hasData)
         {
@@ -49,7 +51,7 @@ internal static class ServiceRemoval
             Array.FindAll([ContainerdUnit.Role, "up"], role => File.Exists(folder.PathOf(role))), folder.Remove);
         await new Systemctl(TimeProvider.System).RunAsync("daemon-reload");
         await Console.Out.WriteLineAsync($"Keelson is uninstalled. {data}");
-        if (machine is not null)
+        if (machine is not null && !isCopy)
         {
             await Console.Out.WriteLineAsync(
                 $"Other masters, if there are any, expect {machine.Name} back until you run "

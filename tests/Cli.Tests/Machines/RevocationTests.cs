@@ -80,6 +80,37 @@ internal sealed class RevocationTests
         await machines.ExpectStatusAsync(1, 0, "m3 votes beside 2 masters");
     }
 
+    [Test]
+    public async Task Machines_WithRefusedCertificates_GetInWithANewLine()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes=0");
+        string[] line = await machines.CreateLineAsync(1);
+        await PrepareNodeAsync(machines, 5, line);
+        await machines.ExpectAsync(1, ["leave", "m5", "--now"], 0, "m5 has left");
+
+        // A restore leaves a node so if it had joined again after the backup: refused, and without a Node.
+        await PrepareNodeAsync(machines, 5, line);
+
+        var node = ApiClient.FromKubeconfig($"{machines.DirectoryOf(5)}/node.kubeconfig");
+        Assert.That(await IsRemovedAsync(node), Is.False);
+        string[] old = await machines.CreateLineAsync(1, "--arbiter");
+        await machines.JoinAsync(2, await machines.CreateLineAsync(1, "--master"));
+        await StartArbiter(machines, Arbiter, old).WaitForLineAsync("Ctrl+C");
+        await machines.ExpectAsync(1, ["leave", "m3"], 0, "Its certificate is revoked");
+        Assert.That(await StartArbiter(machines, Thief, old).WaitForExitAsync(), Is.EqualTo(1));
+
+        await StartArbiter(machines, Thief, await machines.CreateLineAsync(1, "--arbiter")).WaitForLineAsync("Ctrl+C");
+    }
+
+    private static async Task PrepareNodeAsync(LoopbackMachines machines, int machine, string[] line)
+    {
+        (string name, string directory) = ($"m{machine}", machines.DirectoryOf(machine));
+        await machines.ExpectAsync(machine, [.. line, $"--hostname-override={name}", "--prepare-only"], 0);
+        var access = new ClientOptions { Kubeconfig = $"{directory}/node.kubeconfig" };
+        await new NodeCredentials(name, access, $"{directory}/bootstrap.kubeconfig").PrepareAsync(default);
+    }
+
     private static KeelsonProcess StartArbiter(LoopbackMachines machines, int machine, params string[] line) =>
         machines.Start(
             machine,
@@ -117,18 +148,15 @@ internal sealed class RevocationTests
     /// <returns>Its clients of the three masters. No agent runs, so no node is online.</returns>
     private static async Task<ApiClient[]> JoinNodeAsync(LoopbackMachines machines, int machine)
     {
-        (string name, string directory) = ($"m{machine}", machines.DirectoryOf(machine));
-        string[] line = await machines.CreateLineAsync(1);
-        await machines.ExpectAsync(machine, [.. line, $"--hostname-override={name}", "--prepare-only"], 0);
-        var access = new ClientOptions { Kubeconfig = $"{directory}/node.kubeconfig" };
-        await new NodeCredentials(name, access, $"{directory}/bootstrap.kubeconfig").PrepareAsync(default);
+        await PrepareNodeAsync(machines, machine, await machines.CreateLineAsync(1));
+        var access = new ClientOptions { Kubeconfig = $"{machines.DirectoryOf(machine)}/node.kubeconfig" };
         ApiClient[] clients =
         [
             .. from master in Enumerable.Range(1, 3)
                let server = new ApiServers($"{machines.AddressOf(master)}:26443")
                select ApiClient.Connect(access with { Servers = server }),
         ];
-        await clients[0].CreateAsync(new Node { Metadata = { Name = name } });
+        await clients[0].CreateAsync(new Node { Metadata = { Name = $"m{machine}" } });
         return clients;
     }
 

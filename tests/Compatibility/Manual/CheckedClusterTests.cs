@@ -60,7 +60,7 @@ internal sealed partial class CheckedClusterTests : PageFixture
         _master.Await("keelson status");
         Assert.That(
             _master.Run("keelson status"),
-            Does.Contain("pods resolve a name on m1, m2").And.Contain("it responds on m1, m2")
+            Does.Contain("pods resolve a Service's name on m1, m2").And.Contain("it responds on m1, m2")
                 .And.Contain("pass between 1 pair of nodes").And.Contain("true for 1 pod")
                 .And.EndWith("All is well.\n"));
         Assert.That(_node.Run("keelson status"), Does.Contain("pods reach a Service on m2"));

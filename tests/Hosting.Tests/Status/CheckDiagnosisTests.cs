@@ -20,7 +20,7 @@ internal sealed class CheckDiagnosisTests
     [Test]
     public void Cluster_ThatWorks_IsWell() => Assert.That(
         PageOf(Nodes()).ToText(),
-        Does.Contain("ok     DNS           pods resolve a name on m1, n1, n2, n3")
+        Does.Contain("ok     DNS           pods resolve a Service's name on m1, n1, n2, n3")
             .And.Contain("full-size packets pass between 6 pairs of nodes").And.EndWith("All is well."));
 
     [Test]

@@ -36,6 +36,18 @@ internal sealed class SupportTests
     }
 
     [Test]
+    public void Errors_ThatQuoteAManifest_AreHidden()
+    {
+        const string Start = """m1: {"msg":"a manifest could not be applied; retrying","path":"/b.yaml","reason":""";
+
+        Assert.That(
+            Redaction.HideManifestErrors($"{Start}\"expected string, got 118987\"}}\nnext\n"),
+            Is.EqualTo($"{Start}\"(hidden)\"}}\nnext\n"));
+        Assert.That(
+            Redaction.HideManifestError(Finding.Warn("manifests", "got 118987", "")).Text, Does.Not.Contain("118"));
+    }
+
+    [Test]
     public void Journal_IsPutInOrder_AndKeepsItsEnd()
     {
         Assert.That(SupportPages.Unreverse("c\nb\n  b2\na\n"), Is.EqualTo("a\nb\n  b2\nc\n"));
