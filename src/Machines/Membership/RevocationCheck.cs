@@ -18,7 +18,9 @@ internal sealed class RevocationCheck(
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Longer than an election, and than the store lists an API server that has died.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan DefaultPatience = TimeSpan.FromSeconds(20);
+
+    public TimeSpan Patience { get; init; } = DefaultPatience;
 
     /// <summary>Whether the cluster takes a machine for running that cannot be reached from here.</summary>
     public Func<string, Task<bool>> IsListed { get; init; } = static _ => Task.FromResult(false);

@@ -5,7 +5,7 @@ namespace Keelson.Machines.Plans;
 
 /// <summary>What the diagnosis, with its checks of function, has found on some machines at one time.</summary>
 /// <param name="Roles">The machines that were asked.</param>
-internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Roles, IReadOnlyList<Problem> Problems)
+internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Roles, IReadOnlyList<Defect> Problems)
 {
     /// <summary>With less, a machine can neither start a pod nor take another release.</summary>
     private const long DiskFreeMin = 64 << 20;
@@ -17,17 +17,17 @@ internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Role
         HashSet<string> responding = [.. asked.Where(static machine => machine.Report is not null).Select(NameOf)];
 
         // A machine that does not respond has one problem, however many lines that causes.
-        IEnumerable<Problem> diagnosed =
+        IEnumerable<Defect> diagnosed =
             from finding in findings
             where Counts(finding)
             from machine in finding.Machines.DefaultIfEmpty("")
             where machine.Length == 0 || responding.Contains(machine)
             let topic = finding.Topic == MachineDiagnosis.OwnTopic ? "machines" : finding.Topic
-            select new Problem(topic, machine, finding.Text) { Advice = finding.Advice };
-        Problem[] unknown = facts.Unknown is { } reason ? [new("nodes", "", $"the nodes are not known: {reason}")] : [];
+            select new Defect(topic, machine, finding.Text) { Advice = finding.Advice };
+        Defect[] unknown = facts.Unknown is { } reason ? [new("nodes", "", $"the nodes are not known: {reason}")] : [];
         return new Examination(
             asked.ToDictionary(NameOf, static machine => machine.Role),
-            [.. diagnosed, .. unknown, .. asked.Select(FindProblem).OfType<Problem>()]);
+            [.. diagnosed, .. unknown, .. asked.Select(FindProblem).OfType<Defect>()]);
     }
 
     private static string NameOf(ClusterMachine machine) => machine.Name;
@@ -41,19 +41,19 @@ internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Role
             or { Severity: FindingSeverity.Warning, Topic: CheckDiagnosis.Topic };
 
     /// <summary>The status only warns of these, because the machine may still do its work.</summary>
-    private static Problem? FindProblem(ClusterMachine machine) => machine switch
+    private static Defect? FindProblem(ClusterMachine machine) => machine switch
     {
-        { Report: null, IsDown: true } => new(Problem.Absence, machine.Name, $"{machine.Name} is down"),
+        { Report: null, IsDown: true } => new(Defect.Absence, machine.Name, $"{machine.Name} is down"),
         { Response.IsUnsupported: true } => null,
         { Report: null } => new(
-            Problem.Silence, machine.Name, $"{machine.Name} runs, but does not respond: {machine.Response.Error}"),
+            Defect.Silence, machine.Name, $"{machine.Name} runs, but does not respond: {machine.Response.Error}"),
         { Report.DiskFreeBytes: < DiskFreeMin } => new("disk", machine.Name, $"the disk of {machine.Name} is full"),
         _ => null,
     };
 }
 
 /// <param name="Machine">Empty if it is about the whole cluster.</param>
-internal sealed record Problem(string Topic, string Machine, string Text)
+internal sealed record Defect(string Topic, string Machine, string Text)
 {
     /// <summary>The topic of a machine that is off, or cannot be reached.</summary>
     public const string Absence = "absence";
@@ -68,7 +68,7 @@ internal sealed record Problem(string Topic, string Machine, string Text)
 
     public static bool IsAbsence(string key) => key.StartsWith($"{Absence}/", StringComparison.Ordinal);
 
-    public static string Describe(IEnumerable<Problem> problems)
+    public static string Describe(IEnumerable<Defect> problems)
     {
         const int LinesMax = 3;
         return string.Join(

@@ -87,7 +87,7 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
 
         if (_course is null || age - _course.LastAt >= PeriodOf(_course, isTrial))
         {
-            Problem[] problems = FindNew(await examine(NodesOf(plan)));
+            Defect[] problems = FindNew(await examine(NodesOf(plan)));
             bool hasChanged = _course is null || _course.IsWell != (problems.Length == 0);
             _course = new Course(_course?.FirstAt ?? age, hasChanged ? age : _course!.Since, age, problems);
         }
@@ -97,7 +97,7 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
 
     private static HashSet<string> NodesOf(RolloutPlan plan) => [.. plan.Turn, .. plan.Witnesses ?? []];
 
-    private static RolloutPlan WithKnown(RolloutPlan plan, IEnumerable<Problem> more) =>
+    private static RolloutPlan WithKnown(RolloutPlan plan, IEnumerable<Defect> more) =>
         plan with { Known = [.. plan.Known!.Union(more.Select(static problem => problem.Key))] };
 
     private TimeSpan PeriodOf(Course course, bool isTrial)
@@ -122,14 +122,14 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
         string when = isTrial ? $"since the turn of {Finding.List(OnTrial)}" : "after the last turn";
         return new RolloutVerdict(
             HasPassed: false,
-            hasFailed ? $"a new problem has lasted {when}\n{Problem.Describe(course.Problems)}" : null);
+            hasFailed ? $"a new problem has lasted {when}\n{Defect.Describe(course.Problems)}" : null);
     }
 
     /// <summary>The new problems that the release has to answer for.</summary>
-    private Problem[] FindNew(Examination examination)
+    private Defect[] FindNew(Examination examination)
     {
         HashSet<string> known = [.. plan.Known!];
-        ILookup<bool, Problem> all = examination.Problems.Where(problem => !known.Contains(problem.Key))
+        ILookup<bool, Defect> all = examination.Problems.Where(problem => !known.Contains(problem.Key))
             .DistinctBy(static problem => problem.Key).ToLookup(problem => OnTrial.Contains(problem.Machine));
         if (plan.IsDecided)
         {
@@ -139,18 +139,18 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
         // A site loses its power or its connection at any time. But a master may have just locked its nodes out.
         bool IsNode(string name) => examination.Roles.GetValueOrDefault(name, MachineRole.Master) == MachineRole.Node;
         bool isMembersTurn = plan.Turn.Any(name => !IsNode(name));
-        ILookup<bool, Problem> others = all[false]
-            .Where(problem => problem.Topic != Problem.Absence || (isMembersTurn && IsNode(problem.Machine)))
+        ILookup<bool, Defect> others = all[false]
+            .Where(problem => problem.Topic != Defect.Absence || (isMembersTurn && IsNode(problem.Machine)))
             .ToLookup(problem => IsNode(problem.Machine));
 
         // One node among many has problems of its own. Nodes with and without the release are counted apart.
         ILookup<bool, string> nodes = examination.Roles.Keys.Where(IsNode).Except(OnTrial)
-            .Where(name => !known.Contains(new Problem(Problem.Absence, name, "").Key)).ToLookup(plan.Begun.Contains);
-        IEnumerable<Problem> widespread =
+            .Where(name => !known.Contains(new Defect(Defect.Absence, name, "").Key)).ToLookup(plan.Begun.Contains);
+        IEnumerable<Defect> widespread =
             from problem in others[true]
             group problem by (problem.Topic, HasRelease: plan.Begun.Contains(problem.Machine)) into same
             where same.Count() * 2 > nodes[same.Key.HasRelease].Count()
-                || (same.Count() >= SameProblemMin && same.Key.Topic != Problem.Absence)
+                || (same.Count() >= SameProblemMin && same.Key.Topic != Defect.Absence)
             from problem in same
             select problem;
         return [.. all[true], .. others[false], .. widespread];
@@ -170,7 +170,7 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
             next = next with { Witnesses = ChooseWitnesses(facts), Known = [] };
         }
 
-        IReadOnlyList<Problem> found = (await examine(NodesOf(next))).Problems;
+        IReadOnlyList<Defect> found = (await examine(NodesOf(next))).Problems;
         if (isFirst)
         {
             // 0.6.0 has given the turns so far, and nothing in it would have noticed that pods are cut off.
@@ -186,11 +186,11 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
                select problem.Text,
         ];
         IEnumerable<string> returned =
-            plan.Known!.Where(Problem.IsAbsence).Except(found.Select(static problem => problem.Key));
+            plan.Known!.Where(Defect.IsAbsence).Except(found.Select(static problem => problem.Key));
         return WithKnown(
             next with { Known = [.. plan.Known!.Except(returned)] },
             found.Where(each =>
-                each.Topic == Problem.Absence || next.Turn.Contains(each.Machine) || paths.Contains(each.Text)));
+                each.Topic == Defect.Absence || next.Turn.Contains(each.Machine) || paths.Contains(each.Text)));
     }
 
     /// <summary>The nodes that will get the release first, or any if it is not for nodes.</summary>
@@ -208,7 +208,7 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
     /// <summary>The examinations so far, by the plan's age.</summary>
     /// <param name="Since">From when on all of them have found a new problem, or all have found none.</param>
     /// <param name="Problems">Those of the last one.</param>
-    private sealed record Course(TimeSpan FirstAt, TimeSpan Since, TimeSpan LastAt, Problem[] Problems)
+    private sealed record Course(TimeSpan FirstAt, TimeSpan Since, TimeSpan LastAt, Defect[] Problems)
     {
         public bool IsWell => Problems.Length == 0;
     }

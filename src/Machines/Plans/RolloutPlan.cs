@@ -41,7 +41,7 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
     /// <summary>The nodes that are examined throughout, beside the masters and those whose turn it is.</summary>
     public IReadOnlyList<string>? Witnesses { get; init; }
 
-    /// <summary>The <see cref="Problem.Key"/> of each that was there before. Null if nobody has looked.</summary>
+    /// <summary>The <see cref="Defect.Key"/> of each that was there before. Null if nobody has looked.</summary>
     public IReadOnlyList<string>? Known { get; init; }
 
     /// <summary>The cluster's settings before this change of them.</summary>

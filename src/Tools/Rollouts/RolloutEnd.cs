@@ -27,7 +27,7 @@ internal sealed class RolloutEnd(RolloutPlan plan, string directory)
                 $"the {Words.Title} has failed: {Print(plan.Failure)}\n{DescribeReturn()}{Words.WayBack}");
         }
 
-        (MachineFacts facts, Problem[] problems) = await ExamineAsync(
+        (MachineFacts facts, Defect[] problems) = await ExamineAsync(
             facts => new RolloutOutcome(plan, facts).Stragglers.Any() && plan.IsActive);
         var outcome = new RolloutOutcome(plan, facts);
         string[] stragglers = [.. outcome.Stragglers];
@@ -73,7 +73,7 @@ internal sealed class RolloutEnd(RolloutPlan plan, string directory)
                    is RolloutPhase.Trying or RolloutPhase.Upgraded or RolloutPhase.Returning
                select machine.Name,
         ];
-        (MachineFacts facts, Problem[] problems) = await ExamineAsync(each => Kept(each).Length > 0);
+        (MachineFacts facts, Defect[] problems) = await ExamineAsync(each => Kept(each).Length > 0);
         if (Kept(facts) is [_, ..] kept)
         {
             throw new IOException($"the {Words.Title} is withdrawn, but {Finding.List(kept)} has not gone back yet");
@@ -88,29 +88,29 @@ internal sealed class RolloutEnd(RolloutPlan plan, string directory)
     private string DescribeReturn() => $"The machines run their {Words.Previous}."
         + (plan.Pending.Count == 0 ? "" : $" {Finding.List(plan.Pending)} will follow after coming back.");
 
-    private void RequireNone(Problem[] problems)
+    private void RequireNone(Defect[] problems)
     {
         if (problems.Length > 0)
         {
             bool wereKnown = Array.TrueForAll(problems, problem => plan.Known?.Contains(problem.Key) == true);
             throw new IOException(
                 $"not everything works{(wereKnown ? $", as was so before the {Words.Title}" : "")}:\n"
-                + Print(Problem.Describe(problems)));
+                + Print(Defect.Describe(problems)));
         }
     }
 
     /// <param name="isChanging">Whether a machine is about to change, so that another look is worth the wait.</param>
-    private async Task<(MachineFacts Facts, Problem[] Problems)> ExamineAsync(Func<MachineFacts, bool> isChanging)
+    private async Task<(MachineFacts Facts, Defect[] Problems)> ExamineAsync(Func<MachineFacts, bool> isChanging)
     {
         for (long started = Time.GetTimestamp(); ; await Task.Delay(Pause))
         {
             MachineFacts facts = await new MachineSurvey(directory, SurveyTimeout, Time) { Checks = true }.RunAsync();
 
             // A machine that does not respond cannot be reached, whatever the cluster still thinks of it.
-            Problem[] problems =
+            Defect[] problems =
             [
                 .. Examination.Of(facts, MachineDiagnosis.Of(facts)).Problems
-                    .Where(static problem => !Problem.IsAbsence(problem.Key)),
+                    .Where(static problem => !Defect.IsAbsence(problem.Key)),
             ];
             bool mayPass = isChanging(facts) || problems.Any(problem => plan.Known?.Contains(problem.Key) != true);
             if (!mayPass || Time.GetElapsedTime(started) > Patience)
