@@ -80,7 +80,10 @@ public sealed partial class LimitTests
         ? ValueOf(field)
         : member.DeclaringType!.GetConstructors().SelectMany(static constructor => constructor.GetParameters())
             .FirstOrDefault(parameter => parameter.Name == member.Name && parameter.HasDefaultValue)?.DefaultValue
-            ?? ((PropertyInfo)member).GetValue(Activator.CreateInstance(member.DeclaringType, nonPublic: true));
+            ?? ValueOf((PropertyInfo)member);
+
+    private static object? ValueOf(PropertyInfo property) => property.GetValue(
+        property.GetMethod!.IsStatic ? null : Activator.CreateInstance(property.DeclaringType!, nonPublic: true));
 
     /// <summary>The constant of a generic type can only be read from the metadata.</summary>
     private static object? ValueOf(FieldInfo field) =>
