@@ -200,7 +200,8 @@ internal sealed partial class StolenNodePageTests
             "wait");
     }
 
-    private static void RequireEndAtExpiry(PageMachine master, PageMachine thief)
+    /// <summary>curl answers no ping, so a last request of the master for this node can end its tunnel early.</summary>
+    private static void RequireEndAtExpiry(PageMachine master, PageMachine thief, int triesLeft = 2)
     {
         var brief = BriefCertificate.Issue(master, "m2", TimeSpan.FromSeconds(15));
         thief.Write("brief.pem", brief.Pem);
@@ -208,6 +209,12 @@ internal sealed partial class StolenNodePageTests
         string status = thief.Try(TunnelCommand("m2", "-m 40 --cert brief.pem")).Output;
 
         Assert.That(status, Does.StartWith("101"));
+        if (DateTimeOffset.UtcNow < brief.End && triesLeft > 0)
+        {
+            RequireEndAtExpiry(master, thief, triesLeft - 1);
+            return;
+        }
+
         Assert.That(DateTimeOffset.UtcNow - brief.End, Is.InRange(TimeSpan.Zero, TimeSpan.FromSeconds(13)));
         Assert.That(AskForTunnel(thief, "m2", "--cert brief.pem"), Is.Not.EqualTo("101"));
     }
