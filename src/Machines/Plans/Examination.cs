@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;
 
@@ -29,6 +30,9 @@ internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Role
             asked.ToDictionary(NameOf, static machine => machine.Role),
             [.. diagnosed, .. unknown, .. asked.Select(FindProblem).OfType<Defect>()]);
     }
+
+    /// <summary>A name that was not asked, such as the empty one of the cluster, is no node's.</summary>
+    public bool IsNode(string name) => Roles.GetValueOrDefault(name, MachineRole.Master) == MachineRole.Node;
 
     private static string NameOf(ClusterMachine machine) => machine.Name;
 
@@ -64,9 +68,12 @@ internal sealed record Defect(string Topic, string Machine, string Text)
     public string Advice { get; init; } = "";
 
     /// <summary>Stays the same while the text changes. A machine that goes down is silent first.</summary>
+    [JsonIgnore]
     public string Key => $"{(Topic == Silence ? Absence : Topic)}/{Machine}";
 
     public static bool IsAbsence(string key) => key.StartsWith($"{Absence}/", StringComparison.Ordinal);
+
+    public static string MachineOf(string key) => key[(key.LastIndexOf('/') + 1)..];
 
     public static string Describe(IEnumerable<Defect> problems)
     {

@@ -11,7 +11,7 @@ namespace Keelson.Machines.Plans;
 /// <param name="examine">Examines the masters, the arbiter, and the given nodes.</param>
 internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, Task<Examination>> examine)
 {
-    /// <summary>An examination costs the same in a cluster of any size.</summary>
+    /// <summary>Most examinations cost the same in a cluster of any size.</summary>
     private const int WitnessesMax = 10;
 
     /// <summary>This many nodes with the same new problem are no coincidence.</summary>
@@ -21,6 +21,7 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
     private static readonly TimeSpan WatchPeriod = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan IllWatchPeriod = TimeSpan.FromSeconds(30);
 
+    private readonly NodeWatch _nodes = new(plan);
     private Course? _course;
 
     private Release Release => plan.Release;
@@ -40,10 +41,28 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
         RolloutPlan next = new RolloutRules(plan, facts, age) { Verdict = verdict }.Next();
         bool needsBaseline = next.Stage == RolloutStage.Upgrading
             && ((plan.Turn.Count == 0 && next.Turn.Count > 0) || next is { IsWatched: true, Known: null });
-        return ReferenceEquals(next, plan) || (needsBaseline && !judges) ? null
-            : needsBaseline ? await AddBaselineAsync(next, facts)
-            : next;
+        if (ReferenceEquals(next, plan) || (needsBaseline && !judges))
+        {
+            return null;
+        }
+
+        if (plan.IsWatched)
+        {
+            next = next with { Watched = plan.Watched + age };
+        }
+
+        return needsBaseline ? UnlessEarly(await AddBaselineAsync(next, facts), age) : next;
     }
+
+    /// <summary>
+    /// A machine that has just gone back may not work yet. Its problem must not pass for one of its own, which would
+    /// hide the same from the release.
+    /// </summary>
+    private RolloutPlan? UnlessEarly(RolloutPlan next, TimeSpan age) =>
+        plan is { IsWatched: true, Known: { } known } && age < Release.Timeout
+        && next.Known!.Except(known).Any(key => next.Turn.Intersect(plan.Begun).Contains(Defect.MachineOf(key)))
+            ? null
+            : next;
 
     /// <summary>
     /// The first master that works does, so that problems are compared from one point of view, and machines are
@@ -87,15 +106,23 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
 
         if (_course is null || age - _course.LastAt >= PeriodOf(_course, isTrial))
         {
-            Defect[] problems = FindNew(await examine(NodesOf(plan)));
+            Examination examination = await examine(isTrial ? NodesOf(plan) : [.. NodesOf(plan), .. _nodes.Due(age)]);
+            Defect[] problems = FindNew(examination);
+            if (!isTrial)
+            {
+                _nodes.See(examination, age);
+            }
+
             bool hasChanged = _course is null || _course.IsWell != (problems.Length == 0);
             _course = new Course(_course?.FirstAt ?? age, hasChanged ? age : _course!.Since, age, problems);
         }
 
-        return Judge(_course, isTrial);
+        RolloutVerdict verdict = Judge(_course, isTrial);
+        return verdict.HasPassed && !isTrial ? _nodes.Judge() : verdict;
     }
 
-    private static HashSet<string> NodesOf(RolloutPlan plan) => [.. plan.Turn, .. plan.Witnesses ?? []];
+    private static HashSet<string> NodesOf(RolloutPlan plan) =>
+        [.. plan.Turn, .. plan.Witnesses ?? [], .. (plan.Doubts ?? []).Select(static doubt => doubt.Machine)];
 
     private static RolloutPlan WithKnown(RolloutPlan plan, IEnumerable<Defect> more) =>
         plan with { Known = [.. plan.Known!.Union(more.Select(static problem => problem.Key))] };
@@ -103,8 +130,8 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
     private TimeSpan PeriodOf(Course course, bool isTrial)
     {
         // The last examination of a soak or a watch falls on its end.
-        TimeSpan end = isTrial ? course.Since + Release.Soak : Release.WatchTime;
-        TimeSpan period = isTrial ? TrialPeriod : course.IsWell ? WatchPeriod : IllWatchPeriod;
+        TimeSpan end = isTrial ? course.Since + Release.Soak : plan.WatchLeft;
+        TimeSpan period = isTrial ? TrialPeriod : course.IsWell && _nodes.IsWell ? WatchPeriod : IllWatchPeriod;
         return course.IsWell && end > course.LastAt && end - course.LastAt < period ? end - course.LastAt : period;
     }
 
@@ -137,17 +164,18 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
         }
 
         // A site loses its power or its connection at any time. But a master may have just locked its nodes out.
-        bool IsNode(string name) => examination.Roles.GetValueOrDefault(name, MachineRole.Master) == MachineRole.Node;
-        bool isMembersTurn = plan.Turn.Any(name => !IsNode(name));
+        Func<string, bool> isNode = examination.IsNode;
+        bool isMembersTurn = !plan.Turn.All(isNode);
         ILookup<bool, Defect> others = all[false]
-            .Where(problem => problem.Topic != Defect.Absence || (isMembersTurn && IsNode(problem.Machine)))
-            .ToLookup(problem => IsNode(problem.Machine));
+            .Where(problem => problem.Topic != Defect.Absence || (isMembersTurn && isNode(problem.Machine)))
+            .ToLookup(problem => isNode(problem.Machine));
 
         // One node among many has problems of its own. Nodes with and without the release are counted apart.
-        ILookup<bool, string> nodes = examination.Roles.Keys.Where(IsNode).Except(OnTrial)
+        ILookup<bool, string> nodes = (plan.Witnesses ?? []).Where(isNode).Except(OnTrial)
             .Where(name => !known.Contains(new Defect(Defect.Absence, name, "").Key)).ToLookup(plan.Begun.Contains);
         IEnumerable<Defect> widespread =
             from problem in others[true]
+            where nodes[plan.Begun.Contains(problem.Machine)].Contains(problem.Machine)
             group problem by (problem.Topic, HasRelease: plan.Begun.Contains(problem.Machine)) into same
             where same.Count() * 2 > nodes[same.Key.HasRelease].Count()
                 || (same.Count() >= SameProblemMin && same.Key.Topic != Defect.Absence)
@@ -185,24 +213,27 @@ internal sealed class RolloutJudge(RolloutPlan plan, Func<IReadOnlySet<string>, 
                where problem.Topic == ExchangeDiagnosis.Topic && next.Turn.Contains(problem.Machine)
                select problem.Text,
         ];
-        IEnumerable<string> returned =
-            plan.Known!.Where(Defect.IsAbsence).Except(found.Select(static problem => problem.Key));
+        string[] returned =
+            [.. plan.Known!.Where(Defect.IsAbsence).Except(found.Select(static problem => problem.Key))];
+        HashSet<string> unseen = [.. next.Turn, .. returned.Select(Defect.MachineOf).Except(plan.Begun)];
         return WithKnown(
             next with { Known = [.. plan.Known!.Except(returned)] },
             found.Where(each =>
-                each.Topic == Defect.Absence || next.Turn.Contains(each.Machine) || paths.Contains(each.Text)));
+                each.Topic == Defect.Absence || unseen.Contains(each.Machine) || paths.Contains(each.Text)));
     }
 
-    /// <summary>The nodes that will get the release first, or any if it is not for nodes.</summary>
+    /// <summary>
+    /// The nodes that will get the release first, or any if it is not for nodes. Silent ones take the places that are
+    /// left, since they may be back in a moment.
+    /// </summary>
     private string[] ChooseWitnesses(MachineFacts facts)
     {
-        HashSet<string> nodes =
-        [
-            .. from each in facts.Machines where each is { Role: MachineRole.Node, Report: not null } select each.Name,
-        ];
+        ILookup<bool, string> byResponse = facts.Machines
+            .Where(static each => each is { Role: MachineRole.Node, IsKubelet: false })
+            .ToLookup(static each => each.Report is not null, static each => each.Name);
         IEnumerable<string> order =
-            [Release.First ?? "", .. plan.Begun, .. plan.Pending, .. nodes.Order(StringComparer.Ordinal)];
-        return plan.IsDecided ? [] : [.. order.Distinct().Where(nodes.Contains).Take(WitnessesMax)];
+            [Release.First ?? "", .. plan.Begun, .. plan.Pending, .. byResponse[true].Order(StringComparer.Ordinal)];
+        return plan.IsDecided ? [] : [.. order.Intersect(byResponse[true]).Union(byResponse[false]).Take(WitnessesMax)];
     }
 
     /// <summary>The examinations so far, by the plan's age.</summary>
@@ -221,4 +252,7 @@ internal sealed record RolloutVerdict(bool HasPassed, string? Failure = null)
     public static RolloutVerdict Passed { get; } = new(HasPassed: true);
 
     public static RolloutVerdict Open { get; } = new(HasPassed: false);
+
+    /// <summary>What is to be added to <see cref="RolloutPlan.Doubts"/>.</summary>
+    public IReadOnlyList<Defect> Doubts { get; init; } = [];
 }

@@ -11,6 +11,9 @@ namespace Keelson.Machines.Plans;
 /// </summary>
 internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
 {
+    /// <summary>In a large cluster some node takes another turn in most hours, and the watch has to end.</summary>
+    private const int WatchesMax = 3;
+
     /// <summary>Those that have yet to finish their turn in this stage.</summary>
     public required IReadOnlyList<string> Pending { get; init; }
 
@@ -32,6 +35,9 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
     /// <summary>Whether all guards still watch after the last turn, so that a failure takes all back.</summary>
     public bool IsWatched { get; init; }
 
+    /// <summary>How long the watch had lasted when this version was written.</summary>
+    public TimeSpan Watched { get; init; }
+
     /// <summary>Those whose turn came after the watch, and whose guards still watch. Each goes back alone.</summary>
     public IReadOnlyList<string>? Latecomers { get; init; }
 
@@ -43,6 +49,12 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
 
     /// <summary>The <see cref="Defect.Key"/> of each that was there before. Null if nobody has looked.</summary>
     public IReadOnlyList<string>? Known { get; init; }
+
+    /// <summary>
+    /// New problems of single nodes in the watch. Each makes its node go back and take another turn, and counts against
+    /// the release if it is new again after that.
+    /// </summary>
+    public IReadOnlyList<Defect>? Doubts { get; init; }
 
     /// <summary>The cluster's settings before this change of them.</summary>
     public IReadOnlyList<string>? FormerSettings { get; init; }
@@ -69,6 +81,12 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
     [JsonIgnore]
     public bool IsDecided => HasArrived && !IsWatched;
 
+    /// <summary>How long this version has to last for the watch to end. Each step begins the watch anew.</summary>
+    [JsonIgnore]
+    public TimeSpan WatchLeft => IsWatched
+        ? new(Math.Clamp(((Release.WatchTime * WatchesMax) - Watched).Ticks, 0, Release.WatchTime.Ticks))
+        : Release.WatchTime;
+
     /// <exception cref="IOException">The bytes are no plan.</exception>
     public static RolloutPlan Parse(ReadOnlySpan<byte> value)
     {
@@ -94,14 +112,19 @@ internal sealed record RolloutPlan(Release Release, RolloutStage Stage)
 
     public RolloutOrder OrderFor(string machine)
     {
+        int retries = IsWatched ? DoubtsOf(machine).Count() : 0;
+
         // A machine that joins during the watch has no turn to wait for.
-        bool isNewcomer = IsWatched && !Release.IsProgram && !Pending.Contains(machine);
+        bool isNewcomer = IsWatched && !Release.IsProgram && !Pending.Contains(machine) && retries == 0;
         return new(Release, Stage, Turn.Contains(machine) || isNewcomer)
         {
             IsRecalled = Recalled?.Contains(machine) == true,
             IsSettled = IsDecided && !Turn.Contains(machine) && Latecomers?.Contains(machine) != true,
+            Retries = retries,
         };
     }
+
+    public IEnumerable<Defect> DoubtsOf(string machine) => (Doubts ?? []).Where(doubt => doubt.Machine == machine);
 
     /// <summary>No further machine gets the release. Unless that is decided, those that have it go back.</summary>
     public RolloutPlan Withdraw(string reason)
@@ -187,6 +210,9 @@ internal sealed record RolloutOrder(Release Release, RolloutStage Stage, bool Ha
 
     /// <summary>Whether it keeps the release for good, if it has that.</summary>
     public bool IsSettled { get; init; }
+
+    /// <summary>How many doubts are about it. Whenever that grows, it goes back for another turn.</summary>
+    public int Retries { get; init; }
 }
 
 internal enum RolloutStage

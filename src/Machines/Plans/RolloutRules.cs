@@ -103,10 +103,25 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
             return plan.Expect(again);
         }
 
-        // A machine may be silent because it hangs, and its guard needs time to say so.
-        TimeSpan delay = watched.Any(IsSilent) ? LongestTurn(plan.Release.Timeout) : default;
+        if (Verdict.Doubts.Count > 0)
+        {
+            return plan with { Doubts = [.. plan.Doubts ?? [], .. Verdict.Doubts] };
+        }
+
         bool isWatching = plan.IsWatched || plan.Latecomers is not null;
-        return isWatching && Verdict.HasPassed && age >= plan.Release.WatchTime + delay ? plan.EndWatch() : null;
+        return isWatching && Verdict.HasPassed && age >= plan.WatchLeft + DelayOf(watched) ? plan.EndWatch() : null;
+    }
+
+    /// <summary>How much later the watch of these machines ends.</summary>
+    private TimeSpan DelayOf(IReadOnlyList<string> watched)
+    {
+        // A machine may be silent because it hangs, and its guard needs time to say so.
+        bool isAwaited = watched.Any(IsSilent) || (plan.IsWatched && plan.Pending.Any(IsDoubted));
+
+        // Masters that are cut off from most nodes have seen nothing of the release there.
+        string[] nodes = [.. watched.Where(IsNode)];
+        bool isBlind = plan.IsWatched && nodes.Count(IsSilent) * 2 > nodes.Length;
+        return (isAwaited ? LongestTurn(plan.Release.Timeout) : default) + (isBlind ? plan.WatchLeft : default);
     }
 
     /// <param name="final">The step that follows the last turn.</param>
@@ -136,13 +151,21 @@ internal sealed class RolloutRules(RolloutPlan plan, MachineFacts facts, TimeSpa
 
     private bool IsSilent(string name) => _machines[name].Any(static each => each.Report is null);
 
-    private bool HasGoneBack(string name) => ProgressOf(name)?.Phase is RolloutPhase.Returning or RolloutPhase.Returned;
+    private bool IsDoubted(string name) => plan.DoubtsOf(name).Any();
+
+    /// <summary>A node that cannot take its second turn, as on a full disk, cannot clear the release.</summary>
+    private bool HasGoneBack(string name) => ProgressOf(name)?.Phase switch
+    {
+        RolloutPhase.Returning or RolloutPhase.Returned => true,
+        RolloutPhase.Refused => IsDoubted(name),
+        _ => false,
+    };
 
     private RolloutProgress? ProgressOf(string name) => ProgressOf(_machines[name].FirstOrDefault(), plan.Release);
 
     private string? FindFailure(string name) =>
         ProgressOf(name) is { Phase: RolloutPhase.Refused or RolloutPhase.Returning or RolloutPhase.Returned } failed
-            ? $"{name}: {failed.Reason}"
+            ? $"{name}: {failed.Reason}\n{Defect.Describe(plan.DoubtsOf(name))}".TrimEnd()
             : null;
 
     /// <summary>A turn ends only as a whole: a machine that is about to begin must not pass for untouched.</summary>

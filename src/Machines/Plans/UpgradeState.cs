@@ -29,6 +29,12 @@ internal sealed record UpgradeState(Release Release, RolloutPhase Phase, string 
     /// <summary>Whether it has gone back for something that need not be the release's fault.</summary>
     public bool IsUnproven { get; init; }
 
+    /// <summary>The <see cref="RolloutOrder.Retries"/> that it has followed.</summary>
+    public int Retries { get; init; }
+
+    /// <summary>Whether it goes back for one of those, which the masters judge and not the machine.</summary>
+    public bool IsRetrying { get; init; }
+
     /// <summary>When the guard started the previous program again.</summary>
     public DateTimeOffset? ReturnedAt { get; init; }
 

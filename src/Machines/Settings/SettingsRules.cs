@@ -54,6 +54,10 @@ internal static class SettingsRules
                 record with { Trial = trial with { Phase = RolloutPhase.Trying, FormerFlags = record.LastFlags } },
             (RolloutPhase.Upgraded, { Stage: RolloutStage.Returning, HasTurn: true } or { IsRecalled: true }) =>
                 TurnBack(record, reason: null),
+            (RolloutPhase.Upgraded, { Retries: var retries }) when retries > trial.Retries =>
+                TurnBack(record with { Trial = trial with { Retries = retries, IsRetrying = true } }, reason: null),
+            (RolloutPhase.Checked, { Stage: RolloutStage.Returning, HasTurn: true }) =>
+                record with { Trial = trial with { Phase = RolloutPhase.Returned } },
             _ => record,
         };
     }
@@ -66,7 +70,9 @@ internal static class SettingsRules
             : Start(TurnBack(record, $"it has ended soon after each of {StartsMax} starts")),
         { Phase: RolloutPhase.Returning } trial => record with
         {
-            Trial = trial with { Phase = RolloutPhase.Returned },
+            Trial = trial.IsRetrying
+                ? trial with { Phase = RolloutPhase.Checked, IsRetrying = false, Starts = 0 }
+                : trial with { Phase = RolloutPhase.Returned },
             LastFlags = trial.FormerFlags,
             Membership = record.Membership is { IsMaster: true } master && trial.FormerFlags is { } flags
                 ? master with { Flags = flags }

@@ -54,6 +54,14 @@ internal static class UpgradeFolder
         RandomAccess.SetLength(file, bytes);
     }
 
+    /// <summary>Frees room for the state. The rest stays, because a program that fills the disk still runs.</summary>
+    public static void ShrinkReserve()
+    {
+        const int StepBytes = 256 << 10;
+        using var file = File.OpenHandle(Reserve, FileMode.Open, FileAccess.Write);
+        RandomAccess.SetLength(file, Math.Max(0, RandomAccess.GetLength(file) - StepBytes));
+    }
+
     public static void ReleaseReserve() => DeleteFile(Reserve);
 
     /// <summary>Deletes what only a guard needs.</summary>

@@ -111,8 +111,7 @@ internal sealed class UpgradeFollower(
         UpgradeState? state = ReadState() is { } known && known.Release.Id == order?.Release.Id ? known : null;
         if (order is not null && state is not null && UpgradeRules.Follow(order, state, Time.GetUtcNow()) != state)
         {
-            state = await UpgradeFolder.ChangeAsync(
-                now => now is null ? null : UpgradeRules.Follow(order, NoteReplacement(now), Time.GetUtcNow()), Time);
+            state = await RecordAsync(order, state);
             if (state is { IsChanging: true })
             {
                 await Guard.StartAsync();
@@ -134,6 +133,23 @@ internal sealed class UpgradeFollower(
                 return await FinishAsync();
             default:
                 return true;
+        }
+    }
+
+    /// <summary>The guard learns of an order to go back only from the state, so a full disk must take that.</summary>
+    private async Task<UpgradeState?> RecordAsync(RolloutOrder order, UpgradeState state)
+    {
+        UpgradeState? Follow(UpgradeState? now) =>
+            now is null ? null : UpgradeRules.Follow(order, NoteReplacement(now), Time.GetUtcNow());
+
+        try
+        {
+            return await UpgradeFolder.ChangeAsync(Follow, Time);
+        }
+        catch (IOException) when (state.IsGuarded)
+        {
+            UpgradeFolder.ShrinkReserve();
+            return await UpgradeFolder.ChangeAsync(Follow, Time);
         }
     }
 

@@ -6,6 +6,8 @@ namespace Keelson.Machines.Upgrades;
 /// <summary>Decides what a running machine does with its order. Pure.</summary>
 internal static class UpgradeRules
 {
+    private const string HasProblem = "the masters have found a new problem on it";
+
     /// <summary>If the previous program reaches the cluster this soon, going back is what has helped.</summary>
     private static readonly TimeSpan CureMax = TimeSpan.FromMinutes(1);
 
@@ -15,13 +17,16 @@ internal static class UpgradeRules
         (order, state) switch
         {
             (_, { IsChanging: true } or { IsOver: true }) => state,
-            ({ Stage: RolloutStage.Upgrading }, { IsUnproven: true }) => Review(state, at),
+            ({ Stage: RolloutStage.Upgrading }, { IsUnproven: true }) =>
+                Review(state with { Retries = order.Retries }, at),
             ({ Stage: RolloutStage.Returning }, { IsUnproven: true })
                 or ({ Stage: RolloutStage.Returning, HasTurn: true }, { Phase: RolloutPhase.Checked }) =>
                 state with { Phase = RolloutPhase.Returned, IsUnproven = false },
             ({ Stage: RolloutStage.Returning, HasTurn: true } or { Stage: RolloutStage.Undone }
                 or { Stage: RolloutStage.Returning, IsRecalled: true }, _) => state.TurnBack(reason: null),
-            ({ IsRecalled: true }, _) => state.TurnBack("the masters have found a new problem on it"),
+            ({ IsRecalled: true }, _) => state.TurnBack(HasProblem),
+            (_, { Phase: RolloutPhase.Upgraded }) when order.Retries > state.Retries =>
+                state.TurnBack(HasProblem, Evidence.None) with { IsRetrying = true },
             _ => state,
         };
 
@@ -43,8 +48,9 @@ internal static class UpgradeRules
     /// <summary>Unless the evidence is enough by now, the machine takes the release again.</summary>
     private static UpgradeState Review(UpgradeState state, DateTimeOffset now)
     {
-        bool isCured = (now - state.ReturnedAt)?.Duration() < CureMax;
-        state = state with { IsUnproven = false, Suspicion = state.Suspicion + (isCured ? (int)Evidence.Hint : 0) };
+        bool isCured = !state.IsRetrying && (now - state.ReturnedAt)?.Duration() < CureMax;
+        int suspicion = state.Suspicion + (isCured ? (int)Evidence.Hint : 0);
+        state = state with { IsUnproven = false, IsRetrying = false, Suspicion = suspicion };
         return state.Suspicion >= (int)Evidence.Proof
             ? state
             : state with { Phase = RolloutPhase.Checked, Reason = null, Tries = 0 };

@@ -8,12 +8,17 @@ internal sealed partial class UpgradePageTests
     /// <summary>A flaw that shows later waits for this file, which the test makes after the last turn.</summary>
     private const string Trigger = "/run/flaw";
 
+    private const string SmallDisk =
+        "mkdir -p /var/lib/keelson-upgrade && mount -t tmpfs -o size=64m none /var/lib/keelson-upgrade";
+
+    private const string Flood = "/var/lib/keelson-upgrade/flood";
+
     private static readonly Dictionary<string, string> Flaws = new()
     {
         ["crashes"] = "exit 1",
         ["exits"] = "exit 0",
         ["never starts"] = "exec sleep 9999",
-        ["fills the disk"] = "{ cat /dev/zero >/var/lib/keelson-upgrade/flood; exit 1; }",
+        ["fills the disk"] = $"{{ cat /dev/zero >{Flood}; exit 1; }}",
         ["cuts the pod network"] = Dropping("forward", "ip saddr 0.0.0.0/0"),
         ["breaks DNS"] = Dropping("input", "th dport 53"),
         ["cuts the machine off"] = Dropping("output", "tcp dport 6443"),
@@ -23,21 +28,21 @@ internal sealed partial class UpgradePageTests
     };
 
     /// <param name="machine">The master m1, the node m2, or a pattern for both.</param>
-    [TestCase("crashes", "m1")]
-    [TestCase("exits", "m2")]
-    [TestCase("never starts", "m1")]
-    [TestCase("fills the disk", "m2")]
-    [TestCase("cuts the pod network", "m2")]
-    [TestCase("breaks DNS", "m1")]
-    [TestCase("cuts the machine off", "m2")]
-    [TestCase("hangs later", "m?")]
-    [TestCase("crashes later", "m2")]
-    [TestCase("cuts the pod network later", "m?")]
+    [TestCase("crashes", "m1", "m1: the service does not start")]
+    [TestCase("exits", "m2", "m2: the service does not start")]
+    [TestCase("never starts", "m1", "m1: still waiting for the service to start")]
+    [TestCase("fills the disk", "m2", "m2: the service does not start")]
+    [TestCase("cuts the pod network", "m2", "since the turn of m2")]
+    [TestCase("breaks DNS", "m1", "pods on m1 resolve no name")]
+    [TestCase("cuts the machine off", "m2", "m2: still waiting for the node")]
+    [TestCase("hangs later", "m?", "its process is paused")]
+    [TestCase("crashes later", "m2", "m2: the service has failed again and again")]
+    [TestCase("cuts the pod network later", "m?", "after the last turn")]
     [Category("Slow")]
-    public void BadRelease_EndsInAWorkingClusterOfOneVersion(string flaw, string machine)
+    public void BadRelease_EndsInAWorkingClusterOfOneVersion(string flaw, string machine, string reason)
     {
         PageMachine[] all = SetUp("");
-        all[1].Run("mkdir -p /var/lib/keelson-upgrade", "mount -t tmpfs -o size=64m none /var/lib/keelson-upgrade");
+        all[1].Run(SmallDisk);
         Pack(all[0], "2.0.0", $"case $(hostname) in {machine}) {Flaws[flaw]} ;; esac");
 
         ProcessResult result = Follow(all[0], Upgrade);
@@ -47,7 +52,24 @@ internal sealed partial class UpgradePageTests
         Array.ForEach(all, static each => AwaitLong(each, IsClean));
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
         all[0].Await("keelson status");
-        Assert.That(all[0].Try("keelson upgrade").Errors, Does.Contain("has failed"));
+        Assert.That(all[0].Try("keelson upgrade").Errors, Does.Contain("has failed").And.Contain(reason));
+    }
+
+    /// <summary>Every machine is ready with it, so only the masters' checks can tell.</summary>
+    [Test]
+    [Category("Slow")]
+    public void Setting_ThatCutsThePodNetwork_IsTakenBack()
+    {
+        PageMachine[] all = SetUp("");
+        all[1].Run(Rule("closed", "input", "udp dport 8472"));
+
+        all[0].Try("keelson config set pod-network=vxlan --soak 2s --timeout 30s");
+
+        ProcessResult result = all[0].Try("keelson config set");
+        Assert.That(result.ExitCode, Is.EqualTo(1), result.Text);
+        Assert.That(result.Errors, Does.Contain("has failed").And.Contain("pods cannot connect"));
+        Assert.That(all.Select(static each => each.Run("keelson config")), Has.None.Contains("vxlan"));
+        all[0].Await("keelson status");
     }
 
     [Test]
@@ -67,6 +89,24 @@ internal sealed partial class UpgradePageTests
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("2.0.0"), all[0].Try("keelson upgrade").Text);
     }
 
+    /// <param name="isOwn">Whether the node has the fault with any release.</param>
+    [Test]
+    [Category("Slow")]
+    public void FaultOfOneNode_InTheWatch_TakesAllBack_UnlessItIsItsOwn([Values] bool isOwn)
+    {
+        PageMachine[] all = SetUp("", "");
+        string flaw = Dropping("input", "th dport 53", isLater: true);
+        Pack(all[0], "2.0.0", isOwn ? "" : $"[ $(hostname) != m3 ] || {flaw}");
+        Follow(all[0], $"{Upgrade} --watch 30s").RequireSuccess();
+        all[2].Run(isOwn ? Rule("own", "input", "th dport 53") : $"touch {Trigger}");
+
+        Array.ForEach(all, static each => AwaitLong(each, IsClean));
+        string end = all[0].Try("keelson upgrade").Errors;
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo(isOwn ? "2.0.0" : "1.0.0"), end);
+        Assert.That(end, Does.Contain("pods on m3 resolve no name").And.Contain(isOwn ? "not everything" : "failed"));
+        all[2].Run("""grep -q '"retries":1' /var/lib/keelson-upgrade/state.json""");
+    }
+
     [Test]
     [Category("Slow")]
     [Follows(Page, "Cancel or roll back")]
@@ -77,15 +117,18 @@ internal sealed partial class UpgradePageTests
         string[] commands = [.. ManualPage.Read(Page).Section("Cancel or roll back").Commands];
         master.Replacements["--rollback"] = $"--rollback {Quick}";
         Pack(master, "2.0.0");
+        all[2].Run(SmallDisk);
 
         master.Start("keelson upgrade keelson_*.deb --first m3 --soak 20s", "upgrading m1");
         AwaitLong(all[2], "grep -q Upgraded /var/lib/keelson-upgrade/state.json");
+        all[2].Try($"cat /dev/zero >{Flood}");
 
         // The first may take longer than a command of a test may, and its repetition says the same.
         master.Try(commands[0]);
         Assert.That(master.Run(commands[0]), Does.Contain("is withdrawn"));
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("1.0.0"));
         all[1].Run("test ! -e /var/lib/keelson-upgrade/previous");
+        all[2].Run($"rm {Flood}");
 
         Follow(master, $"keelson upgrade keelson_*.deb {Quick}").RequireSuccess();
         Array.ForEach(all, static each => each.Await(IsClean));
@@ -112,10 +155,13 @@ internal sealed partial class UpgradePageTests
     /// <summary>Packets are dropped for as long as the release's process runs.</summary>
     private static string Dropping(string hook, string match, bool isLater = false)
     {
-        string script = $"nft 'add table ip flaw$$; add chain ip flaw$$ c {{ type filter hook {hook} priority 0; }}; "
-            + $"add rule ip flaw$$ c {match} drop'; tail --pid $$ -f /dev/null; nft delete table ip flaw$$";
+        string script = $"{Rule("flaw$$", hook, match)}; tail --pid $$ -f /dev/null; nft delete table ip flaw$$";
         return isLater ? Later(script) : Beside(script);
     }
+
+    private static string Rule(string table, string hook, string match) =>
+        $"nft 'add table ip {table}; add chain ip {table} c {{ type filter hook {hook} priority 0; }}; "
+        + $"add rule ip {table} c {match} drop'";
 
     /// <summary>For what takes longer than one command of a test may.</summary>
     private static void AwaitLong(PageMachine machine, string condition)

@@ -50,12 +50,17 @@ internal sealed class SettingsModel
         Store(Plan! with { Stage = RolloutStage.Upgrading, Pending = [.. Machines], Absent = [.. Off] });
     }
 
+    /// <summary>What <c>--cancel</c> does.</summary>
+    public void Cancel() => Store(Plan!.Withdraw("it was cancelled"));
+
     /// <param name="age">How long the plan has been unchanged.</param>
-    public void Drive(TimeSpan age)
+    /// <param name="verdict">Null if the diagnosis finds nothing.</param>
+    public void Drive(TimeSpan age, RolloutVerdict? verdict = null)
     {
         if (Plan is { IsActive: true } plan)
         {
-            Store(new RolloutRules(plan, ClusterSample.Of(Names, Respond), age).Next());
+            MachineFacts facts = ClusterSample.Of(Names, Respond);
+            Store(new RolloutRules(plan, facts, age) { Verdict = verdict ?? RolloutVerdict.Passed }.Next());
         }
     }
 

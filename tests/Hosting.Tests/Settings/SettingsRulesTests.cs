@@ -50,6 +50,35 @@ internal sealed class SettingsRulesTests
     }
 
     [Test]
+    public void Node_ThatIsDoubted_GoesBackAlone_AndWaitsForAnotherTurn()
+    {
+        var model = new SettingsModel();
+        model.Begin("a");
+        Run(model);
+
+        model.Drive(TimeSpan.Zero, RolloutVerdict.Open with { Doubts = [new("DNS", "n1", "")] });
+        Array.ForEach([.. model.Machines, .. model.Machines], model.Step);
+        Assert.That(model.Machines.Where(name => model.ValueOf(name) != "a"), Is.EqualTo(["n1"]));
+
+        Run(model);
+        Assert.That((model.Plan!.IsWatched, model.Plan.Pending.Count), Is.EqualTo((true, 0)));
+        Assert.That(model.Machines.Select(model.ValueOf), Is.All.EqualTo("a"));
+    }
+
+    [Test]
+    public void Change_ThatIsCancelledBeforeAMachineSeesItsTurn_EndsWithoutATimeout()
+    {
+        var model = new SettingsModel();
+        model.Begin("a");
+        model.Drive(TimeSpan.Zero);
+        Assert.That(model.Plan!.Turn, Is.Not.Empty);
+
+        model.Cancel();
+        Run(model);
+        Assert.That(model.Plan.Stage, Is.EqualTo(RolloutStage.Undone));
+    }
+
+    [Test]
     public void Machines_AfterAnyOutagesAndFailures_HaveTheSettledValue_OrSayWhyNot()
     {
         for (int seed = 0; seed < Seeds; seed++)

@@ -73,15 +73,56 @@ internal sealed class RolloutJudgeTests
         Assert.That(_plan.Stage, Is.EqualTo(counts ? RolloutStage.Undone : RolloutStage.Done));
     }
 
+    /// <param name="node">n1 is a witness, and n40 is none.</param>
+    /// <param name="isOwn">Whether it stays without the release.</param>
     [Test]
-    public void Watch_OfManyNodes_ExaminesFewOfThem_AndSeldom()
+    public void Problem_OfOneNode_Counts_IfItComesTwice([Values("n1", "n40")] string node, [Values] bool isOwn)
+    {
+        bool Fails() => _plan.IsWatched && (isOwn || (_phases[node] == RolloutPhase.Upgraded && _plan.Turn.Count == 0));
+        Begin(nodes: 40, () => Fails() ? [Finding.Error("DNS", "it is broken", "").About(node)] : []);
+        RunUntil(() => !_plan.IsActive);
+
+        Assert.That(_plan.Stage, Is.EqualTo(isOwn ? RolloutStage.Done : RolloutStage.Undone));
+        Assert.That(_plan.Doubts!.Select(static doubt => doubt.Key), Is.EqualTo([$"DNS/{node}"]));
+        Assert.That(_plan.Failure, isOwn ? Is.Empty : Does.Contain("twice").And.Contain("it is broken"));
+    }
+
+    [Test]
+    public void Problem_ThatOutlastsTheReleaseOnlyForAMoment_IsNotTheNodesOwn()
+    {
+        TimeSpan until = default;
+        Begin(nodes: 4, () =>
+        {
+            if (_plan.IsWatched && _phases["n1"] == RolloutPhase.Upgraded)
+            {
+                until = _now + Soak;
+            }
+
+            return _now < until ? [Finding.Error("DNS", "", "").About("n1")] : [];
+        });
+        RunUntil(() => !_plan.IsActive);
+        Assert.That(_plan.Stage, Is.EqualTo(RolloutStage.Undone));
+    }
+
+    [Test]
+    public void Watch_Ends_ThoughAnotherNodeFailsEveryHalfHour()
+    {
+        Finding Fault() => Finding.Error("DNS", "", "").About($"n{20 + (int)(_now.TotalMinutes / 30)}");
+        Begin(nodes: 40, () => _plan.IsWatched ? [Fault()] : []);
+        RunUntil(() => !_plan.IsActive);
+        Assert.That((_plan.Stage, _plan.Doubts!.Count > 3), Is.EqualTo((RolloutStage.Done, true)));
+    }
+
+    [Test]
+    public void Watch_OfManyNodes_ExaminesAllOfThemSeldom_AndAtItsEnd()
     {
         Begin(nodes: 60, static () => []);
         RunUntil(() => _plan.IsWatched);
         _examinations.Clear();
         RunUntil(() => !_plan.IsActive);
         Assert.That(_examinations, Has.Count.InRange(25, 35));
-        Assert.That(_examinations.Select(static each => each.Nodes), Has.All.EqualTo(10));
+        Assert.That(_examinations.Count(static each => each.Nodes > 10), Is.EqualTo(6));
+        Assert.That(_examinations[^1].Nodes, Is.GreaterThanOrEqualTo(60));
     }
 
     [Test]
@@ -109,7 +150,7 @@ internal sealed class RolloutJudgeTests
         };
     }
 
-    /// <summary>A machine restarts at once in its turn.</summary>
+    /// <summary>A machine restarts at once in its turn, and goes back at once if it is doubted.</summary>
     private void RunUntil(Func<bool> isOver)
     {
         while (!isOver())
@@ -118,8 +159,13 @@ internal sealed class RolloutJudgeTests
             var judge = new RolloutJudge(plan, Examine);
             for (; ReferenceEquals(_plan, plan); _now += TimeSpan.FromSeconds(5))
             {
-                Assert.That(_now, Is.LessThan(TimeSpan.FromHours(3)));
+                Assert.That(_now, Is.LessThan(TimeSpan.FromHours(4)));
                 _plan = judge.NextAsync(facts, _now - since).GetAwaiter().GetResult() ?? plan;
+            }
+
+            foreach (Defect doubt in (_plan.Doubts ?? []).Skip(plan.Doubts?.Count ?? 0))
+            {
+                _phases[doubt.Machine] = RolloutPhase.Checked;
             }
 
             foreach (string name in _plan.Turn)

@@ -19,4 +19,10 @@ public enum RolloutFault
 
     /// <summary>Problems that were there before count as new.</summary>
     NoBaseline,
+
+    /// <summary>The watch examines the same few nodes throughout.</summary>
+    OnlyWitnesses,
+
+    /// <summary>A node stays as it is when the masters doubt it, so a fault of its own seems to come twice.</summary>
+    NoSecondTurn,
 }

@@ -24,6 +24,7 @@ internal sealed partial class RolloutRun
 
     private ReleaseFlaw FlawOf(RolloutMachine machine) =>
         machine.HasRelease && _showsOnNodes != machine.IsMember && _now - machine.Started > _onset
+        && _victims?.Contains(machine) != false
             ? _flaw
             : ReleaseFlaw.None;
 
@@ -119,7 +120,9 @@ internal sealed partial class RolloutRun
 
     private Examination Examine(RolloutMachine own, IReadOnlySet<string> nodes)
     {
-        MachineFacts facts = Survey(own, nodes.Contains, nodes.Contains);
+        bool Asks(string node) => nodes.Contains(node)
+            && (fault != RolloutFault.OnlyWitnesses || !_plan.IsWatched || _plan.Witnesses!.Contains(node));
+        MachineFacts facts = Survey(own, Asks, Asks);
         IEnumerable<Finding> findings =
             from machine in _machines
             from topic in FaultsOf(machine)

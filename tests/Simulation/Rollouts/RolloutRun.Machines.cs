@@ -97,6 +97,11 @@ internal sealed partial class RolloutRun
     private void Follow(RolloutMachine machine)
     {
         RolloutOrder order = _plan.OrderFor(machine.Name);
+        if (fault == RolloutFault.NoSecondTurn)
+        {
+            order = order with { Retries = 0 };
+        }
+
         if (machine.State is { } known)
         {
             Record(machine, UpgradeRules.Follow(order, known, Date));

@@ -24,6 +24,9 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
     /// <summary>Null if the flaw shows on all machines; otherwise whether on nodes or on members.</summary>
     private bool? _showsOnNodes;
 
+    /// <summary>Null unless the flaw shows on only one or two nodes, as with a rare kind of hardware.</summary>
+    private RolloutMachine[]? _victims;
+
     private TimeSpan _onset;
     private TimeSpan? _cancelAt;
     private RolloutPlan _plan = null!;
@@ -57,7 +60,8 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
             violation = found.Message;
         }
 
-        return new SeedReport(seed, $"{_flaw} after {_onset}, on nodes: {_showsOnNodes}, fault {fault}")
+        string where = _victims is null ? $"nodes: {_showsOnNodes}" : $"{_victims.Length} of {Nodes.Count()} nodes";
+        return new SeedReport(seed, $"{_flaw} after {_onset}, on {where}, fault {fault}")
         {
             Violation = violation,
             Journal = string.Join('\n', _journal),
@@ -89,7 +93,7 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
 
     private void Begin()
     {
-        int nodes = Draw(8) == 0 ? 25 : 3 + Draw(3);
+        int nodes = Draw(8) == 0 || fault == RolloutFault.OnlyWitnesses ? 25 : 3 + Draw(3);
         _machines.AddRange(
             from name in Shapes[Draw(Shapes.Length)].Split(' ').Concat(Enumerable.Range(1, nodes).Select(n => $"n{n}"))
             select new RolloutMachine(
@@ -128,6 +132,13 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
         {
             _showsOnNodes = true;
         }
+
+        // The last node may be off for the whole watch, and no watch finds a flaw on a machine that is off.
+        if (IsBad && _showsOnNodes != false && Draw(2) == 0)
+        {
+            RolloutMachine[] nodes = [.. Nodes.SkipLast(1)];
+            _victims = [.. Enumerable.Range(0, 1 + Draw(2)).Select(_ => nodes[Draw(nodes.Length)]).Distinct()];
+        }
     }
 
     /// <summary>Things that happen with any release. None of them may take a good one back.</summary>
@@ -146,7 +157,8 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
         }
 
         // A long outage in a machine's turn, or of most nodes in a master's, is taken for the release's doing.
-        bool mayLast = _plan is { IsWatched: true, Turn.Count: 0, Pending.Count: 0 };
+        bool mayLast = _plan is { IsWatched: true, Turn.Count: 0, Pending.Count: 0 }
+            && _victims?.Contains(victim) != true;
         TimeSpan until = _now + (mayLast ? DrawSeconds(10, 5000) : DrawSeconds(10, 90));
         victim.Mishaps++;
         switch (Draw(5))
@@ -186,7 +198,8 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
             _reached is null || _machines.TrueForAll(each => !each.HasRelease || _reached.Contains(each.Name)),
             "a withdrawn release has reached another machine");
         Require(
-            !IsBad || _onset > TimeSpan.Zero || Nodes.Count(node => _plan.Begun.Contains(node.Name)) <= 1,
+            !IsBad || _onset > TimeSpan.Zero || _victims is not null
+                || Nodes.Count(node => _plan.Begun.Contains(node.Name)) <= 1,
             "a release that fails at once has reached a second node");
         if (_plan.Release.First is { } first && Nodes.Count(node => _plan.Begun.Contains(node.Name)) == 1)
         {

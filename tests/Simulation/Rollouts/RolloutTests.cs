@@ -16,11 +16,19 @@ public sealed class RolloutTests
         Assert.That(new RolloutRun(1, flaw).Run().TraceHash, Is.EqualTo(reports[0].TraceHash));
     }
 
+    [TestCase(272407377, TestName = "Nodes_ThatAreOffAtTheStart_StillShowThatMastersLockThemOut")]
+    [TestCase(272407834, TestName = "Watch_WhoseMasterIsOffline_DoesNotEndUnseen")]
+    [TestCase(272409655, TestName = "Node_ThatComesBackWithAFaultOfItsOwn_TakesNothingBack")]
+    public void Seed_ThatOnceFailed_Passes(int seed) =>
+        Assert.That(new RolloutRun((ulong)seed).Run().Violation, Is.Null);
+
     [TestCase(RolloutFault.NoWatch, ReleaseFlaw.Crashes, "has become the cluster's")]
     [TestCase(RolloutFault.NoDiagnosis, ReleaseFlaw.CutsThePodNetwork, "a second node")]
     [TestCase(RolloutFault.GuardMissesHangs, ReleaseFlaw.Hangs, "does not end")]
     [TestCase(RolloutFault.EveryReturnBlames, ReleaseFlaw.None, "was taken back")]
     [TestCase(RolloutFault.NoBaseline, ReleaseFlaw.None, "was taken back")]
+    [TestCase(RolloutFault.OnlyWitnesses, ReleaseFlaw.CutsThePodNetwork, "has become the cluster's")]
+    [TestCase(RolloutFault.NoSecondTurn, ReleaseFlaw.None, "was taken back")]
     public void Run_WithAPlantedFault_IsFoundOut(RolloutFault fault, ReleaseFlaw flaw, string violation) => Assert.That(
         Enumerable.Range(1, Seeds).Any(
             seed => new RolloutRun((ulong)seed, flaw, fault).Run().Violation?.Contains(violation) == true),

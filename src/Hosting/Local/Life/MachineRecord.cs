@@ -113,8 +113,14 @@ internal sealed record SettingsTrial(string Id, IReadOnlyList<string> Settings, 
     /// <summary>Its <see cref="MachineRecord.LastFlags"/> before, since a master remembers the new ones.</summary>
     public IReadOnlyList<string>? FormerFlags { get; init; }
 
+    /// <summary>How often the masters have had it go back for another turn.</summary>
+    public int Retries { get; init; }
+
+    /// <summary>Whether it is going back for that reason, which is no failure of the change.</summary>
+    public bool IsRetrying { get; init; }
+
     [JsonIgnore]
-    public RolloutProgress Progress => new(Id, Phase, Reason ?? "");
+    public RolloutProgress Progress => new(Id, IsRetrying ? RolloutPhase.Checking : Phase, Reason ?? "");
 }
 
 /// <param name="Urls">Their peer URLs.</param>
