@@ -15,6 +15,11 @@ if (args is [OrderComparison.Command, var store, var count, var place])
     return await OrderComparison.MeasureAsync(store, count, place);
 }
 
+if (args is [PhaseComparison.Command, var phase, var peer, var size, var directory])
+{
+    return await PhaseComparison.MeasureAsync(phase, peer, size, directory);
+}
+
 Screen.Adapt();
 Option<string[]> wanted = new("--case")
 {
@@ -83,4 +88,11 @@ documents.SetAction(line => OrderComparison.Run(
     Path.GetFullPath(line.GetRequiredValue(dataRoot)),
     line.GetRequiredValue(results)));
 root.Add(documents);
+Command phases = new("phases", "documents in short processes, beside SQLite") { orders, rounds, dataRoot, results };
+phases.SetAction(line => PhaseComparison.Run(
+    line.GetValue(orders),
+    line.GetValue(rounds),
+    Path.GetFullPath(line.GetRequiredValue(dataRoot)),
+    line.GetRequiredValue(results)));
+root.Add(phases);
 return await root.Parse(args).InvokeAsync();

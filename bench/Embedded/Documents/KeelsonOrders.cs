@@ -3,7 +3,7 @@ using Keelson.Store;
 namespace Keelson.Bench.Embedded.Documents;
 
 /// <summary>An embedded store.</summary>
-internal sealed class KeelsonOrders : IOrderStore
+internal sealed class KeelsonOrders : IChangingOrderStore
 {
     private readonly KeyValueStore _store;
     private readonly StoreCollection<BenchOrder> _orders;
@@ -22,6 +22,13 @@ internal sealed class KeelsonOrders : IOrderStore
     public Task LoadAsync(IEnumerable<BenchOrder> orders) => _orders.LoadAsync(orders, static order => order.Id);
 
     public async Task InsertAsync(BenchOrder order) => await _orders.CreateAsync(order.Id, order);
+
+    public Task InsertAsync(BenchOrder[] orders) =>
+        Task.WhenAll(orders.Select(order => _orders.PutAsync(order.Id, order).AsTask()));
+
+    public async Task UpdateAsync(BenchOrder order) => await _orders.PutAsync(order.Id, order);
+
+    public async Task BuildIndexAsync() => await _orders.AddIndex("placed", static order => order.Placed).BuildAsync();
 
     public async ValueTask<BenchOrder> FindAsync(string number) => (await _byNumber.FindAsync(number))!.Value;
 

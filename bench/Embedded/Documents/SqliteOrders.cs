@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Keelson.Bench.Embedded.Cases;
 using Keelson.Bench.Embedded.Stores;
 using Microsoft.Data.Sqlite;
 
@@ -6,7 +8,7 @@ namespace Keelson.Bench.Embedded.Documents;
 
 /// <summary>A table with the JSON and a column for each indexed part. Statements are prepared once.</summary>
 /// <remarks>A connection serves one thread at a time; several would only wait for the file's lock instead.</remarks>
-internal sealed class SqliteOrders : IOrderStore
+internal sealed class SqliteOrders : IChangingOrderStore
 {
     private const int LoadBatch = 10_000;
     private const string Tuning = "PRAGMA cache_size = -262144; PRAGMA mmap_size = 2000000000;";
@@ -17,6 +19,7 @@ internal sealed class SqliteOrders : IOrderStore
     private readonly Lock _lock = new();
     private readonly SqliteConnection _connection;
     private readonly SqliteCommand _insert;
+    private readonly SqliteCommand _update;
     private readonly SqliteCommand _find;
     private readonly SqliteCommand _newest;
 
@@ -25,9 +28,11 @@ internal sealed class SqliteOrders : IOrderStore
     {
         _connection = SqliteFile.Open(folder, isTuned ? Schema + Tuning : Schema);
         _insert = _connection.CreateCommand();
+        _update = _connection.CreateCommand();
         _find = _connection.CreateCommand();
         _newest = _connection.CreateCommand();
         _insert.CommandText = "INSERT INTO orders VALUES ($0, $1, $2, $3, $4)";
+        _update.CommandText = "UPDATE orders SET placed = $1, json = $2 WHERE id = $0";
         _find.CommandText = "SELECT json FROM orders WHERE number = $0";
         _newest.CommandText = "SELECT json FROM orders WHERE customer = $0 ORDER BY placed DESC LIMIT $1";
     }
@@ -36,10 +41,13 @@ internal sealed class SqliteOrders : IOrderStore
     {
         foreach (BenchOrder[] batch in orders.Chunk(LoadBatch))
         {
-            Insert(batch);
+            Add(batch);
         }
 
-        CreateIndexes();
+        Execute("""
+            CREATE UNIQUE INDEX by_number ON orders (number);
+            CREATE INDEX by_customer ON orders (customer, placed);
+            """);
         return Task.CompletedTask;
     }
 
@@ -47,9 +55,27 @@ internal sealed class SqliteOrders : IOrderStore
     {
         lock (_lock)
         {
-            Insert(order);
+            Add(order);
         }
 
+        return Task.CompletedTask;
+    }
+
+    public Task InsertAsync(BenchOrder[] orders)
+    {
+        Add(orders);
+        return Task.CompletedTask;
+    }
+
+    public Task UpdateAsync(BenchOrder order)
+    {
+        Replace(order);
+        return Task.CompletedTask;
+    }
+
+    public Task BuildIndexAsync()
+    {
+        Execute("CREATE INDEX by_time ON orders (placed)");
         return Task.CompletedTask;
     }
 
@@ -60,6 +86,7 @@ internal sealed class SqliteOrders : IOrderStore
     public void Dispose()
     {
         _insert.Dispose();
+        _update.Dispose();
         _find.Dispose();
         _newest.Dispose();
         _connection.Dispose();
@@ -67,6 +94,9 @@ internal sealed class SqliteOrders : IOrderStore
 
     private static BenchOrder Parse(byte[] json) =>
         JsonSerializer.Deserialize(json, BenchOrderJson.Default.BenchOrder)!;
+
+    private static byte[] ToJson(BenchOrder order) =>
+        JsonSerializer.SerializeToUtf8Bytes(order, BenchOrderJson.Default.BenchOrder);
 
     private static SqliteCommand Bind(SqliteCommand command, params ReadOnlySpan<object> values)
     {
@@ -97,28 +127,26 @@ internal sealed class SqliteOrders : IOrderStore
         return [.. orders];
     }
 
-    private void CreateIndexes()
+    [SuppressMessage("Security", "CA2100", Justification = "The statements are constants of this class.")]
+    private void Execute(string statements)
     {
-        using SqliteCommand indexes = _connection.CreateCommand();
-        indexes.CommandText = """
-            CREATE UNIQUE INDEX by_number ON orders (number);
-            CREATE INDEX by_customer ON orders (customer, placed);
-            """;
-        indexes.ExecuteNonQuery();
+        using SqliteCommand command = _connection.CreateCommand();
+        command.CommandText = statements;
+        command.ExecuteNonQuery();
     }
 
-    private void Insert(BenchOrder[] batch)
+    private void Add(BenchOrder[] batch)
     {
         using SqliteTransaction transaction = _connection.BeginTransaction();
         _insert.Transaction = transaction;
-        Array.ForEach(batch, Insert);
+        Array.ForEach(batch, Add);
         transaction.Commit();
         _insert.Transaction = null;
     }
 
-    private void Insert(BenchOrder order)
-    {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(order, BenchOrderJson.Default.BenchOrder);
-        Bind(_insert, order.Id, order.Number, order.Customer, order.Placed, json).ExecuteNonQuery();
-    }
+    private void Add(BenchOrder order) =>
+        Bind(_insert, order.Id, order.Number, order.Customer, order.Placed, ToJson(order)).ExecuteNonQuery();
+
+    private void Replace(BenchOrder order) =>
+        ResultCheck.Require(Bind(_update, order.Id, order.Placed, ToJson(order)).ExecuteNonQuery() == 1);
 }
