@@ -486,8 +486,8 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
         try
         {
             // Done only once, however long the call waits in the overflow queue, because it may take many reads.
-            // A transaction that needs no response has no compares.
-            ReadOnlyMemory<byte> message = kind == RequestKind.Txn && response is not null
+            // A transaction that needs no response has no compares, and one without results compares few keys.
+            ReadOnlyMemory<byte> message = kind == RequestKind.Txn && response is { OmitsResults: false }
                 ? engine.Readers.CompareEarly(request.WrittenMemory)
                 : request.WrittenMemory;
             outcome = new RequestOutcome(StoreError.TooManyRequests, default, default);

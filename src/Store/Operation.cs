@@ -22,8 +22,7 @@ public abstract class Operation
     public static Operation Get(Bytes key) => Get(new RangeQuery { Keys = KeyRange.Single(key) });
 
     /// <summary>Deletes keys.</summary>
-    public static Operation Delete(KeyRange keys) =>
-        new OtherOperation(OperationKind.DeleteRange, target => RequestEncoder.DeleteRange(target, keys), () => keys);
+    public static Operation Delete(KeyRange keys) => new DeleteOperation(keys);
 
     /// <summary>
     /// A transaction inside the transaction. Its conditions are evaluated on the state before the outermost one.
@@ -36,14 +35,35 @@ public abstract class Operation
     /// </summary>
     internal virtual KeyRange Keys => default;
 
+    /// <summary>The key of a put, or of the deletion of one key; otherwise empty.</summary>
+    internal virtual Bytes WrittenKey => default;
+
     /// <summary>Writes a RequestOp as a field of a transaction.</summary>
     internal abstract void Write(ProtoBuffer target, int field);
 
     /// <summary>There may be hundreds of thousands of puts, so each is one small object.</summary>
     private sealed class PutOperation(Bytes key, Bytes value, PutOptions? options) : Operation
     {
+        internal override Bytes WrittenKey => key;
+
         internal override void Write(ProtoBuffer target, int field) =>
             RequestEncoder.PutOperation(target, field, key.Span, value.Span, options);
+    }
+
+    private sealed class DeleteOperation(KeyRange keys) : Operation
+    {
+        internal override KeyRange Keys => keys;
+
+        internal override Bytes WrittenKey => keys.End.IsEmpty ? keys.Start : default;
+
+        internal override void Write(ProtoBuffer target, int field)
+        {
+            int operation = target.BeginMessage(field);
+            int request = target.BeginMessage((int)OperationKind.DeleteRange);
+            RequestEncoder.DeleteRange(target, keys);
+            target.EndMessage(request);
+            target.EndMessage(operation);
+        }
     }
 
     private sealed class OtherOperation(OperationKind kind, Action<ProtoBuffer> write, Func<KeyRange> keys) : Operation

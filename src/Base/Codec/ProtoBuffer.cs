@@ -11,6 +11,9 @@ internal sealed class ProtoBuffer : PooledBuffer
     /// <summary>Whether the owner wants references to stored values, which it reads later, in their place.</summary>
     internal bool IsOutline { get; init; }
 
+    /// <summary>Whether the owner wants to know of a transaction only whether it has succeeded.</summary>
+    internal bool OmitsResults { get; init; }
+
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void UInt64(int field, ulong value)
     {

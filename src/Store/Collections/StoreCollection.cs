@@ -7,6 +7,7 @@ using Keelson.Store.Collections.Queries;
 using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Proposals;
 using Keelson.Store.Host.Threads;
+using Keelson.Store.Indexes;
 using Keelson.Store.Indexes.Layout;
 using Keelson.Store.Locks;
 
@@ -342,15 +343,17 @@ public sealed partial class StoreCollection<T>
     internal ItemWrite WriteOf(Bytes key, Func<KeyValue?, ItemStep?> decide) =>
         new(Prefix, key, Indexes, typeof(T), _gate, decide);
 
-    /// <summary>Each transaction has so few conditions that none is nested: etcd logs the conflicts of those.</summary>
+    /// <summary>No transaction has so many conditions that they are nested: etcd logs the conflicts of those.</summary>
     private Task<long> WriteAllAsync(
         IAsyncEnumerable<(Bytes, int, ItemWrite)> writes, IProgress<long>? progress, CancellationToken cancellation)
     {
         const int OfAllItems = 5;
         int ofEach = Indexes is { } set ? 2 + set.Declared.Count(static index => index.IsUnique) : 1;
         Task WriteAsync(List<ItemWrite> batch) => new ItemWriter(Store, [.. batch]).WriteAsync(cancellation).AsTask();
-        return new WriteBatches<ItemWrite>((GuardedWrite.FlatMax - OfAllItems) / ofEach, WriteAsync, progress)
-            .RunAsync(writes, cancellation);
+        int together = Store is KeyValueStore { IsReplicated: false }
+            ? GuardedWrites.EmbeddedItemsMax
+            : (GuardedWrite.FlatMax - OfAllItems) / ofEach;
+        return new WriteBatches<ItemWrite>(together, WriteAsync, progress).RunAsync(writes, cancellation);
     }
 
     private async ValueTask<PutResult> PutAnyAsync(

@@ -47,12 +47,14 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
     /// <inheritdoc cref="RequireAsync(CancellationToken)"/>
     /// <param name="isUnsure">Whether a write may have failed because the record has changed.</param>
     public ValueTask RequireAsync(bool isUnsure, CancellationToken cancellation) =>
-        RequireAsync(isUnsure, new StoreCaller(cancellation));
+        !isUnsure && IsFirst(Stored.Known) ? default : RequireAsync(isUnsure, new StoreCaller(cancellation));
 
     /// <summary>Makes a write depend on a record that has its version.</summary>
     public async ValueTask GuardAsync(GuardedWrite write, CancellationToken cancellation)
     {
-        VersionRecord record = await RecordAsync(earliest: 1, new StoreCaller(cancellation));
+        VersionRecord record = Stored.Known is var known && IsFirst(known)
+            ? known
+            : await RecordAsync(earliest: 1, new StoreCaller(cancellation));
         if (!Stored.IsHidden)
         {
             write.RequireUnchanged(Stored.Key, record.Modified);
@@ -65,6 +67,10 @@ internal sealed class VersionGate(StoreDeclarations declarations, Bytes prefix, 
         await RequireAsync(isUnsure: true, cancellation);
         await RecordAsync(Versions.Latest, new StoreCaller(cancellation));
     }
+
+    /// <summary>Whether neither the store nor this program has a second version. Nothing is refused then.</summary>
+    private bool IsFirst([NotNullWhen(true)] VersionRecord? record) =>
+        record is { Latest: 1 } && Declared?.Newest is null or { Latest: 1 };
 
     private async ValueTask RequireAsync(bool isUnsure, StoreCaller caller)
     {

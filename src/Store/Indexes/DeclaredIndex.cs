@@ -61,12 +61,7 @@ internal sealed class DeclaredIndex
     public Bytes[] KeysOf(StoredItem item)
     {
         Bytes[] keys = _select(item);
-        int bytes = 0;
-        foreach (Bytes key in keys)
-        {
-            bytes += key.Length;
-        }
-
+        int bytes = IndexKeys.LengthOf(keys);
         return keys.Length <= KeysMax && bytes <= KeyBytesMax
             ? keys
             : throw new ArgumentException(

@@ -15,6 +15,9 @@ internal sealed class IndexAudit(DeclaredIndex index)
     /// <summary>The check in which this program has last found no repeated keys.</summary>
     private volatile IndexCheck? _distinct;
 
+    /// <summary>Whether a query may use a check without reading anything for this audit.</summary>
+    public bool HasPassed(IndexCheck check) => IsPlaced(check) && !MayRepeatKeys(check);
+
     /// <exception cref="InvalidOperationException">An item has no known place, so any result may lack it.</exception>
     public async ValueTask RequirePlacedAsync(IndexCheck check, CancellationToken cancellation)
     {
@@ -28,7 +31,7 @@ internal sealed class IndexAudit(DeclaredIndex index)
     public async ValueTask<InvalidOperationException?> FindUnplacedAsync(
         IndexCheck check, CancellationToken cancellation)
     {
-        if (check.IsAllPlaced || (!check.State.MayHaveUnplaced && check.Stale.Count == 0))
+        if (IsPlaced(check))
         {
             return null;
         }
@@ -51,8 +54,7 @@ internal sealed class IndexAudit(DeclaredIndex index)
     /// <exception cref="UniqueIndexException">Items share a key.</exception>
     public async ValueTask RequireDistinctAsync(IndexCheck check, bool isAsked, CancellationToken cancellation)
     {
-        bool IsNeeded() =>
-            index.IsUnique && (isAsked || !(check.State.IsDistinct || _distinct?.State.Id == check.State.Id));
+        bool IsNeeded() => isAsked ? index.IsUnique : MayRepeatKeys(check);
         if (!IsNeeded())
         {
             return;
@@ -83,6 +85,23 @@ internal sealed class IndexAudit(DeclaredIndex index)
             await RecordDistinctAsync(check.State, cancellation);
         }
     }
+
+    /// <summary>
+    /// Whether a unique index gets its first mark while the collection is empty. Recording that it has no repeated keys
+    /// then spares the first query after a load the reading of all entries.
+    /// </summary>
+    public async ValueTask<bool> IsBegunDistinctAsync(IndexState state, CancellationToken cancellation)
+    {
+        var items = QueryRange.OfPrefix(index.Layout.Items);
+        return index.IsUnique && state is { Mark: null, IsDistinct: false }
+            && (await PointReads.ListAsync(index.Store, items, 1, state.Revision, cancellation)).Keys.Count == 0;
+    }
+
+    private static bool IsPlaced(IndexCheck check) =>
+        check.IsAllPlaced || (!check.State.MayHaveUnplaced && check.Stale.Count == 0);
+
+    private bool MayRepeatKeys(IndexCheck check) =>
+        index.IsUnique && !check.State.IsDistinct && _distinct?.State.Id != check.State.Id;
 
     private InvalidOperationException Explain(Bytes name, KeyValue item)
     {

@@ -85,7 +85,8 @@ internal sealed class IndexBinding(DeclaredIndex index)
     {
         ListedIndex[] alike = [.. catalog.Indexes.Where(listed => listed.Definition == index.Definition).Reverse()];
         Bytes sample = _differing ?? [];
-        Bytes[] known = [.. alike.Select(static listed => listed.Sample).Append(sample).Where(name => !name.IsEmpty)];
+        Bytes[] known = Array.FindAll(
+            [.. Array.ConvertAll(alike, static listed => listed.Sample), sample], static name => !name.IsEmpty);
         BoundIndex before = _bound;
         await _sampling.EnterAsync(cancellation);
         try

@@ -33,7 +33,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     /// <summary>The last check of an earlier revision, which the next page of its query needs again.</summary>
     private volatile IndexCheck? _past;
 
-    private volatile bool _hasScanned;
+    private volatile bool _hasWorked;
     private volatile bool _isRefused;
     private bool _isTidying;
     private int _writes;
@@ -44,38 +44,14 @@ internal sealed class IndexMonitor(DeclaredIndex index)
 
     /// <summary>The index at a revision that has all completed writes.</summary>
     public ValueTask<IndexCheck> CheckAsync(CancellationToken cancellation) =>
-        index.Store is KeyValueStore { IsReplicated: false } own && _latest is { } known
-        && known.Revision == own.Revision && known.State.Id == index.Binding.Id
-            ? new ValueTask<IndexCheck>(known)
-            : CheckAndTidyAsync(cancellation);
+        FindEmbedded() is { } check ? new(check) : CheckAndTidyAsync(cancellation);
 
     /// <summary>Afterwards the stored entries are right for all writes up to the revision of the result.</summary>
     /// <param name="progress">Receives the number of items that were repaired.</param>
-    public async ValueTask<IndexCheck> SettleAsync(IProgress<long>? progress, CancellationToken cancellation)
-    {
-        var count = new RepairCount(progress);
-        while (true)
-        {
-            IndexCheck check = await CheckLatestAsync(count, cancellation);
-            try
-            {
-                if (check.Stale.Count > 0)
-                {
-                    await Repair.RepairAsync(check.Stale.Values, check.State, cancellation);
-                    index.Comparison.NoteCheck(check.State, stale: []);
-                    count.Add(check.Stale.Count);
-                }
-            }
-            catch (StaleReadException)
-            {
-                // The program has left the stored index, so the next check is of another.
-                continue;
-            }
-
-            await TidyAsync(check.State, stale: [], cancellation);
-            return check;
-        }
-    }
+    public ValueTask<IndexCheck> SettleAsync(IProgress<long>? progress, CancellationToken cancellation) =>
+        FindEmbedded() is { Stale.Count: 0 } check && !cancellation.IsCancellationRequested
+            ? new(check)
+            : CheckAndRepairAsync(progress, cancellation);
 
     /// <summary>The index at an earlier revision; null if it was not built by then.</summary>
     /// <param name="through">As in <see cref="QueryMoment"/>, if a check of that revision has found it; else 0.</param>
@@ -83,6 +59,12 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     public async ValueTask<IndexCheck?> RecallAsync(
         IndexId id, Revision revision, Revision through, CancellationToken cancellation)
     {
+        if (_latest is { Stale.Count: 0 } last && last.State.Id == id && last.Since <= revision
+            && revision < last.Revision)
+        {
+            return last.At(revision);
+        }
+
         if (_past is { } past && (past.State.Id, past.Revision) == (id, revision))
         {
             return past;
@@ -124,10 +106,79 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     public void NoteWrites(int items)
     {
         const int Period = CheckRules.RevisionsUnmarked;
-        if ((uint)Interlocked.Add(ref _writes, items) % Period < items && !_checking.IsHeld)
+        uint writes = unchecked((uint)Interlocked.Add(ref _writes, items));
+        if (writes % CheckRules.ItemsUnmarked < items)
+        {
+            _hasWorked = true;
+        }
+
+        if (writes % Period < items && !_checking.IsHeld)
         {
             // The next query repeats what fails here, and reports it.
             _ = Task.Run(async () => await CheckAndTidyAsync(CancellationToken.None).AsTask().IgnoreFailure());
+        }
+    }
+
+    /// <summary>The check of an embedded store's newest revision, if it needs no lookup and no write.</summary>
+    private IndexCheck? FindEmbedded()
+    {
+        IndexCheck? known = _latest;
+        return FollowEmbedded() is { } check && (check == known || !CheckRules.IsMarkDue(check.State, _hasWorked))
+            ? check
+            : null;
+    }
+
+    /// <summary>Moves the last check of an embedded store over changes that have kept the index.</summary>
+    /// <returns>Null if the changes need a closer look.</returns>
+    private IndexCheck? FollowEmbedded()
+    {
+        if (index.Store is not KeyValueStore { IsReplicated: false } own || _latest is not { } known
+            || known.State.Id != index.Binding.Id)
+        {
+            return null;
+        }
+
+        Revision newest = own.Revision;
+        if (known.Revision == newest)
+        {
+            return known;
+        }
+
+        if (known.Stale.Count > 0 || _checking.IsHeld
+            || !own.Prove(new(index.Layout, known.State.Id.Number, allowsState: false), known.Revision, newest))
+        {
+            return null;
+        }
+
+        // If another caller has been quicker, its check is as good.
+        IndexCheck check = known.At(newest);
+        Interlocked.CompareExchange(ref _latest, check, known);
+        return check;
+    }
+
+    private async ValueTask<IndexCheck> CheckAndRepairAsync(IProgress<long>? progress, CancellationToken cancellation)
+    {
+        var count = new RepairCount(progress);
+        while (true)
+        {
+            IndexCheck check = await CheckLatestAsync(count, cancellation);
+            try
+            {
+                if (check.Stale.Count > 0)
+                {
+                    await Repair.RepairAsync(check.Stale.Values, check.State, cancellation);
+                    index.Comparison.NoteCheck(check.State, stale: []);
+                    count.Add(check.Stale.Count);
+                }
+            }
+            catch (StaleReadException)
+            {
+                // The program has left the stored index, so the next check is of another.
+                continue;
+            }
+
+            await TidyAsync(check.State, stale: [], cancellation);
+            return check;
         }
     }
 
@@ -140,6 +191,12 @@ internal sealed class IndexMonitor(DeclaredIndex index)
 
     private async ValueTask<IndexCheck> CheckLatestAsync(RepairCount count, CancellationToken cancellation)
     {
+        cancellation.ThrowIfCancellationRequested();
+        if (FollowEmbedded() is { } followed)
+        {
+            return followed;
+        }
+
         IndexCheck? before = _latest;
         IndexState state = await index.Binding.OpenAsync(cancellation);
         IndexCheck? FindServing() =>
@@ -212,15 +269,25 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     private async ValueTask<IndexCheck?> AdvanceAsync(
         IndexState state, int staleMax, RepairCount count, CancellationToken cancellation)
     {
-        (IAsyncEnumerable<Bytes> suspects, Func<Bytes, Revision> beforeOf) =
-            await FindSuspectsAsync(state, cancellation);
+        if (await FindSuspectsAsync(state, cancellation) is { } suspects)
+        {
+            return await ExamineAsync(suspects, state, staleMax, count, cancellation);
+        }
+
+        return new IndexCheck(state, []);
+    }
+
+    /// <inheritdoc cref="AdvanceAsync"/>
+    private async ValueTask<IndexCheck?> ExamineAsync(
+        SuspectItems suspects, IndexState state, int staleMax, RepairCount count, CancellationToken cancellation)
+    {
         Dictionary<Bytes, StaleItem> stale = [];
         bool hasRepaired = false;
-        await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
+        await foreach (Bytes[] names in suspects.Names.Chunk(IndexRepair.ItemsMax))
         {
             foreach (StaleItem item in await Repair.ExamineAsync(names, state, ComparesChanges, cancellation))
             {
-                stale[item.Name] = item with { Before = beforeOf(item.Name) };
+                stale[item.Name] = item with { Before = suspects.BeforeOf(item.Name) };
             }
 
             try
@@ -260,9 +327,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         return null;
     }
 
-    /// <summary>The names of the items that may be stale, and for each a revision from before it became so.</summary>
-    private async ValueTask<(IAsyncEnumerable<Bytes>, Func<Bytes, Revision>)> FindSuspectsAsync(
-        IndexState state, CancellationToken cancellation)
+    /// <returns>Null if the history of an embedded store proves that there are none.</returns>
+    private async ValueTask<SuspectItems?> FindSuspectsAsync(IndexState state, CancellationToken cancellation)
     {
         IndexCheck? last = _latest;
         bool goesOn = last?.Revision <= state.Revision && _changes.GoesOnFrom(last.Revision);
@@ -275,28 +341,35 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             (_latest, _recent, _past) = (null, [], null);
         }
 
+        if (index.Store is KeyValueStore { IsReplicated: false } own && after.Value > 0
+            && (buildsOnLast ? last!.Stale.Count == 0 : !await Repair.HasUnknownAsync(state, cancellation))
+            && own.Prove(new(index.Layout, state.Id.Number, allowsState: true), after, state.Revision))
+        {
+            return null;
+        }
+
         Revision since =
             buildsOnLast ? after : await index.Comparison.WidenAsync(state.Id, after, goesOn, cancellation);
-        _hasScanned |= after - since >= CheckRules.RevisionsUnmarked;
+        _hasWorked |= after - since >= CheckRules.RevisionsUnmarked;
         if (await _changes.ListAsync(since, state.Revision, cancellation) is not { } keys)
         {
-            _hasScanned |= last is null || state.Through.Value == 0;
+            _hasWorked |= last is null || state.Through.Value == 0;
             IAsyncEnumerable<Bytes> scanned =
                 Repair.ScanAsync(state, state.Through, ComparesChanges ? since : default(Revision?), cancellation);
-            return (scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
+            return new(scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
         }
 
         IEnumerable<Bytes> names = keys.Select(index.Layout.NameOfItem);
         Revision BeforeOf(Bytes name) => last!.Stale.GetValueOrDefault(name)?.Before ?? after;
         return buildsOnLast
-            ? (names.Union(last!.Stale.Keys).ToAsyncEnumerable(), BeforeOf)
-            : (names.ToAsyncEnumerable().Concat(Repair.ListUnknownAsync(state, cancellation)), _ => after);
+            ? new(names.Union(last!.Stale.Keys).ToAsyncEnumerable(), BeforeOf)
+            : new(names.ToAsyncEnumerable().Concat(Repair.ListUnknownAsync(state, cancellation)), _ => after);
     }
 
     /// <summary>Spares later checks some work. The caller's result does not depend on it.</summary>
     private async ValueTask TidyAsync(IndexState state, StaleItem[] stale, CancellationToken cancellation)
     {
-        bool isDue = CheckRules.IsMarkDue(state, _hasScanned);
+        bool isDue = CheckRules.IsMarkDue(state, _hasWorked);
         if ((stale.Length == 0 && !isDue) || _isRefused || Interlocked.Exchange(ref _isTidying, true))
         {
             return;
@@ -308,7 +381,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             index.Comparison.NoteCheck(state, stale: []);
             if (isDue)
             {
-                _hasScanned = false;
+                _hasWorked = false;
                 await MarkAsync(state, cancellation);
             }
         }
@@ -332,6 +405,10 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     {
         await index.Comparison.RecordChecksAsync(state.Id, cancellation);
         Bytes mark = index.Layout.MarkOf(state.Id.Number);
+        Operation put = Operation.Put(mark, $"{state.Revision}");
+        Operation[] puts = await index.Audit.IsBegunDistinctAsync(state, cancellation)
+            ? [put, Operation.Put(index.Layout.DistinctOf(state.Id.Number), default)]
+            : [put];
         for (IndexState? now = state; now is not null && now.Mark == state.Mark;)
         {
             Condition[] unchanged =
@@ -339,12 +416,16 @@ internal sealed class IndexMonitor(DeclaredIndex index)
                 Condition.Unchanged(index.Layout.Catalog, now.Catalog.Modified),
                 Condition.Unchanged(mark, state.Mark?.ModRevision ?? default),
             ];
-            var write = new Transaction { When = unchanged, Then = [Operation.Put(mark, $"{state.Revision}")] };
+            var write = new Transaction { When = unchanged, Then = puts };
             now = (await index.Store.TransactAsync(write, cancellation)).Succeeded
                 ? null
                 : (await index.Set.ReadAsync(revision: null, cancellation)).Of(state.Id);
         }
     }
+
+    /// <param name="Names">Of the items that may be stale.</param>
+    /// <param name="BeforeOf">For each, a revision from before it became so.</param>
+    private sealed record SuspectItems(IAsyncEnumerable<Bytes> Names, Func<Bytes, Revision> BeforeOf);
 
     private sealed class RepairCount(IProgress<long>? progress)
     {

@@ -37,7 +37,14 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
     public async ValueTask<RowPage> ReadAsync(
         QueryRange range, int limit, QueryMoment? moment, CancellationToken cancellation)
     {
-        (moment, List<Bytes> entries, bool hasMore) = await ListAsync(range, limit, moment, cancellation);
+        moment = await CheckAsync(moment, cancellation);
+        if (index.Store is KeyValueStore own && moment.Stale!.Count == 0 && moment.Revision <= own.Revision)
+        {
+            return Read(own, range, limit, moment);
+        }
+
+        (List<Bytes> entries, bool hasMore) =
+            await new CheckedEntries(index, moment).ListAsync(range, limit, cancellation);
         var keys = new Bytes[entries.Count];
         for (int at = 0; at < keys.Length; at++)
         {
@@ -93,6 +100,13 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         write.RequireQuiet(range.Below(entries), moment.Revision);
     }
 
+    /// <summary>Without stale items, a local store reads the entries and their items in one pass.</summary>
+    private RowPage Read(KeyValueStore own, QueryRange range, int limit, QueryMoment moment)
+    {
+        (List<QueryRow> rows, Bytes? last, Bytes? missing) = own.ReadRows(index.Layout, range, limit, moment);
+        return missing is { } name ? throw index.Binding.Mismatch(name) : new RowPage(moment, rows, last);
+    }
+
     /// <summary>The moment with its index and its stale items.</summary>
     private async ValueTask<QueryMoment> CheckAsync(QueryMoment? moment, CancellationToken cancellation)
     {
@@ -108,6 +122,11 @@ internal sealed class IndexReader<T>(StoreCollection<T> collection, DeclaredInde
         }
 
         IndexCheck check = await index.Monitor.CheckAsync(cancellation);
+        if (moment is null && index.Audit.HasPassed(check))
+        {
+            return check.Moment;
+        }
+
         await index.Audit.RequireDistinctAsync(check, isAsked: false, cancellation);
         if (moment is not null && moment.Revision != check.Revision)
         {

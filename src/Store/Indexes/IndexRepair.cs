@@ -77,6 +77,13 @@ internal sealed class IndexRepair(DeclaredIndex index)
             .Select(entry => IndexKeys.Split(new Bytes(entry.Key.Memory[entries.Length..])).Name);
     }
 
+    /// <summary>Whether <see cref="ListUnknownAsync"/> would name an item.</summary>
+    public async ValueTask<bool> HasUnknownAsync(IndexState state, CancellationToken cancellation)
+    {
+        QueryRange unknown = IndexKeys.Unknown.Below(Layout.EntriesOf(state.Id.Number));
+        return (await PointReads.ListAsync(Store, unknown, 1, state.Revision, cancellation)).Keys.Count > 0;
+    }
+
     /// <summary>
     /// Those of some items that are stale in a state. Only they are read with their values, and those that a program
     /// could not read: it may have been an earlier version than this one.
@@ -137,7 +144,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// <exception cref="StaleReadException">Another build has been quicker, and has given one other keys.</exception>
     public async Task RepairAsync(IEnumerable<StaleItem> items, IndexState state, CancellationToken cancellation)
     {
-        foreach (StaleItem[][] writes in items.Chunk(ItemsPerWrite).Chunk(WritesMax))
+        int together = index.Comparison.HasOtherWriters ? ItemsPerWrite : GuardedWrites.EmbeddedItemsMax;
+        foreach (StaleItem[][] writes in items.Chunk(together).Chunk(WritesMax))
         {
             await Task.WhenAll(Array.ConvertAll(writes, part => RepairTogetherAsync(part, state, cancellation)));
         }
@@ -146,8 +154,16 @@ internal sealed class IndexRepair(DeclaredIndex index)
     private static StaleItem Describe(Bytes name, KeyValue? item, Receipt receipt, OpenIndexes open, Revision seen)
     {
         StoredItem? stored = item is null ? null : new StoredItem(item);
-        ReceiptPart[]? wanted = stored is null ? null : Array.ConvertAll(
-            open.Indexes, each => new ReceiptPart(each.Number, each.Index.FindKeys(stored, receipt, open.Catalog)));
+        ReceiptPart[]? wanted = stored is null ? null : new ReceiptPart[open.Indexes.Length];
+        for (int at = 0; at < wanted?.Length; at++)
+        {
+            // A repair replaces no current and known keys, so it need not compute them.
+            (DeclaredIndex index, int number) = open.Indexes[at];
+            wanted[at] = receipt.Of(number) is { IsCurrent: true } held && !IndexKeys.AreUnknown(held.Keys)
+                ? held
+                : new ReceiptPart(number, index.FindKeys(stored!, receipt, open.Catalog));
+        }
+
         return new(new EntryChange(name, receipt, wanted, item?.Lease ?? default), item?.ModRevision ?? default, seen);
     }
 
@@ -236,6 +252,6 @@ internal sealed class IndexRepair(DeclaredIndex index)
             item.Change.AddTo(write, Layout, catalog, item.Seen);
         }
 
-        return (await Store.TransactAsync(write.Finish(), cancellation)).Succeeded;
+        return await GuardedWrites.SendAsync(Store, write, cancellation) is not null;
     }
 }

@@ -12,6 +12,9 @@ internal sealed class IndexSet
     private volatile DeclaredIndex[] _declared = [];
     private volatile IndexCatalog? _catalog;
 
+    /// <summary>The last result of <see cref="OpenAsync"/>, which nearly every write needs again.</summary>
+    private volatile OpenIndexes? _open;
+
     public IndexSet(IKeelsonStore store, IndexLayout layout) =>
         (Store, Layout, Turns) = (store, layout, new WriterTurns(this));
 
@@ -70,24 +73,10 @@ internal sealed class IndexSet
     /// A catalog that has all declared indexes, and their numbers. A write is on the condition that it is unchanged.
     /// </summary>
     /// <param name="isUnsure">Whether the one that this program knows may have failed that condition.</param>
-    public async ValueTask<OpenIndexes> OpenAsync(bool isUnsure, CancellationToken cancellation)
-    {
-        IndexCatalog? catalog = isUnsure ? (await ReadAsync(null, cancellation)).Catalog : _catalog;
-        await Turns.OthersTurn.WaitAsync(cancellation);
-        while (true)
-        {
-            DeclaredIndex[] declared = _declared;
-            if (catalog is not null && ListOpen(catalog) is var open && open.Indexes.Length == declared.Length)
-            {
-                return open;
-            }
-
-            foreach (DeclaredIndex index in declared)
-            {
-                catalog = (await index.Binding.OpenAsync(cancellation)).Catalog;
-            }
-        }
-    }
+    public ValueTask<OpenIndexes> OpenAsync(bool isUnsure, CancellationToken cancellation) =>
+        !isUnsure && _open is { } open && IsCurrent(open) && Turns.OthersTurn.IsCompleted
+            ? new(open)
+            : OpenAnewAsync(isUnsure, cancellation);
 
     /// <summary>Those declared indexes that are known to be in a catalog.</summary>
     public OpenIndexes ListOpen(IndexCatalog catalog)
@@ -141,7 +130,7 @@ internal sealed class IndexSet
     {
         if (HasRivals(settled.Catalog))
         {
-            write.RequireQuiet(QueryRange.OfKey(Layout.BypassOf(settled.Id.Number)), settled.Revision);
+            write.RequireQuiet(Layout.BypassOf(settled.Id.Number), settled.Revision);
         }
     }
 
@@ -183,6 +172,36 @@ internal sealed class IndexSet
         }
 
         return (await Store.TransactAsync(write.Finish(), cancellation)).Succeeded;
+    }
+
+    private bool IsCurrent(OpenIndexes open)
+    {
+        bool isCurrent = ReferenceEquals(open.Catalog, _catalog) && open.Indexes.Length == _declared.Length;
+        foreach ((DeclaredIndex index, int number) in open.Indexes)
+        {
+            isCurrent &= index.Binding.Id == new IndexId(open.Catalog.Seal, number);
+        }
+
+        return isCurrent;
+    }
+
+    private async ValueTask<OpenIndexes> OpenAnewAsync(bool isUnsure, CancellationToken cancellation)
+    {
+        IndexCatalog? catalog = isUnsure ? (await ReadAsync(null, cancellation)).Catalog : _catalog;
+        await Turns.OthersTurn.WaitAsync(cancellation);
+        while (true)
+        {
+            DeclaredIndex[] declared = _declared;
+            if (catalog is not null && ListOpen(catalog) is var open && open.Indexes.Length == declared.Length)
+            {
+                return _open = open;
+            }
+
+            foreach (DeclaredIndex index in declared)
+            {
+                catalog = (await index.Binding.OpenAsync(cancellation)).Catalog;
+            }
+        }
     }
 }
 

@@ -9,10 +9,9 @@ namespace Keelson.Store.Indexes;
 internal sealed class UniqueClaims(DeclaredIndex index, int number)
 {
     private readonly List<(Bytes Key, Bytes Name)> _claims = [];
-    private readonly HashSet<Bytes> _names = [];
 
-    /// <summary>For each key, the first two of these items that have it afterwards.</summary>
-    private readonly Dictionary<Bytes, (Bytes First, Bytes? Second)> _holders = [];
+    /// <summary>Each item with its keys afterwards.</summary>
+    private readonly List<(Bytes Name, Bytes[] Keys)> _items = [];
 
     /// <summary>Whether the index could place none of these items before, so that the write corrects them.</summary>
     private bool _mends = true;
@@ -25,13 +24,10 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
     public void Add(EntryChange change, Bytes[] keys)
     {
         ReceiptPart held = change.Before.Of(number);
-        _names.Add(change.Name);
+        _items.Add((change.Name, keys));
         _mends &= held.Keys.Contains(IndexKeys.Unplaced);
         foreach (Bytes key in keys)
         {
-            _holders[key] = _holders.TryGetValue(key, out (Bytes First, Bytes? Second) known)
-                ? (known.First, known.Second ?? change.Name)
-                : (change.Name, default(Bytes?));
             if (!held.IsCurrent || !held.Keys.Contains(key))
             {
                 _claims.Add((key, change.Name));
@@ -60,26 +56,55 @@ internal sealed class UniqueClaims(DeclaredIndex index, int number)
         }
 
         index.Set.GuardAgainstRivals(write, settled.State);
-        var entries = new CheckedEntries(index, settled.Moment);
         Bytes prefix = index.Layout.EntriesOf(number);
         Revision since = reads ? settled.Revision : default;
+        Dictionary<Bytes, (Bytes First, Bytes? Second)>? holders = _items.Count > 1 ? ListHolders() : null;
+        HashSet<Bytes>? names = reads ? [.. _items.Select(static item => item.Name)] : null;
         foreach ((Bytes key, Bytes name) in _claims)
         {
-            var holders = QueryRange.OfPrefix(key);
-            write.RequireQuiet(holders.Below(prefix), since);
-            if (_holders[key] is (var first, { } second))
+            write.RequireQuiet(QueryRange.OfPrefix(IndexLayout.Concat(prefix, key)), since, areFew: true);
+            if (holders?[key] is (var first, { } second))
             {
                 return new UniqueIndexException(index.Definition.Name, first == name ? second : first);
             }
 
-            List<Bytes> found =
-                reads ? (await entries.ListAsync(holders, _names.Count + 1, cancellation)).Entries : [];
-            foreach (Bytes holder in found.Select(static entry => IndexKeys.Split(entry).Name))
+            if (names is not null && await FindOtherAsync(key, names, settled, cancellation) is { } other)
             {
-                if (!_names.Contains(holder))
-                {
-                    return new UniqueIndexException(index.Definition.Name, holder);
-                }
+                return new UniqueIndexException(index.Definition.Name, other);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>For each key, the first two of these items that have it afterwards.</summary>
+    private Dictionary<Bytes, (Bytes First, Bytes? Second)> ListHolders()
+    {
+        var holders = new Dictionary<Bytes, (Bytes First, Bytes? Second)>(_items.Count);
+        foreach ((Bytes name, Bytes[] keys) in _items)
+        {
+            foreach (Bytes key in keys)
+            {
+                holders[key] = holders.TryGetValue(key, out (Bytes First, Bytes? Second) known)
+                    ? (known.First, known.Second ?? name)
+                    : (name, default(Bytes?));
+            }
+        }
+
+        return holders;
+    }
+
+    /// <summary>The name of an item that has a key, and is not among these; null if there is none.</summary>
+    private async ValueTask<Bytes?> FindOtherAsync(
+        Bytes key, HashSet<Bytes> names, IndexCheck settled, CancellationToken cancellation)
+    {
+        var entries = new CheckedEntries(index, settled.Moment);
+        List<Bytes> found = (await entries.ListAsync(QueryRange.OfPrefix(key), names.Count + 1, cancellation)).Entries;
+        foreach (Bytes holder in found.Select(static entry => IndexKeys.Split(entry).Name))
+        {
+            if (!names.Contains(holder))
+            {
+                return holder;
             }
         }
 

@@ -36,6 +36,12 @@ internal sealed class TxnApplier(
         }
 
         _step = 0;
+        if (response is { OmitsResults: true })
+        {
+            response.Bool(TxnResponse.SucceededField, _path[0]);
+            response = null;
+        }
+
         Execute(txn, response);
         return StoreError.None;
     }

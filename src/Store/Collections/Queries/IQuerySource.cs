@@ -2,9 +2,6 @@ using Keelson.Store.Indexes.Layout;
 
 namespace Keelson.Store.Collections.Queries;
 
-/// <summary>An item at one place of a query's order.</summary>
-internal readonly record struct QueryRow(Bytes Entry, KeyValue Item);
-
 internal readonly record struct EntryPage(QueryMoment Moment, List<Bytes> Entries, bool HasMore);
 
 /// <param name="Last">The last entry that the page covers; null if nothing follows it.</param>

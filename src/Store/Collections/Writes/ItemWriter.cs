@@ -92,14 +92,24 @@ internal sealed class ItemWriter(
             (DeclaredIndex index, int number) = open.Indexes[at];
             if (index.IsUnique)
             {
-                if (claims.Find(each => each.Index == index) is not { } own)
-                {
-                    claims.Add(own = new UniqueClaims(index, number));
-                }
-
-                own.Add(change, change.Wanted?[at].Keys is { } keys && !IndexKeys.AreUnknown(keys) ? keys : []);
+                ClaimsOf(claims, index, number)
+                    .Add(change, change.Wanted?[at].Keys is { } keys && !IndexKeys.AreUnknown(keys) ? keys : []);
             }
         }
+    }
+
+    private static UniqueClaims ClaimsOf(List<UniqueClaims> claims, DeclaredIndex index, int number)
+    {
+        foreach (UniqueClaims known in claims)
+        {
+            if (known.Index == index)
+            {
+                return known;
+            }
+        }
+
+        claims.Add(new UniqueClaims(index, number));
+        return claims[^1];
     }
 
     private async ValueTask RequireReadsAsync(bool mayGoOn, CancellationToken cancellation)
@@ -181,7 +191,18 @@ internal sealed class ItemWriter(
         }
     }
 
-    private OpenIndexes? FindOpen(IndexSet set) => _open.Find(open => open.Layout == set.Layout);
+    private OpenIndexes? FindOpen(IndexSet set)
+    {
+        foreach (OpenIndexes open in _open)
+        {
+            if (open.Layout == set.Layout)
+            {
+                return open;
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>Each item's key, and behind it that of its receipt if it has indexes.</summary>
     private Bytes[] ListKeys()
@@ -227,7 +248,7 @@ internal sealed class ItemWriter(
             }
 
             PutOptions? options = lease.Value == 0 ? null : new PutOptions { Lease = lease };
-            write.Add(
+            write.AddItem(
                 value is { } put ? Operation.Put(item.Key, put, options) : Operation.Delete(KeyRange.Single(item.Key)));
             if (item.Indexes is { } set && FindOpen(set) is { } open)
             {
@@ -247,12 +268,7 @@ internal sealed class ItemWriter(
     {
         try
         {
-            TransactionResult result = await store.TransactAsync(write.Finish(), cancellation);
-            return result.Succeeded ? result.Revision : default(Revision?);
-        }
-        catch (StoreException refusal) when (GuardedWrite.IsConflict(refusal))
-        {
-            return null;
+            return await GuardedWrites.SendAsync(store, write, cancellation);
         }
         catch (StoreException refusal)
             when (refusal.Error is StoreError.TooManyOperations or StoreError.RequestTooLarge)

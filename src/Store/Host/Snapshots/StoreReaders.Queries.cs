@@ -1,6 +1,7 @@
 using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store.History;
+using Keelson.Store.Indexes.Layout;
 using Keelson.Store.Mvcc;
 using Keelson.Store.Requests;
 
@@ -11,6 +12,11 @@ internal sealed partial class StoreReaders
 {
     /// <summary>A walk over this many changes takes a few milliseconds.</summary>
     private const int RecentChangesMax = 1 << 16;
+
+    /// <summary>A proof gives up after this many changes, since its caller cannot cancel it.</summary>
+    private const int ProvedChangesMax = 1 << 18;
+
+    private const int RowsExpectedMax = 64;
 
     /// <summary>Null for each key that did not exist at the revision.</summary>
     /// <param name="keysOnly">So many of the first keys are read without their values.</param>
@@ -59,6 +65,41 @@ internal sealed partial class StoreReaders
         return read.Complete((keys, false));
     }
 
+    /// <param name="range">Without the prefix of the moment's index.</param>
+    /// <exception cref="StoreException">Compacted, FutureRevision.</exception>
+    public StoredRows ReadRows(IndexLayout layout, QueryRange range, int limit, QueryMoment moment)
+    {
+        Bytes prefix = layout.EntriesOf(moment.Index.Number);
+        KeyRange keys = range.Below(prefix).Keys;
+        var interval = new KeyInterval(keys.Start.Span, keys.End.Span);
+        using StateRead read = Begin();
+        ReadView view = ViewAt(read.View, moment.Revision);
+        VersionReader entries = read.Tools.Versions;
+        entries.Begin(view, interval, moment.Revision, range.IsDescending);
+        var rows = new List<QueryRow>(Math.Min(limit, RowsExpectedMax));
+        while (entries.MoveNext(interval, out _))
+        {
+            if (rows.Count == limit)
+            {
+                return read.Complete(new StoredRows(rows, rows[^1].Entry));
+            }
+
+            byte[] stored = new byte[entries.KeyLength];
+            entries.CopyKey(stored);
+            var entry = new Bytes(stored.AsMemory(prefix.Length));
+            Bytes name = IndexKeys.Split(entry).Name;
+            ReadOnlySpan<byte> key = layout.ItemOf(name).Span;
+            if (!read.Tools.Items.TryGet(view, key, moment.Revision, out VersionEntry item))
+            {
+                return read.Complete(new StoredRows(rows, Last: null, name));
+            }
+
+            rows.Add(new QueryRow(entry, item.Copy(key, item.ValueIn(history.Read(item.Modified), key.Length))));
+        }
+
+        return read.Complete(new StoredRows(rows, Last: null));
+    }
+
     /// <summary>The keys that have changed between two revisions; null unless the changes are few and recent.</summary>
     public HashSet<Bytes>? FindRecentChanges(scoped KeyInterval interval, Revision after, Revision through)
     {
@@ -83,6 +124,37 @@ internal sealed partial class StoreReaders
 
         return read.Complete(keys);
     }
+
+    /// <summary>Whether the history has all changes between two revisions, and a proof accepts them.</summary>
+    public bool Prove(IndexedChanges proof, Revision after, Revision through)
+    {
+        using StateRead read = Begin();
+        if (read.State.Whole.Revision < through || !KeepsChangesAfter(after))
+        {
+            return read.Complete(false);
+        }
+
+        var changes = new HistoryCursor(history);
+        changes.Seek(after.Next());
+        for (int count = 0; changes.TryNext(through, out HistoryFrame change); count++)
+        {
+            bool isRead = KeyValueView.TryRead(change.KeyValue, out KeyValueView changed);
+            Invariant.Require(isRead);
+            if (count == ProvedChangesMax
+                || !proof.TryAdd(change.Revision.Revision, changed.Key, changed.Value, change.IsTombstone))
+            {
+                return read.Complete(false);
+            }
+
+            read.Tools.Scope.Step();
+        }
+
+        // The cursor skips what a compaction has removed meanwhile.
+        return read.Complete(proof.IsComplete && KeepsChangesAfter(after));
+    }
+
+    private bool KeepsChangesAfter(Revision revision) =>
+        published() is var state && state.CompactRevision <= revision.Value && !(state.Skipped?.To > revision.Value);
 
     private static ReadView ViewAt(ReadView view, Revision revision) =>
         view.Resolve(revision, out _) is var error and not StoreError.None

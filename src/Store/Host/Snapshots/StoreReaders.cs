@@ -322,6 +322,7 @@ internal sealed partial class StoreReaders(
             Leases = new LeaseReader(pages);
             Cursor = new TreeCursor(pages);
             Versions = new VersionReader(pages, Scope);
+            Items = new VersionReader(pages, Scope);
         }
 
         public bool IsReusable { get; set; }
@@ -341,5 +342,8 @@ internal sealed partial class StoreReaders(
         public TreeCursor Cursor { get; }
 
         public VersionReader Versions { get; }
+
+        /// <summary>For single keys, while <see cref="Versions"/> walks an index.</summary>
+        public VersionReader Items { get; }
     }
 }

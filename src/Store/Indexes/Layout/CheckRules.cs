@@ -23,6 +23,9 @@ internal static class CheckRules
     /// <summary>The store learns how far an index is checked once it is this far behind, for the next start.</summary>
     public const int RevisionsUnmarked = 1024;
 
+    /// <summary>Or once a program has written this many items, since a revision may have many.</summary>
+    public const int ItemsUnmarked = 4 * RevisionsUnmarked;
+
     /// <summary>Whether a check that another caller has made also answers this one.</summary>
     /// <param name="wasKnown">
     /// Whether it had ended before the state was read. If it is ahead all the same, the store was restored.
@@ -49,9 +52,9 @@ internal static class CheckRules
     public static Revision Recall(IndexState state, IEnumerable<CheckMemory> checks) =>
         checks.Where(check => Precedes(check, state)).Select(static check => check.Through).Append(state.Through).Max();
 
-    /// <param name="hasScanned">Whether a check has read all keys, which a mark spares the next start.</param>
-    public static bool IsMarkDue(IndexState state, bool hasScanned) =>
-        hasScanned || state.Revision - state.Through >= RevisionsUnmarked;
+    /// <param name="hasWorked">Whether the checks have examined many items, which a mark spares the next start.</param>
+    public static bool IsMarkDue(IndexState state, bool hasWorked) =>
+        hasWorked || state.Revision - state.Through >= RevisionsUnmarked;
 
     private static bool Precedes(CheckMemory check, IndexState state) =>
         check.Index == state.Id && check.Revision <= state.Revision;

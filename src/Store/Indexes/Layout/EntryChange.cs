@@ -25,13 +25,14 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
         }
         else
         {
-            write.RequireQuiet(QueryRange.OfKey(receipt), seen);
+            write.RequireQuiet(receipt, seen);
         }
 
         PutOptions? options = Lease.Value == 0 ? null : new PutOptions { Lease = Lease };
-        List<ReceiptPart> after = [];
-        foreach ((int index, _, _) in catalog.Indexes)
+        var after = new List<ReceiptPart>(catalog.Indexes.Count);
+        for (int at = 0; at < catalog.Indexes.Count; at++)
         {
+            int index = catalog.Indexes[at].Number;
             ReceiptPart before = Before.Of(index);
             ReceiptPart part = Choose(before);
             Bytes[] kept = Before.Lease == Lease ? before.Keys : [];
@@ -76,6 +77,7 @@ internal sealed record EntryChange(Bytes Name, Receipt Before, ReceiptPart[]? Wa
     private static Bytes[] Except(Bytes[] keys, Bytes[] others) => others switch
     {
         [] => keys,
+        _ when keys.Length == 0 => keys,
         [var only] when keys is [var key] => key == only ? [] : keys,
         _ => [.. keys.Except(others)],
     };

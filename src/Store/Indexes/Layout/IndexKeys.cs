@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
+using System.Text;
 
 namespace Keelson.Store.Indexes.Layout;
 
@@ -19,13 +20,17 @@ internal static class IndexKeys
     private const byte NoPlace = 0xFE;
     private const byte NoKey = 0xFF;
 
-    private const int UsualBytes = 48;
+    private const int ScratchBytesMax = 4096;
     private const int IdBytes = 16;
     private const int MoneyBytes = 33;
     private const ulong SignBit = 1UL << 63;
 
     /// <summary>In a text, a zero byte is followed by this for a zero of the text, and by 1 for its end.</summary>
     private const byte EscapedZero = 0xFF;
+
+    /// <summary>Each item that is written or returned has its keys encoded.</summary>
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _scratch;
 
     /// <summary>The key of a value that is no item at all. It sorts behind all others.</summary>
     public static Bytes Unreadable { get; } = new byte[] { NoKey, End };
@@ -39,7 +44,20 @@ internal static class IndexKeys
     /// <summary>Those two.</summary>
     public static QueryRange Unknown { get; } = new((byte[])[NoPlace], (byte[])[NoKey, Null]);
 
-    public static bool AreUnknown(Bytes[] keys) => keys is [{ Span: [NoPlace or NoKey, ..] }];
+    public static bool AreUnknown(Bytes[] keys) => keys is [var only] && IsUnknown(only.Span);
+
+    public static bool IsUnknown(ReadOnlySpan<byte> key) => key is [NoPlace or NoKey, ..];
+
+    public static int LengthOf(Bytes[] keys)
+    {
+        int bytes = 0;
+        foreach (Bytes key in keys)
+        {
+            bytes += key.Length;
+        }
+
+        return bytes;
+    }
 
     /// <summary>
     /// Names a type of keys, with all that decides their bytes: the numbers of an enum's members, and the time zone in
@@ -74,21 +92,10 @@ internal static class IndexKeys
         };
     }
 
-    public static Bytes Encode(object key)
-    {
-        var target = new ArrayBufferWriter<byte>(UsualBytes);
-        Write(target, key);
-        target.Write([End]);
-        return new Bytes(target.WrittenMemory);
-    }
+    public static Bytes Encode(object key) => Encode(key, [End]);
 
     /// <summary>What the keys begin with whose first parts are these.</summary>
-    public static Bytes EncodeParts(object? parts)
-    {
-        var target = new ArrayBufferWriter<byte>(UsualBytes);
-        Write(target, parts);
-        return new Bytes(target.WrittenMemory);
-    }
+    public static Bytes EncodeParts(object? parts) => Encode(parts, []);
 
     /// <summary>What the keys begin with that differ from this one only by a longer text in the last part.</summary>
     /// <exception cref="ArgumentException">The last part is no text.</exception>
@@ -107,14 +114,19 @@ internal static class IndexKeys
 
     /// <summary>The length of the key at the beginning of these bytes.</summary>
     /// <exception cref="InvalidDataException">There is none.</exception>
-    public static int Measure(ReadOnlySpan<byte> bytes)
+    public static int Measure(ReadOnlySpan<byte> bytes) => TryMeasure(bytes, out int length)
+        ? length
+        : throw new InvalidDataException(
+            $"expected the key of an index, found {Convert.ToHexString(bytes)}: DropIndexAsync builds it anew");
+
+    public static bool TryMeasure(ReadOnlySpan<byte> bytes, out int length)
     {
-        for (int length = 0; length < bytes.Length;)
+        for (length = 0; length < bytes.Length;)
         {
             byte tag = bytes[length++];
             if (tag == End)
             {
-                return length;
+                return true;
             }
 
             length += tag switch
@@ -128,8 +140,7 @@ internal static class IndexKeys
             };
         }
 
-        throw new InvalidDataException(
-            $"expected the key of an index, found {Convert.ToHexString(bytes)}: DropIndexAsync builds it anew");
+        return false;
     }
 
     /// <summary>The key and the item's name, of an entry without its index's prefix.</summary>
@@ -149,6 +160,18 @@ internal static class IndexKeys
         }
 
         target.Write(text);
+    }
+
+    private static Bytes Encode(object? parts, ReadOnlySpan<byte> end)
+    {
+        // A tuple of the program's own may call this again while it is written.
+        ArrayBufferWriter<byte> target = _scratch ?? new ArrayBufferWriter<byte>();
+        _scratch = null;
+        Write(target, parts);
+        byte[] key = [.. target.WrittenSpan, .. end];
+        target.ResetWrittenCount();
+        _scratch = target.Capacity <= ScratchBytesMax ? target : null;
+        return key;
     }
 
     private static string DescribeEnum(Type type)
@@ -182,6 +205,8 @@ internal static class IndexKeys
             case null:
                 target.Write([Null]);
                 break;
+            case string text when TryWriteAscii(target, text):
+                break;
             case string text:
                 WriteText(target, ToOrdinal(text));
                 break;
@@ -213,6 +238,20 @@ internal static class IndexKeys
         part[0] = tag;
         target.Advance(1 + length);
         return part.Slice(1, length);
+    }
+
+    /// <summary>Most texts need neither another order nor an escape, and so no copy.</summary>
+    private static bool TryWriteAscii(ArrayBufferWriter<byte> target, string text)
+    {
+        if (text.AsSpan().ContainsAnyExceptInRange('\u0001', '\u007F'))
+        {
+            return false;
+        }
+
+        Span<byte> part = Reserve(target, Text, text.Length + 2);
+        Ascii.FromUtf16(text, part, out _);
+        (part[^2], part[^1]) = (End, Null);
+        return true;
     }
 
     private static void WriteText(ArrayBufferWriter<byte> target, Bytes text)

@@ -14,6 +14,9 @@ internal sealed class IndexLayout
     private static readonly SearchValues<char> NameCharacters =
         SearchValues.Create("-._0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
+    /// <summary>By the last bits of an index's number. Every read and write needs them.</summary>
+    private readonly KnownPrefix?[] _entries = new KnownPrefix?[16];
+
     /// <param name="items">The prefix of the collection.</param>
     public IndexLayout(Bytes items)
     {
@@ -91,7 +94,11 @@ internal sealed class IndexLayout
     public Bytes NameOfReceipt(Bytes key) => new(key.Memory[Receipts.Length..]);
 
     /// <summary>What an index's entries begin with. A key of the index and the item's name follow.</summary>
-    public Bytes EntriesOf(int index) => Below($":{index}/");
+    public Bytes EntriesOf(int index)
+    {
+        ref KnownPrefix? slot = ref _entries[index & (_entries.Length - 1)];
+        return (slot is { } known && known.Index == index ? known : slot = new(index, Below($":{index}/"))).Prefix;
+    }
 
     /// <summary>Says how far the index is checked.</summary>
     public Bytes MarkOf(int index) => Below($"~m{index}");
@@ -130,4 +137,6 @@ internal sealed class IndexLayout
     }
 
     private Bytes Below(string rest) => Concat(Root, rest);
+
+    private sealed record KnownPrefix(int Index, Bytes Prefix);
 }

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store.Indexes.Layout;
@@ -31,45 +30,62 @@ internal sealed record Receipt(ReceiptPart[] Parts, LeaseId Lease)
 
         bool isCurrent = item is not null && stored.ModRevision >= item.ModRevision;
         List<ReceiptPart> parts = [];
-        List<Bytes> keys = [];
-        for (ReadOnlyMemory<byte> rest = stored.Value.Memory; !rest.IsEmpty; keys.Clear())
+        for (ReadOnlyMemory<byte> rest = stored.Value.Memory; !rest.IsEmpty;)
         {
-            int digits = rest.Span.IndexOfAny(IsRight, MayBeWrong);
-            if (digits <= 0 || !int.TryParse(rest.Span[..digits], NumberStyles.None, null, out int index))
+            PartShape shape = PartShape.Of(rest.Span) ?? throw new InvalidDataException(
+                $"expected the receipt of an index in {stored.Key}, found another value: delete that key");
+            var keys = new Bytes[shape.Keys];
+            rest = rest[shape.HeadBytes..];
+            for (int at = 0; at < keys.Length; at++)
             {
-                throw new InvalidDataException(
-                    $"expected the receipt of an index in {stored.Key}, found another value: delete that key");
+                keys[at] = new Bytes(rest[..IndexKeys.Measure(rest.Span)]);
+                rest = rest[keys[at].Length..];
             }
 
-            bool isMarkedCurrent = rest.Span[digits] == IsRight;
-            for (rest = rest[(digits + 1)..]; !rest.IsEmpty && !char.IsAsciiDigit((char)rest.Span[0]);)
-            {
-                keys.Add(new Bytes(rest[..IndexKeys.Measure(rest.Span)]));
-                rest = rest[keys[^1].Length..];
-            }
-
-            parts.Add(new ReceiptPart(index, [.. keys], isCurrent && isMarkedCurrent));
+            parts.Add(new ReceiptPart(shape.Index, keys, isCurrent && shape.IsRight));
         }
 
         return new Receipt([.. parts], stored.Lease) { Outdated = isCurrent ? null : (Revision?)stored.ModRevision };
     }
 
-    public static Bytes Encode(List<ReceiptPart> parts)
+    /// <summary>Whether a stored receipt says that its item has its right and known keys in an index.</summary>
+    public static bool Places(ReadOnlySpan<byte> value, int index)
     {
-        const int HeadBytesMax = 12;
-        var target = new ArrayBufferWriter<byte>(HeadBytesMax * 8);
-        foreach ((int index, Bytes[] keys, bool isCurrent) in parts)
+        for (; PartShape.Of(value) is { } shape; value = value[shape.Bytes..])
         {
-            index.TryFormat(target.GetSpan(HeadBytesMax), out int length, provider: CultureInfo.InvariantCulture);
-            target.Advance(length);
-            target.Write([isCurrent ? IsRight : MayBeWrong]);
-            foreach (Bytes key in keys)
+            if (shape.Index == index)
             {
-                target.Write(key.Span);
+                return shape.IsRight && !IndexKeys.IsUnknown(value[shape.HeadBytes..shape.Bytes]);
             }
         }
 
-        return new Bytes(target.WrittenMemory);
+        return false;
+    }
+
+    public static Bytes Encode(List<ReceiptPart> parts)
+    {
+        const int HeadBytesMax = 11;
+        int bytes = 0;
+        foreach (ReceiptPart part in parts)
+        {
+            bytes += HeadBytesMax + IndexKeys.LengthOf(part.Keys);
+        }
+
+        byte[] target = new byte[bytes];
+        int end = 0;
+        foreach ((int index, Bytes[] keys, bool isCurrent) in parts)
+        {
+            index.TryFormat(target.AsSpan(end), out int digits, provider: CultureInfo.InvariantCulture);
+            end += digits;
+            target[end++] = isCurrent ? IsRight : MayBeWrong;
+            foreach (Bytes key in keys)
+            {
+                key.Span.CopyTo(target.AsSpan(end));
+                end += key.Length;
+            }
+        }
+
+        return new Bytes(target.AsMemory(0, end));
     }
 
     /// <summary>An item that an index has never seen has no keys in it, and those are not current.</summary>
@@ -84,5 +100,32 @@ internal sealed record Receipt(ReceiptPart[] Parts, LeaseId Lease)
         }
 
         return new ReceiptPart(index, [], IsCurrent: false);
+    }
+
+    /// <summary>Where the part for one index lies at the beginning of some bytes.</summary>
+    private readonly record struct PartShape(int Index, bool IsRight, int HeadBytes, int Keys, int Bytes)
+    {
+        /// <summary>Null if they begin with no part.</summary>
+        public static PartShape? Of(ReadOnlySpan<byte> value)
+        {
+            int digits = value.IndexOfAny(Receipt.IsRight, MayBeWrong);
+            if (digits <= 0 || !int.TryParse(value[..digits], NumberStyles.None, null, out int index))
+            {
+                return null;
+            }
+
+            (int end, int keys) = (digits + 1, 0);
+            for (; end < value.Length && !char.IsAsciiDigit((char)value[end]); keys++)
+            {
+                if (!IndexKeys.TryMeasure(value[end..], out int length))
+                {
+                    return null;
+                }
+
+                end += length;
+            }
+
+            return new PartShape(index, value[digits] == Receipt.IsRight, digits + 1, keys, end);
+        }
     }
 }

@@ -35,8 +35,14 @@ internal static class SelectorSource
     }
 
     /// <summary>The identifiers, keywords and numbers.</summary>
-    public static IEnumerable<string> WordsOf(string text) =>
-        FindWords(text).Select(word => text[word.Start..word.End]);
+    public static IEnumerable<string> WordsOf(string text)
+    {
+        // LINQ over tuples is not precompiled, and every start comes here.
+        foreach ((int start, int end) in FindWords(text))
+        {
+            yield return text[start..end];
+        }
+    }
 
     private static bool IsOfWord(char letter) => char.IsLetterOrDigit(letter) || letter == '_';
 
