@@ -6,6 +6,7 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent;
 using Keelson.NodeAgent.Network;
+using Keelson.NodeAgent.Nodes;
 using Keelson.NodeAgent.Tunnels;
 using Keelson.StoreServer.Logging;
 
@@ -27,9 +28,15 @@ internal sealed class NodeMembership(NodeHostOptions options, HostContext contex
 
     public async Task PrepareCredentialsAsync(CancellationToken stop)
     {
-        if (CreateCredentials() is { } credentials)
+        try
         {
-            await credentials.PrepareAsync(stop);
+            await (CreateCredentials()?.PrepareAsync(stop) ?? Task.CompletedTask);
+        }
+        catch (NodeNameRefusedException refusal) when (HasJoined(options))
+        {
+            // With the token, a later start would take the name unattended, at a moment when its owner is off.
+            OwnFiles.Delete(Node.DataDirectory, [OwnFiles.BootstrapKubeconfig]);
+            throw new NodeNameRefusedException($"{refusal.Message}. Then run the line for joining again", refusal);
         }
 
         if (HasJoined(options))

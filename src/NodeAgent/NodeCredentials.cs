@@ -3,6 +3,7 @@ using Keelson.Client;
 using Keelson.Client.Machines;
 using Keelson.NodeAgent.Credentials;
 using Keelson.NodeAgent.Logging;
+using Keelson.NodeAgent.Nodes;
 using Keelson.Rpc.Server;
 
 namespace Keelson.NodeAgent;
@@ -65,7 +66,7 @@ public sealed class NodeCredentials(string node, ClientOptions options, string? 
         catch (ApiException exception)
             when (MachineRegister.IsNameInUse(exception) || MachineRegister.IsNameKept(exception))
         {
-            throw new IOException(exception.Message, exception);
+            throw new NodeNameRefusedException(exception.Message, exception);
         }
         catch (ApiException exception) when (exception.Code is 401 or 403)
         {

@@ -42,10 +42,10 @@ internal static class ClusterRunner
         {
             return ExitCode.Success;
         }
-        catch (NodeCopyException copy)
+        catch (Exception exception) when (exception is NodeCopyException or NodeNameRefusedException)
         {
             // systemd does not restart the service after this code.
-            await Console.Error.WriteLineAsync($"stopped: {copy.Message}");
+            await Console.Error.WriteLineAsync($"stopped: {exception.Message}");
             return ExitCode.Usage;
         }
         catch (Exception exception) when (exception is IOException or FormatException or UnauthorizedAccessException

@@ -190,9 +190,10 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
 
     private FlagSet DefaultsOfNode(MachineFile machine)
     {
+        string kubeconfig = Path.Combine(_directory, "node.kubeconfig");
         FlagSet defaults =
         [
-            new("--kubeconfig", Path.Combine(_directory, "node.kubeconfig")),
+            new("--kubeconfig", kubeconfig),
             new("--server", KnownMasters.ReadNamed(_directory, machine)),
             new("--client-ca-file", Path.Combine(_directory, ClusterInfo.NodeClientCAFile)),
             new("--root-dir", _directory),
@@ -200,7 +201,10 @@ internal sealed class MachineJoin(MachineSettings settings, SharedFlags shared)
             new(FlagNames.TakeOver, "false"),
         ];
         string bootstrap = Path.Combine(_directory, OwnFiles.BootstrapKubeconfig);
-        return File.Exists(bootstrap) ? [new("--bootstrap-kubeconfig", bootstrap), .. defaults] : defaults;
+        // A node that has neither file then says that it needs a new token.
+        return File.Exists(bootstrap) || !File.Exists(kubeconfig)
+            ? [new("--bootstrap-kubeconfig", bootstrap), .. defaults]
+            : defaults;
     }
 
     /// <summary>Unlike a first master, a master that joins is never somebody's workstation.</summary>

@@ -78,6 +78,21 @@ public sealed class StolenNodeTests
     }
 
     [Test]
+    public async Task Tunnel_EndsWhenItsCAIsDropped()
+    {
+        await using TunnelCluster cluster = await TunnelCluster.StartAsync(masters: 1);
+        await using HiddenNode node = await HiddenNode.StartAsync(cluster, "stolen", cluster.AddressOf(1));
+        await cluster.UntilReachedAsync(1, "stolen");
+        await node.UntilTunnelsAsync(1);
+        MasterTunnel tunnel = node.Tunnels.Working[0];
+
+        cluster.DropClientCA(1);
+
+        await TestWait.UntilAsync(() => tunnel.Session.HasEnded, "the tunnel has ended");
+        Assert.That(await cluster.AskAsync(1, "stolen"), Does.Contain("Connection refused"));
+    }
+
+    [Test]
     public async Task Node_ConnectsOnlyItsPortAndItsPods()
     {
         using var neighbour = new TcpListener(IPAddress.Parse("127.0.3.200"), 0);

@@ -72,6 +72,13 @@ internal sealed class TunnelCluster : IAsyncDisposable
         _masters[master] = (await ApiServerNode.StartAsync(options, _store.KeyValues!, NullLogger.Instance), files);
     }
 
+    /// <summary>Has a running master trust only a new CA for clients, as at the end of a rotation.</summary>
+    public void DropClientCA(int master)
+    {
+        Array.ForEach(Directory.GetFiles(Path.Combine(_root, $"{master}", "pki"), "client-ca.*"), File.Delete);
+        _masters[master].Files.Reload();
+    }
+
     public async Task StopMasterAsync(int master)
     {
         _masters.Remove(master, out var stopped);
