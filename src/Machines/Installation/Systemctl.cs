@@ -80,8 +80,7 @@ internal sealed class Systemctl(TimeProvider time)
     {
         try
         {
-            string log = await new Tool("journalctl", time).RunAsync(
-                ["--unit", unit, "--lines", "60", "--output", "cat", "--quiet", "--no-pager"], CancellationToken.None);
+            string log = await ReadMessagesAsync("--unit", unit, "--lines", "60");
             return string.Concat(
                 log.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(static line => !IsAboutKeptProcess(line))
                     .TakeLast(8).Select(static line => $"{line}\n"));
@@ -97,9 +96,8 @@ internal sealed class Systemctl(TimeProvider time)
     {
         try
         {
-            string[] own = [$"_SYSTEMD_UNIT={unit}", "--lines", "1", "--output", "cat", "--quiet", "--no-pager"];
             return await ShowAsync(unit, "Result") is "exit-code" or "start-limit-hit"
-                && (await new Tool("journalctl", time).RunAsync(own, CancellationToken.None)).Trim() is [_, ..] line
+                && (await ReadMessagesAsync($"_SYSTEMD_UNIT={unit}", "--lines", "1")).Trim() is [_, ..] line
                 ? line
                 : null;
         }
@@ -118,4 +116,7 @@ internal sealed class Systemctl(TimeProvider time)
     /// <summary>systemctl has one exit code for all its failures, so its words decide.</summary>
     private static bool LacksConnection(IOException exception) =>
         exception.Message.Contains("connect", StringComparison.OrdinalIgnoreCase);
+
+    private Task<string> ReadMessagesAsync(params string[] selection) => new Tool("journalctl", time)
+        .RunAsync([.. selection, "--output", "cat", "--quiet", "--no-pager"], CancellationToken.None);
 }

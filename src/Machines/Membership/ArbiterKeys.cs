@@ -1,7 +1,8 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Rpc;
+using Keelson.Machines.Plans;
+using static Keelson.Machines.Plans.StoreCalls;
 
 namespace Keelson.Machines.Membership;
 
@@ -33,21 +34,8 @@ internal sealed class ArbiterKeys(IKeyValueStore store)
     public Task RevokeAsync(string hash, CancellationToken stop) => PutAsync(RevokedPrefix + hash, stop);
 
     /// <summary>Also returns if the watch ends.</summary>
-    public async Task WaitForChangeAsync(ArbiterRecords read, CancellationToken stop)
-    {
-        var watch = new WatchCommand(All) { Start = new Revision(read.Revision.Value + 1) };
-        await foreach (WatchReply reply in store.WatchAsync(watch, stop))
-        {
-            if (reply.Events.Count > 0 || reply.End is not null)
-            {
-                return;
-            }
-        }
-    }
-
-    private static T Require<T>(RpcResult<T> result)
-        where T : class =>
-        result.IsOK ? result.Value : throw new IOException($"the store says: {result.Status.Message}");
+    public Task WaitForChangeAsync(ArbiterRecords read, CancellationToken stop) =>
+        store.WaitForChangeAsync(All, read.Revision, stop);
 
     private async Task PutAsync(string key, CancellationToken stop) =>
         Require(await store.PutAsync(new PutCommand(Encoding.UTF8.GetBytes(key), Array.Empty<byte>()), stop));

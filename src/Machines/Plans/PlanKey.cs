@@ -1,7 +1,7 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Rpc;
+using static Keelson.Machines.Plans.StoreCalls;
 
 namespace Keelson.Machines.Plans;
 
@@ -58,22 +58,9 @@ internal sealed class PlanKey(IKeyValueStore store, PlanKind kind)
     }
 
     /// <summary>Also returns if the watch ends.</summary>
-    public async Task WaitForChangeAsync(Revision after, CancellationToken stop)
-    {
-        var watch = new WatchCommand(KeyBounds.Single(Bytes)) { Start = new Revision(after.Value + 1) };
-        await foreach (WatchReply reply in store.WatchAsync(watch, stop))
-        {
-            if (reply.Events.Count > 0 || reply.End is not null)
-            {
-                return;
-            }
-        }
-    }
+    public Task WaitForChangeAsync(Revision after, CancellationToken stop) =>
+        store.WaitForChangeAsync(KeyBounds.Single(Bytes), after, stop);
 
     private async Task<bool> TryAsync(TxnCompare[] conditions, TxnOperation[] writes, CancellationToken stop) =>
         Require(await store.TxnAsync(new() { Compares = conditions, Success = writes }, stop)).Succeeded;
-
-    private static T Require<T>(RpcResult<T> result)
-        where T : class =>
-        result.IsOK ? result.Value : throw new IOException($"the store says: {result.Status.Message}");
 }
