@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Keelson.Base.Codec;
+using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Failover;
 using Keelson.Etcd;

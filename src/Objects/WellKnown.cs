@@ -25,6 +25,7 @@ internal static class WellKnown
     public const string TopologyModeAnnotation = "service.kubernetes.io/topology-mode";
     public const string DefaultIngressClassAnnotation = "ingressclass.kubernetes.io/is-default-class";
     public const string RollbackToAnnotation = "deprecated.deployment.rollback.to";
+    public const string NoBalancersLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
     public const string MasterLabel = "node-role.kubernetes.io/control-plane";
     public const string AutonomousAnnotation = "node.keelson/autonomous";
     public const string WireGuardKeysAnnotation = "node.keelson/wireguard-keys";

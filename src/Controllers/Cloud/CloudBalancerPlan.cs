@@ -19,7 +19,7 @@ internal static class CloudBalancerPlan
 
     /// <summary>Whether the node is ready does not matter: balancers check that themselves.</summary>
     public static bool IsBackend(Node node) => node.Metadata.DeletionTimestamp is null
-        && node.Metadata.Labels?.ContainsKey("node.kubernetes.io/exclude-from-external-load-balancers") != true
+        && node.Metadata.Labels?.ContainsKey(WellKnown.NoBalancersLabel) != true
         && node.Spec.Taints?.Exists(static taint => taint.Key == "ToBeDeletedByClusterAutoscaler") != true;
 
     /// <param name="service">The service as it was when the cloud was called.</param>

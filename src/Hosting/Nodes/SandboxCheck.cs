@@ -27,7 +27,7 @@ internal sealed class SandboxCheck(IContainerRuntime runtime, Troubles troubles,
     /// <summary>Returns with the first verdict, so that a node that is ready has one.</summary>
     public async Task StartAsync()
     {
-        Task<string?> trial = TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, _stop.Token);
+        Task<string?> trial = new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, _stop.Token);
         // A trial that takes longer goes on below.
         await trial.WaitAsync(Patience, context.Time).IgnoreFailure();
         string? error = trial.IsCompleted ? await trial
@@ -55,7 +55,7 @@ internal sealed class SandboxCheck(IContainerRuntime runtime, Troubles troubles,
         {
             Report(error);
             await Task.Delay(RetryDelay, context.Time, _stop.Token);
-            trial = TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, _stop.Token);
+            trial = new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, _stop.Token);
         }
 
         troubles.Clear(Key);

@@ -8,6 +8,12 @@ internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOn
 {
     /// <summary>Whether the masters' settings ask for an Ingress controller.</summary>
     public bool WantsIngress { get; init; }
+
+    /// <summary>Some of the machines that gave no report.</summary>
+    public IReadOnlyList<SilentMachine> Silent { get; init; } = [];
+
+    /// <summary>A pod that fits no node, with its namespace. It is looked for only if all nodes are tainted.</summary>
+    public string? WaitingPod { get; init; }
 }
 
 internal sealed record CheckedMachine(string Name)

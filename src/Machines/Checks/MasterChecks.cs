@@ -20,6 +20,8 @@ namespace Keelson.Machines.Checks;
 /// </summary>
 internal sealed class MasterChecks(ApiClient client, string master, TimeProvider time)
 {
+    public const string Label = "keelson/check";
+
     private readonly string _name = $"{WellKnown.CheckPrefix}{Hash64.Compute(Encoding.UTF8.GetBytes(master)):x16}";
 
     /// <summary>Writes an object, reads it, and waits for its event.</summary>
@@ -43,7 +45,7 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
 
     /// <summary>Sees whether a pod would be admitted, and whether controllers and scheduler act.</summary>
     public Task<CheckResult[]> TryWorkAsync(ClusterSettings cluster) => Task.WhenAll(
-        TryAdmissionAsync(),
+        new AdmissionCheck(client, _name, CreateSpec, time).RunAsync(),
         cluster.HasControllers
             ? TryControllersAsync()
             : Task.FromResult(CheckResult.Skip(CheckKinds.Controllers, $"{FlagNames.DisableControllers} is set")),
@@ -52,7 +54,7 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
             : Task.FromResult(CheckResult.Skip(CheckKinds.Scheduler, $"{FlagNames.DisableScheduler} is set")));
 
     /// <summary>A policy or a quota that refuses an object has decided so, and that is no failure.</summary>
-    private static bool IsRefusal(ApiException exception) =>
+    public static bool IsRefusal(ApiException exception) =>
         (HttpStatusCode)exception.Code is >= HttpStatusCode.BadRequest and < HttpStatusCode.TooManyRequests;
 
     private ObjectMeta CreateMetadata() => new() { Namespace = WellKnown.CheckNamespace, Name = _name };
@@ -74,28 +76,9 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
         ],
     };
 
-    /// <summary>Most webhooks leave kube-system alone, so this is tried where users' pods are.</summary>
-    private async Task<CheckResult> TryAdmissionAsync()
-    {
-        var pod = new Pod { Metadata = new() { Namespace = "default", Name = _name }, Spec = CreateSpec() };
-        var request = new ApiRequest(ApiVerb.Create, pod.Kind) { Namespace = "default", Body = pod, IsDryRun = true };
-        (_, QueryFailure? error) = await TimedQuery.RunAsync(CheckPages.Patience, time, async end =>
-        {
-            try
-            {
-                return await client.Connection.SendAsync(request, end);
-            }
-            catch (ApiException exception) when (IsRefusal(exception))
-            {
-                return pod;
-            }
-        });
-        return CheckResult.Of(CheckKinds.Admission, "", error?.Text);
-    }
-
     private Task<CheckResult> TryControllersAsync()
     {
-        Dictionary<string, string> labels = new() { ["keelson/check"] = _name };
+        Dictionary<string, string> labels = new() { [Label] = _name };
         var set = new ReplicaSet
         {
             Metadata = CreateMetadata(),

@@ -38,11 +38,12 @@ internal sealed record Examination(IReadOnlyDictionary<string, MachineRole> Role
 
     /// <summary>
     /// A check that could not be finished has not passed. Lost pings say nothing, since the checks send the packets of
-    /// pods over the same paths.
+    /// pods over the same paths. Resolvers and the pods of webhooks fail whatever the release is.
     /// </summary>
     private static bool Counts(Finding finding) =>
-        finding is { Severity: FindingSeverity.Fault, Topic: not VxlanDiagnosis.Topic }
-            or { Severity: FindingSeverity.Warning, Topic: CheckDiagnosis.Topic };
+        finding is { Severity: FindingSeverity.Fault }
+            or { Severity: FindingSeverity.Warning, Topic: CheckDiagnosis.Topic }
+        && finding.Topic is not (VxlanDiagnosis.Topic or CheckDiagnosis.ResolversTopic or CheckDiagnosis.WebhooksTopic);
 
     /// <summary>The status only warns of these, because the machine may still do its work.</summary>
     private static Defect? FindProblem(ClusterMachine machine) => machine switch

@@ -10,6 +10,9 @@ internal static class CheckDiagnosis
 {
     public const string Topic = "checks";
 
+    /// <summary>What fails under these topics is no part of Keelson, and may fail at any time.</summary>
+    public const string ResolversTopic = "outside DNS", WebhooksTopic = "webhooks";
+
     private const string Restart = "restart the machine's service";
 
     public static IEnumerable<Finding> Of(MachineFacts facts)
@@ -19,14 +22,70 @@ internal static class CheckDiagnosis
             return [];
         }
 
-        return
+        Finding[] findings =
         [
             .. SubjectsOf(facts).SelectMany(subject => OfSubject(subject, [.. checks.Masters, .. checks.Nodes])),
             .. OfMissingIngress(checks, facts),
-            .. ExchangeDiagnosis.Of(checks.Nodes, facts.IsNode),
+            .. ExchangeDiagnosis.Of(checks.Nodes, facts),
             .. PodDiagnosis.Of(checks.Nodes, facts),
+        ];
+        return
+        [
+            .. OfTaints(checks, facts),
+            .. findings,
+            .. OfResolvers(checks.Nodes),
+            .. CauseDiagnosis.OfNetwork(checks.Nodes, findings, facts),
+            .. CauseDiagnosis.OfSilence(checks.Silent, facts),
             .. OfUntried(checks, facts),
         ];
+    }
+
+    /// <summary>The nodes that are ready and not cordoned, if each has a taint; otherwise none.</summary>
+    public static NodeFacts[] ListTaintedIfAll(MachineFacts facts)
+    {
+        NodeFacts[] open = [.. facts.Nodes.Where(static node => node is { Error: null, IsCordoned: false })];
+        return !facts.IsNode && Array.TrueForAll(open, static node => node.Taint is not null) ? open : [];
+    }
+
+    /// <summary>Some clusters reserve every node for certain pods, so only a pod that waits shows a problem.</summary>
+    private static IEnumerable<Finding> OfTaints(CheckFacts checks, MachineFacts facts)
+    {
+        if (ListTaintedIfAll(facts) is [var first, ..] nodes)
+        {
+            string text = "every ready node has a taint, so only pods that tolerate one can start: "
+                + Finding.List(nodes.Select(static node => $"{node.Name} ({node.Taint})"));
+            yield return checks.WaitingPod is { } pod
+                ? Finding.Warn(
+                    "new pods",
+                    $"{pod} fits no node, and {text}",
+                    $"{facts.Kubectl("taint", "node", first.Name, $"{first.Taint}-")} removes one")
+                : Finding.Unchecked("new pods", text);
+        }
+    }
+
+    /// <summary>A network may have no resolver at all, so one must have responded here or to another node.</summary>
+    private static IEnumerable<Finding> OfResolvers(IReadOnlyList<CheckedMachine> nodes)
+    {
+        ILookup<CheckResult, string> all = nodes
+            .SelectMany(static node => node.Results, static (node, result) => (node.Name, Result: result))
+            .Where(static each => each.Result.Kind == CheckKinds.Resolvers)
+            .ToLookup(static each => each.Result, static each => each.Name);
+        string[] served =
+            [.. from same in all where same.Key.Outcome == CheckOutcome.Passed from name in same select name];
+        if (served.Length > 0)
+        {
+            yield return Finding.Ok(ResolversTopic, $"the resolvers of {Finding.List(served)} respond");
+        }
+
+        foreach (IGrouping<CheckResult, string> same in
+            all.Where(static same => same.Key.Outcome != CheckOutcome.Passed))
+        {
+            string text = $"pods on {Finding.List(same)} resolve no name outside the cluster: the machine gets no "
+                + $"response from {same.Key.Target}";
+            yield return (same.Key.Outcome == CheckOutcome.Failed || served.Length > 0
+                ? Finding.Error(ResolversTopic, text, "repair that resolver, or correct /etc/resolv.conf there")
+                : Finding.Unchecked(ResolversTopic, $"{text}, and never has")).About(same);
+        }
     }
 
     private static Subject[] SubjectsOf(MachineFacts facts) =>
@@ -37,19 +96,24 @@ internal static class CheckDiagnosis
             Failed = static (machines, _) => $"the API fails on {machines}",
             Advice = $"fix the store's faults first, if there are any; otherwise {facts.ReadLog()} there",
         },
-        new(CheckKinds.Admission, "new pods")
+        new(CheckKinds.Admission, "admission")
         {
-            Failed = static (_, _) => "the API takes no new pod",
-            Advice = "repair what the error names. For a webhook that is gone for good, delete its configuration: "
-                + $"{facts.Kubectl("get", "validatingwebhookconfigurations,mutatingwebhookconfigurations")} lists them",
+            Failed = static (_, kind) => $"the API takes no new {kind}",
+            Advice = AdviseOnWebhook(facts),
+            IsClusters = true,
+        },
+        new(CheckKinds.Webhook, WebhooksTopic)
+        {
+            Failed = static (_, name) => $"the API refuses all that the webhook {name} has to admit",
+            Advice = AdviseOnWebhook(facts),
             IsClusters = true,
         },
         OfWorker(CheckKinds.Controllers, "they act on a new object", "they make no progress", facts),
         OfWorker(CheckKinds.Scheduler, "it decides on a new pod", "it makes no progress", facts),
         new(CheckKinds.Sandbox, "new pods")
         {
-            Passed = "a sandbox starts on",
-            Failed = static (machines, _) => $"no sandbox starts on {machines}",
+            Passed = "a trial pod starts on",
+            Failed = static (machines, _) => $"no pod starts on {machines}",
             Advice = "correct that there; the log of the container runtime may say more",
         },
         new(CheckKinds.Link, ExchangeDiagnosis.Topic)
@@ -77,7 +141,25 @@ internal static class CheckDiagnosis
             Advice = $"{facts.Kubectl("describe", "pods", "-n", WellKnown.IngressNamespace)} shows why. If those pods "
                 + "are ready, a NetworkPolicy or a firewall keeps other pods from them",
         },
+        new(CheckKinds.Exit, "way out")
+        {
+            Passed = "pods reach their machine's router or resolver on",
+            Failed = static (machines, places) =>
+                $"pods on {machines} do not get out of the cluster, to {places}, although their machine does",
+            Advice = "a firewall there must forward what pods send to other networks, and track those connections",
+        },
+        new(CheckKinds.NodePort, "node ports")
+        {
+            Passed = "one takes connections on",
+            Failed = static (machines, port) => $"the port {port} is open on other nodes, but not on {machines}",
+            Advice = "open the node ports in the firewalls on the way. If they are closed on purpose, give that Node "
+                + $"the label {WellKnown.NoBalancersLabel}",
+        },
     ];
+
+    private static string AdviseOnWebhook(MachineFacts facts) =>
+        "repair what the error names. For a webhook that is gone for good, delete its configuration: "
+        + $"{facts.Kubectl("get", "validatingwebhookconfigurations,mutatingwebhookconfigurations")} lists them";
 
     private static Subject OfWorker(string work, string passed, string failed, MachineFacts facts)
     {

@@ -1,9 +1,11 @@
+using System.Net;
+using Keelson.Base.Codec;
 using Keelson.Client;
-using Keelson.Client.Connections;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Machines.Status;
@@ -14,6 +16,9 @@ namespace Keelson.Machines.Status;
 /// </summary>
 internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
 {
+    private const int SilentMachinesMax = 32;
+    private const int WaitingPodsMax = 100;
+
     /// <inheritdoc cref="MachineSurvey.AsksNode"/>
     public Func<string, bool> AsksNode { get; init; } = static _ => true;
 
@@ -41,8 +46,7 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
     {
         using var links = new MachineLinks(facts.Directory, MachineRole.Master);
         using var http = new HttpMessageInvoker(MachineLinks.CreateHandler(facts.Directory, MachineRole.Master));
-        var client = new ApiClient(new HttpConnection(http, new Uri($"https://{server}/"), "keelson/status"));
-        return await CheckClusterAsync(server, links, client);
+        return await CheckClusterAsync(server, links, ServerSurvey.CreateClient(http, server));
     }
 
     private async Task<CheckFacts> CheckClusterAsync(string server, MachineLinks links, ApiClient client)
@@ -60,12 +64,68 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
         ILookup<bool, string> byAsked =
             ListNodes().ToLookup(node => node.IsMaster || AsksNode(node.Name), static node => node.Name);
         string[] asked = [.. byAsked[true]];
-        CheckedMachine[] nodes =
-            await round.RunAsync(asked, [.. byAsked[false].Take(NodeRound.PeersMax + 1 - asked.Length)]);
-        return new CheckFacts(await masters, nodes)
+        string[] partners = [.. byAsked[false].Take(NodeRound.PeersMax + 1 - asked.Length)];
+        Task<SilentMachine[]> silent = ExamineSilentAsync();
+        Task<Dictionary<string, CheckResult>> ports = TryNodePortAsync(client, [.. asked, .. partners]);
+        CheckedMachine[] nodes = await round.RunAsync(asked, partners);
+        Dictionary<string, CheckResult> reached = await ports;
+        Array.ForEach(partners, partner => reached.Remove(partner));
+        CheckedMachine AddPort(CheckedMachine node) =>
+            reached.TryGetValue(node.Name, out CheckResult? port) ? node.With(CheckPage.Of(port), error: null) : node;
+
+        return new CheckFacts(await masters, Array.ConvertAll(nodes, AddPort))
         {
             WantsIngress = MachineDirectory.ReadSettings(facts.Directory).HasIngress,
+            Silent = await silent,
+            WaitingPod = CheckDiagnosis.ListTaintedIfAll(facts).Length > 0 ? await FindWaitingPodAsync(client) : null,
         };
+    }
+
+    /// <summary>With WireGuard, a node may be behind a router, and its address that of a stranger here.</summary>
+    private static IPAddress? FindAddress(NodeFacts node) =>
+        !node.HasWireGuard && IPText.TryParse(node.Address, out IPAddress? address) ? address : null;
+
+    private async Task<Dictionary<string, CheckResult>> TryNodePortAsync(ApiClient client, HashSet<string> names)
+    {
+        Dictionary<string, IPAddress> nodes =
+            (from node in facts.Nodes
+             let address = FindAddress(node)
+             where names.Contains(node.Name) && !node.IsNoEntrance && address is not null
+             select (node.Name, address)).ToDictionary();
+        // If these reads fail, the check of the API says so.
+        (int? port, _) = await TimedQuery.RunAsync(CheckPages.Patience, time, async end => nodes.Count == 0
+            ? null
+            : await NodePortRound.ChoosePortAsync(
+                client, await MachineSurvey.ListAsync(client, "", static (Service each) => each, end), end));
+        var round = new NodePortRound(target => Knock.AtAsync(target, NodePortRound.KnockTimeout, time), time);
+        return port is null ? [] : await round.RunAsync(nodes, port.Value, facts.OwnName);
+    }
+
+    private Task<SilentMachine[]> ExamineSilentAsync()
+    {
+        IEnumerable<(string Name, IPEndPoint? Port)> masters =
+            from server in facts.Servers
+            where server is { Error: not null, IsStranger: false }
+            select (facts.NameOf(server), IPText.TryParseEndPoint(server.Address, out IPEndPoint? port) ? port : null);
+        IEnumerable<(string Name, IPEndPoint? Port)> nodes =
+            from machine in facts.Machines
+            where machine is { Role: MachineRole.Node, Report: null, IsKubelet: false, Response.IsUnsupported: false }
+            join node in facts.Nodes on machine.Name equals node.Name
+            where node.Port > 0 && (node.Error is null || node.IsSilent)
+            select (node.Name, FindAddress(node) is { } address ? new IPEndPoint(address, node.Port) : null);
+        return Task.WhenAll(
+            masters.Concat(nodes).Where(static each => each.Port is not null).Take(SilentMachinesMax)
+                .Select(each => SilentMachine.ExamineAsync(each.Name, each.Port!, time)));
+    }
+
+    private async Task<string?> FindWaitingPodAsync(ApiClient client)
+    {
+        (ObjectList<Pod>? pods, _) = await TimedQuery.RunAsync(CheckPages.Patience, time, end =>
+            client.ListAsync<Pod>("", new() { FieldSelector = "spec.nodeName=", Limit = WaitingPodsMax }, end));
+        return (from pod in pods?.Items ?? []
+                where !pod.Metadata.Name.StartsWith(WellKnown.CheckPrefix, StringComparison.Ordinal)
+                    && pod.Status.Conditions?.Exists(static each => each.Reason == "Unschedulable") == true
+                select $"{pod.Metadata.Namespace}/{pod.Metadata.Name}").FirstOrDefault();
     }
 
     private IEnumerable<NodeFacts> ListNodes()

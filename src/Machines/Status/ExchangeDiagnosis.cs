@@ -1,5 +1,6 @@
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
+using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Machines.Status;
 
@@ -8,33 +9,50 @@ internal static class ExchangeDiagnosis
 {
     public const string Topic = "pod network";
 
-    /// <param name="isOnNode">A node cannot ask others for an echo.</param>
-    public static IEnumerable<Finding> Of(IReadOnlyList<CheckedMachine> nodes, bool isOnNode)
+    public static IEnumerable<Finding> Of(IReadOnlyList<CheckedMachine> nodes, MachineFacts facts)
     {
-        Exchange[] all = List(nodes);
-        if (all.Length > 0 && Array.TrueForAll(all, static each => each.HasPassed))
+        Exchange[] streams = List(nodes, CheckKinds.Connection, CheckKinds.LargePackets);
+        Exchange[] datagrams = List(nodes, CheckKinds.Datagrams, CheckKinds.Loss);
+        if (streams.Length > 0 && streams.Concat(datagrams).All(static each => each.HasPassed))
         {
-            int pairs = all.DistinctBy(static each => each.Pair).Count();
+            int pairs = streams.DistinctBy(static each => each.Pair).Count();
             yield return Finding.Ok(Topic, $"full-size packets pass between {Finding.Count(pairs, "pair")} of nodes");
         }
 
-        IEnumerable<Finding> failures = OfFailures(
-            all,
-            CheckKinds.Connection,
-            "pods cannot connect",
-            "open UDP 8472 between the machines, or 8473 for WireGuard. A firewall on them must forward the packets of "
-                + "pods, and the sysctl net.ipv4.ip_forward must be 1");
-        IEnumerable<Finding> narrow = OfFailures(
-            all,
-            CheckKinds.LargePackets,
-            "pods connect, but full-size packets are lost",
-            "the path's MTU is smaller than the pods'. Lower theirs, as with `keelson config set pod-mtu=1280`");
-        foreach (Finding finding in failures.Concat(narrow).Concat(OfSkipped(nodes)))
+        // Each path gets one finding. Lost packets also stop TCP, and what stops all connections also stops UDP.
+        HashSet<string> lossy = [.. from each in datagrams where each.Result.Kind == CheckKinds.Loss select each.Pair];
+        HashSet<string> cut =
+            [.. from each in streams where each.Result.Kind == CheckKinds.Connection select each.Pair];
+        Exchange[] tcp = Array.FindAll(streams, each => each.HasPassed || !lossy.Contains(each.Pair));
+        Exchange[] udp = Array.FindAll(
+            datagrams, each => each.HasPassed || lossy.Contains(each.Pair) || !cut.Contains(each.Pair));
+        Finding[] others =
+        [
+            .. OfFailures(tcp, CheckKinds.Connection, "pods cannot connect", AdviseOnWay(facts)),
+            .. OfFailures(
+                tcp,
+                CheckKinds.LargePackets,
+                "pods connect, but full-size packets are lost",
+                "the path's MTU is smaller than the pods'. Lower theirs, as with `keelson config set pod-mtu=1280`"),
+            .. OfFailures(
+                udp,
+                CheckKinds.Datagrams,
+                "the TCP of pods passes, but not their UDP,",
+                "the firewalls on and between the machines must let pods use every protocol"),
+            .. OfFailures(
+                udp,
+                CheckKinds.Loss,
+                "many packets of pods are lost",
+                "look for a bad cable, a weak radio link or an overloaded line; `ip -s link` there counts errors"),
+            .. OfSkipped(nodes),
+        ];
+        foreach (Finding finding in others)
         {
             yield return finding;
         }
 
-        if (isOnNode && nodes.Any(static node => node.Echoes.Count > 0))
+        // A node cannot ask others for an echo.
+        if (facts.IsNode && nodes.Any(static node => node.Echoes.Count > 0))
         {
             yield return Finding.Unchecked(Topic, "only `keelson status` on a master tries the way to other nodes");
         }
@@ -42,9 +60,25 @@ internal static class ExchangeDiagnosis
 
     /// <summary>The pairs of nodes whose pods have talked, as <see cref="Finding.Pair"/> names them.</summary>
     public static IEnumerable<string> ListWorkingPairs(CheckFacts? checks) =>
-        from exchange in List(checks?.Nodes ?? []) where exchange.HasPassed select exchange.Pair;
+        from exchange in List(checks?.Nodes ?? [], CheckKinds.LargePackets)
+        where exchange.HasPassed
+        select exchange.Pair;
 
-    private static Exchange[] List(IReadOnlyList<CheckedMachine> nodes)
+    private static string AdviseOnWay(MachineFacts facts)
+    {
+        const string Forward = "a firewall on the machines must forward the packets of pods";
+        if (facts.Nodes.Any(static node => node.HasWireGuard))
+        {
+            return $"open UDP {PeerReport.Port} between the machines for WireGuard; {Forward}";
+        }
+
+        return facts.Machines.Any(static machine => machine.Report?.Vxlan is not null)
+            ? $"open the port of VXLAN between the machines, by default UDP 8472; {Forward}"
+            : $"{Forward}, and the network between them must carry packets with the pods' addresses. Where it does "
+                + "not, as in clouds that check source addresses, run `keelson config set pod-network=vxlan`";
+    }
+
+    private static Exchange[] List(IReadOnlyList<CheckedMachine> nodes, params string[] kinds)
     {
         ILookup<string, string> owners =
             nodes.SelectMany(static node => node.Echoes, static (node, echo) => (Echo: echo, node.Name))
@@ -53,7 +87,7 @@ internal static class ExchangeDiagnosis
         [
             .. from node in nodes
                from result in node.Results
-               where result.Kind is CheckKinds.Connection or CheckKinds.LargePackets
+               where kinds.Contains(result.Kind)
                from peer in owners[result.Target]
                select new Exchange(node.Name, peer, result),
         ];

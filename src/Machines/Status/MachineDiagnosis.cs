@@ -1,6 +1,7 @@
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Text;
 
 namespace Keelson.Machines.Status;
@@ -172,8 +173,12 @@ internal static class MachineDiagnosis
 
         if (facts.RuntimeError is { } error)
         {
+            bool hangs = error.Kind == FailureKind.TimedOut;
+            string command = facts.HasOwnRuntime ? $" with `systemctl restart {OwnContainerd.Unit}`" : "";
             yield return Finding.Error(
-                Topic, $"the container runtime is down: {error}", "start it; the node then recovers by itself");
+                Topic,
+                $"the container runtime {(hangs ? "hangs" : "is down")}: {error}",
+                $"{(hangs ? "restart" : "start")} it{command}; the node then recovers by itself");
         }
 
         if (facts.DiskFreeBytes < DiskFreeMin)

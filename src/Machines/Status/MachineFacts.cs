@@ -4,7 +4,6 @@ using Keelson.Hosting.Manifests;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
-using Keelson.Objects;
 using Keelson.StoreServer.Repairs;
 
 namespace Keelson.Machines.Status;
@@ -35,6 +34,9 @@ internal sealed record MachineFacts
 
     /// <summary>The machine's present address; null if it still has the recorded address.</summary>
     public string? NewAddress { get; init; }
+
+    /// <summary>Whether the container runtime is the one that <c>keelson setup</c> has installed.</summary>
+    public bool HasOwnRuntime { get; init; }
 
     /// <summary>Why the container runtime cannot be used; null if it can.</summary>
     public QueryFailure? RuntimeError { get; init; }
@@ -293,44 +295,6 @@ internal sealed record BackupFacts(string Folder, DateTimeOffset? Last, string E
 /// <param name="Holder">A machine's name; empty for none.</param>
 /// <param name="End">By the holder's clock.</param>
 internal sealed record LeaseFacts(string Work, string Holder, DateTimeOffset End);
-
-internal sealed record NodeFacts(string Name, string Version)
-{
-    public const string MasterLabel = WellKnown.MasterLabel;
-
-    /// <summary>Why it is not ready; null if it is.</summary>
-    public string? Error { get; init; }
-
-    /// <summary>Conditions such as DiskPressure.</summary>
-    public IReadOnlyList<string> Pressures { get; init; } = [];
-
-    public bool IsCordoned { get; init; }
-
-    public bool IsAutonomous { get; init; }
-
-    public bool IsSimulated { get; init; }
-
-    public bool IsKubelet => !IsSimulated && !Version.Contains("+keelson", StringComparison.Ordinal);
-
-    public IReadOnlyList<string> PodRanges { get; init; } = [];
-
-    /// <summary>The type of the CNI plugin that connects its pods; empty if it has named none.</summary>
-    public string NetworkPlugin { get; init; } = "";
-
-    /// <inheritdoc cref="Network.Routes.NodePlugins.Unused"/>
-    public string UnusedNetworkPlugin { get; init; } = "";
-
-    /// <summary>Whether it has published keys.</summary>
-    public bool HasWireGuard { get; init; }
-
-    /// <summary>Whether it is labelled as a master.</summary>
-    public bool IsMaster { get; init; }
-
-    /// <summary>Empty if it has reported none.</summary>
-    public string Address { get; init; } = "";
-
-    public IReadOnlyList<MissingVolume> MissingVolumes { get; init; } = [];
-}
 
 /// <param name="Name">A file, or who presents it.</param>
 /// <param name="Renewal">How the user gets a new certificate.</param>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Failover;
@@ -10,10 +9,8 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
-using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
-using Keelson.NodeAgent.Simulated;
 using Keelson.Objects;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
@@ -62,6 +59,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)
                 ? null
                 : AddressChoice.FindByRoute(machine, directory) ?? "none",
+            HasOwnRuntime = HintFile.Runtime.Read(directory) is [OwnContainerd.Socket],
             RuntimeError = HintFile.Runtime.Read(directory) is [{ Length: > 0 } socket]
                 ? await ContainerRuntimes.FindErrorAsync(socket, timeout, time, CancellationToken.None)
                 : null,
@@ -198,7 +196,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             async (client, deadline) => facts with
             {
                 Servers = facts.IsNode ? await DropFormerAsync(client, facts.Servers, deadline) : facts.Servers,
-                Nodes = await ListAsync<Node, NodeFacts>(client, selector, FactsOf, deadline),
+                Nodes = await ListAsync<Node, NodeFacts>(client, selector, NodeFacts.Of, deadline),
                 Leases =
                     await Task.WhenAll(
                         ElectionsOf(facts, cluster).Select(entry => ReadLeaseAsync(client, entry, deadline))),
@@ -282,39 +280,6 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
         while (next.Length > 0);
 
         return all;
-    }
-
-    private static NodeFacts FactsOf(Node node)
-    {
-        List<NodeCondition> conditions = node.Status.Conditions ?? [];
-        return new NodeFacts(node.Metadata.Name, node.Status.NodeInfo.KubeletVersion)
-        {
-            Error = conditions.Find(static condition => condition.Type == "Ready") switch
-            {
-                null => "it has never reported",
-                { Status: "True" } => null,
-                { Status: "Unknown" } => "no longer reporting",
-                var ready => ready.Message.Length > 0 ? ready.Message : ready.Reason,
-            },
-            Pressures =
-            [
-                .. from item in conditions
-                   where item is { Status: "True", Type: "MemoryPressure" or "DiskPressure" or "PIDPressure" }
-                       or { Status: "True", Type: "NetworkUnavailable" }
-                   select item.Type,
-            ],
-            IsCordoned = node.Spec.Unschedulable,
-            IsAutonomous = NodeStates.IsAutonomous(node),
-            IsSimulated = node.Metadata.Labels?.ContainsKey(SimulatedNode.Label) == true,
-            HasWireGuard = node.Metadata.Annotations?.ContainsKey(WellKnown.WireGuardKeysAnnotation) == true,
-            NetworkPlugin = NodePlugins.Of(node).Used,
-            UnusedNetworkPlugin = NodePlugins.Of(node).Unused,
-            IsMaster = node.Metadata.Labels?.ContainsKey(NodeFacts.MasterLabel) == true,
-            Address = node.Status.Addresses?.Find(
-                static each => each.Type == "InternalIP" && IPText.TryParse(each.Address, out _))?.Address ?? "",
-            PodRanges = node.Spec.PodCIDRs ?? [],
-            MissingVolumes = MissingVolume.ReportedBy(node),
-        };
     }
 
     private BackupFacts? ReadBackups()

@@ -73,7 +73,8 @@ internal static class PodDiagnosis
                 ? Finding.Error(
                     ExchangeDiagnosis.Topic,
                     $"cut off from the network: {pods} ({same.Key.Detail})",
-                    $"a new pod gets a new link: {Delete(facts, same.First())}")
+                    "unless the node's firewall or routes are the cause, a new pod gets a new link: "
+                        + Delete(facts, same.First()))
                 : Finding.Unchecked(ExchangeDiagnosis.Topic, $"not checked for {pods}: {same.Key.Detail}"))
                 .About(node.Name);
         }

@@ -35,8 +35,8 @@ internal static class Remedies
                 + $"{Quote(["keelson", "reconnect", WithHost(own.Address, host)])} there"
             : "";
 
+    public static string Quote(params string[] words) => $"`{ShellLine.Of(words)}`";
+
     private static string WithHost(string server, string host) =>
         (host.Contains(':') ? $"[{host}]" : host) + server[server.LastIndexOf(':')..];
-
-    private static string Quote(string[] words) => $"`{ShellLine.Of(words)}`";
 }

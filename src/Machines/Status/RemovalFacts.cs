@@ -70,12 +70,23 @@ internal sealed record RemovalFacts(IReadOnlyList<KnownMachine> Records, IReadOn
                 .Select(static record => record.Name).Except(facts.Nodes.Select(static node => node.Name))
                 .Order(StringComparer.Ordinal),
         ];
-        if (deleted.Length > 0)
+        string[] running =
+            [.. deleted.Intersect(facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? []))];
+        if (running.Length > 0)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"running, but without pods, because the Node was deleted: {Finding.List(running)}",
+                "to bring it back, run `systemctl restart keelson` there. To remove it for good, run "
+                    + facts.Command("leave", running[0])).About(running);
+        }
+
+        if (deleted.Length > running.Length)
         {
             yield return Finding.Ok(
                 Topic,
                 "deleted, but with a valid certificate and a pod range until `keelson leave`: "
-                    + Finding.List(deleted));
+                    + Finding.List(deleted.Except(running)));
         }
 
         if (Undone is [var first, ..] undone)

@@ -13,6 +13,9 @@ namespace Keelson.Machines.Status;
 /// <param name="timeout">The time limit for each server.</param>
 internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
+    public static ApiClient CreateClient(HttpMessageInvoker http, string address) =>
+        new(new HttpConnection(http, UrlOf(address, ""), "keelson/status"));
+
     /// <param name="user">The machine's role, for a server that refuses clients without credentials.</param>
     public async Task<ServerFacts> QueryAsync(string address, MachineRole user)
     {
@@ -61,7 +64,7 @@ internal sealed class ServerSurvey(string directory, TimeSpan timeout, TimeProvi
         TimedQuery.RunAsync(timeout, time, async deadline =>
         {
             using var http = new HttpMessageInvoker(MachineLinks.CreateHandler(directory, user));
-            return await read(new ApiClient(new HttpConnection(http, UrlOf(address, ""), "keelson/status")), deadline);
+            return await read(CreateClient(http, address), deadline);
         });
 
     /// <param name="body">

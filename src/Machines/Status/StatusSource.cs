@@ -28,6 +28,9 @@ internal sealed class StatusSource(
     /// <summary>An alert should end soon after its cause.</summary>
     private static readonly TimeSpan MetricPeriodWithFault = TimeSpan.FromMinutes(1);
 
+    /// <summary>Only <see cref="DiagnoseAsync"/> uses it, of which one call runs at a time.</summary>
+    private Task _checking = Task.CompletedTask;
+
     private volatile Dated<CheckFacts?>? _checked;
     private volatile Dated<StatusPage>? _page;
 
@@ -36,9 +39,6 @@ internal sealed class StatusSource(
 
     private SharedWork<StatusPage> Pages =>
         LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseAsync, StatusAgeMax, time));
-
-    private SharedWork<Dated<CheckFacts?>> Checks =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(CheckAsync, TimeSpan.Zero, time));
 
     private SharedWork<StatusPage> ScrapedPages =>
         LazyInitializer.EnsureInitialized(ref field, () => new(DiagnoseForScrapeAsync, StatusAgeMax, time));
@@ -89,10 +89,11 @@ internal sealed class StatusSource(
         TimeSpan age = known?.Value is null ? TimeSpan.MaxValue : time.GetElapsedTime(known.Timestamp);
         if (age >= CheckPeriod && facts.Unknown is null)
         {
-            Task<Dated<CheckFacts?>> next = Checks.GetAsync(CancellationToken.None);
+            _checking = _checking.IsCompleted ? CheckAsync(facts) : _checking;
             if (age >= CheckPeriod * 2)
             {
-                known = await next;
+                await _checking;
+                known = _checked;
             }
         }
 
@@ -108,11 +109,10 @@ internal sealed class StatusSource(
     private StatusPage Conclude(MachineFacts facts) =>
         (_page = new(new StatusPage(facts, MachineDiagnosis.Of(facts)), time.GetTimestamp())).Value;
 
-    private async Task<Dated<CheckFacts?>> CheckAsync()
+    private async Task CheckAsync(MachineFacts facts)
     {
         bool areDue = _sandboxes is not { } last || time.GetElapsedTime(last.Timestamp) >= SandboxPeriod;
-        CheckFacts? checks = await TryAsync(await survey(), areDue);
-        return _checked = new(checks, time.GetTimestamp());
+        _checked = new(await TryAsync(facts, areDue), time.GetTimestamp());
     }
 
     /// <summary>A sandbox that has failed is always tried again, so that its fault stays until it has ended.</summary>

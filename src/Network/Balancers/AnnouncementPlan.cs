@@ -20,8 +20,6 @@ internal static class AnnouncementPlan
     /// </summary>
     public const string PoolCondition = "AddressFromPool";
 
-    private const string ExcludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
-
     /// <summary>The service's addresses that come from the pool and that nodes forward to its pods.</summary>
     public static IEnumerable<IPAddress> AddressesOf(Service service) =>
         service.Spec.Type == "LoadBalancer"
@@ -80,7 +78,8 @@ internal static class AnnouncementPlan
         : NodeFitness.Ready;
 
     private static bool IsEligible(Node node) =>
-        node.Metadata.DeletionTimestamp is null && node.Metadata.Labels?.ContainsKey(ExcludedLabel) != true;
+        node.Metadata.DeletionTimestamp is null
+        && node.Metadata.Labels?.ContainsKey(WellKnown.NoBalancersLabel) != true;
 
     /// <summary>
     /// A node is on a link if it has an address in one of its networks. If no node reports one, as with a second NIC,

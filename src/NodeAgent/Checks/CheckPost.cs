@@ -16,8 +16,8 @@ namespace Keelson.NodeAgent.Checks;
 internal sealed class CheckPost : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly List<Task> _echoes = [];
     private VisitorLink? _link;
-    private Task _echoing = Task.CompletedTask;
 
     /// <summary>Why sockets are in the machine's network instead; null if they are in the pod network.</summary>
     public CheckResult? Obstacle { get; private set; }
@@ -40,8 +40,9 @@ internal sealed class CheckPost : IAsyncDisposable
             _link = new VisitorLink(settings);
             Socket listener = Open(static () => Listeners.Open(new IPEndPoint(IPAddress.Any, 0)));
             int port = ((IPEndPoint)listener.LocalEndPoint!).Port;
-            _echoing = PodCalls.EchoAsync(listener, _stop.Token);
+            _echoes.Add(Echo.ServeStreamsAsync(listener, _stop.Token));
             Echoes = [.. _link.Addresses.Select(address => new IPEndPoint(address, port))];
+            _echoes.AddRange(Echoes.Select(ServeDatagramsAsync));
         }
         catch (Exception exception)
             when (exception is CniException or IOException or SocketException or UnauthorizedAccessException)
@@ -68,9 +69,16 @@ internal sealed class CheckPost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        // It ends by that cancellation.
-        await _echoing.IgnoreFailure();
+        // They end by that cancellation.
+        await Task.WhenAll(_echoes).IgnoreFailure();
         _stop.Dispose();
         _link?.Dispose();
+    }
+
+    private Task ServeDatagramsAsync(IPEndPoint echo)
+    {
+        Socket socket = Open(() => new Socket(echo.AddressFamily, SocketType.Dgram, ProtocolType.Udp));
+        socket.Bind(echo);
+        return Echo.ServeDatagramsAsync(socket, _stop.Token);
     }
 }

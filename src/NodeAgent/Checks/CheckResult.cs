@@ -24,6 +24,7 @@ internal static class CheckKinds
 {
     public const string Write = "write";
     public const string Admission = "admission";
+    public const string Webhook = "webhook";
     public const string Controllers = "controllers";
     public const string Scheduler = "scheduler";
     public const string Sandbox = "sandbox";
@@ -34,4 +35,15 @@ internal static class CheckKinds
     public const string Pod = "pod";
     public const string Connection = "connection";
     public const string LargePackets = "largePackets";
+    public const string Datagrams = "datagrams";
+    public const string Loss = "loss";
+    public const string Resolvers = "resolvers";
+    public const string Exit = "exit";
+    public const string NodePort = "nodePort";
+
+    // These name what may have caused another failure.
+    public const string Forwarding = "forwarding";
+    public const string RoutingTable = "routingTable";
+    public const string Firewall = "firewall";
+    public const string DnsService = "dnsService";
 }

@@ -15,10 +15,14 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
 {
     private const int HttpPort = 80;
 
-    private readonly Lock _lock = new();
     private readonly SharedPost _post = new(agent, network);
     private readonly CancellationTokenSource _stop = new();
-    private Task<string?> _trial = Task.FromResult<string?>(null);
+
+    /// <summary>Callers share a trial that is under way, so a runtime that hangs gets only one.</summary>
+    private SharedWork<string?> Trial => LazyInitializer.EnsureInitialized(ref field, () => new(
+        () => new TrialPod(agent).FindErrorAsync(network?.ReadOwnPlugin() is not null, _stop.Token),
+        TimeSpan.Zero,
+        agent.Time));
 
     /// <summary>Null for an unknown path.</summary>
     /// <exception cref="IOException">The runtime does not respond, or the agent is stopping.</exception>
@@ -47,7 +51,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     {
         await _post.DisposeAsync();
         // A runtime may keep a sandbox whose start is cancelled. The agent's next start removes it.
-        await _trial.WaitAtMost(CheckPages.Patience / 3, agent.Time);
+        await Trial.Latest.WaitAtMost(CheckPages.Patience / 3, agent.Time);
         await _stop.CancelAsync();
         _stop.Dispose();
     }
@@ -61,21 +65,11 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     private static Task<CheckResult> Skip(string kind, string reason) =>
         Task.FromResult(CheckResult.Skip(kind, reason));
 
-    /// <summary>Callers share a trial that is under way, so a runtime that hangs gets only one.</summary>
     private async Task<CheckResult> TrySandboxAsync(CancellationToken cancellation)
     {
-        Task<string?> trial;
-        lock (_lock)
-        {
-            bool hasPodNetwork = network?.ReadOwnPlugin() is not null;
-            trial = _trial = _trial.IsCompleted
-                ? TrialSandbox.FindErrorAsync(agent.Runtime, hasPodNetwork, _stop.Token)
-                : _trial;
-        }
-
         try
         {
-            string? error = await trial.WaitAsync(CheckPages.Patience, agent.Time, cancellation);
+            string? error = await Trial.GetAsync(cancellation).WaitAsync(CheckPages.Patience, agent.Time, cancellation);
             return CheckResult.Of(CheckKinds.Sandbox, "", agent.FindNetworkObstacle() ?? error);
         }
         catch (TimeoutException)
@@ -106,16 +100,28 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         }
 
         var calls = new PodCalls(post.Open, agent.Time, cancellation);
-        Task<CheckResult[]> pods = post.Obstacle is { } obstacle
-            ? Task.FromResult<CheckResult[]>([obstacle])
-            : new PodCensus(agent, cancellation).FindSilentAsync();
-        IEnumerable<Task<CheckResult>> exchanges =
-            from echo in echoes
-            let peer = IPText.TryParseEndPoint(echo, out IPEndPoint? parsed) ? parsed : null
-            where peer is not null && post.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
-            select calls.ExchangeAsync(peer);
-        CheckResult[] results = await Task.WhenAll([.. CallServices(calls), .. CallIngress(calls), .. exchanges]);
-        return CheckPage.Of([.. results, .. await pods]);
+        var outside = new OutsideChecks(network?.Resolvers, agent.Time, cancellation);
+        IPEndPoint[] peers =
+        [
+            .. from echo in echoes
+               let peer = IPText.TryParseEndPoint(echo, out IPEndPoint? parsed) ? parsed : null
+               where peer is not null && post.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
+               select peer,
+        ];
+        Task<CheckResult[]> resolvers = outside.TryResolversAsync();
+        CheckResult[][] groups = await Task.WhenAll(
+            Task.WhenAll([.. CallServices(calls), .. CallIngress(calls)]),
+            Task.WhenAll([.. peers.Select(calls.ExchangeAsync), .. peers.Select(calls.SendDatagramsAsync)]),
+            outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]),
+            post.Obstacle is { } obstacle
+                ? Task.FromResult<CheckResult[]>([obstacle])
+                : new PodCensus(agent, cancellation).FindSilentAsync(workers.Find));
+        CheckResult[] results = [.. groups.SelectMany(static group => group)];
+        CheckResult[] suspects = Array.Exists(results, static each => each.Outcome == CheckOutcome.Failed)
+            ? await new NetworkSuspects(agent, cancellation)
+                .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
+            : [];
+        return CheckPage.Of([.. results, .. await resolvers, .. suspects]);
     }
 
     private Task<CheckResult>[] CallServices(PodCalls calls)

@@ -17,30 +17,22 @@ namespace Keelson.NodeAgent.Checks;
 /// <param name="open">Runs its argument in the pod's network.</param>
 internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider time, CancellationToken cancellation)
 {
-    /// <summary>More than one packet of any MTU, and little for a slow line.</summary>
-    private const int ExchangeBytes = 16 << 10;
+    /// <summary>Each is one byte with its number.</summary>
+    private const int Datagrams = 30;
+
+    /// <summary>A path that loses more in every try is too bad to work on.</summary>
+    private const int LostDatagramsMax = 3;
 
     /// <summary>A Service may have one backend that has just ended, and rules follow a new address.</summary>
     private const int TriesMax = 3;
 
     private const int DnsPort = 53;
 
-    /// <summary>Sends back what <see cref="ExchangeAsync"/> sends, until it is cancelled.</summary>
-    public static async Task EchoAsync(Socket listener, CancellationToken stop)
-    {
-        using Socket owned = listener;
-        while (true)
-        {
-            // The other side reports an exchange that fails.
-            _ = ReplyAsync(await listener.AcceptAsync(stop), stop).IgnoreFailure();
-        }
-    }
-
     /// <param name="expected">The address that the name has.</param>
     public async Task<CheckResult> ResolveAsync(IPAddress server, string name, IPAddress expected) =>
         CheckResult.Of(CheckKinds.Dns, $"{server}", await FindErrorAsync(async deadline =>
         {
-            using Socket socket = open(() => new Socket(server.AddressFamily, SocketType.Dgram, ProtocolType.Udp));
+            using Socket socket = OpenUdp(server);
             var wanted = ResourceRecord.Address(DomainName.Of(name), expected);
             var question = new UpstreamQuery(wanted.Name, wanted.Type, WantsSignatures: false, IsUnchecked: false);
             DnsMessage response = await ResolverExchange.QueryUdpAsync(
@@ -96,20 +88,67 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
         {
             await using NetworkStream stream = await ConnectAsync(echo, deadline);
             hasConnected = true;
-            byte[] bytes = new byte[ExchangeBytes];
+            byte[] bytes = new byte[Echo.StreamBytes];
             await stream.WriteAsync(bytes, deadline);
             await stream.ReadExactlyAsync(bytes, deadline);
         });
         return CheckResult.Of(hasConnected ? CheckKinds.LargePackets : CheckKinds.Connection, $"{echo}", error);
     }
 
-    private static async Task ReplyAsync(Socket connection, CancellationToken stop)
+    /// <summary>TCP hides lost packets behind delays, and a firewall may let only TCP pass.</summary>
+    public async Task<CheckResult> SendDatagramsAsync(IPEndPoint echo)
     {
-        await using var stream = new NetworkStream(connection, ownsSocket: true);
-        byte[] bytes = new byte[ExchangeBytes];
-        await stream.ReadExactlyAsync(bytes, stop);
-        await stream.WriteAsync(bytes, stop);
+        int most = 0;
+        string? error = await FindErrorAsync(async deadline =>
+        {
+            using Socket socket = OpenUdp(echo.Address);
+            await socket.ConnectAsync(echo, deadline);
+            for (byte number = 0; number < Datagrams; number++)
+            {
+                await socket.SendAsync(new[] { number }, deadline);
+            }
+
+            HashSet<byte> returned = [];
+            for (byte[] datagram = new byte[1]; returned.Count < Datagrams - LostDatagramsMax;)
+            {
+                await socket.ReceiveAsync(datagram, deadline);
+                returned.Add(datagram[0]);
+                most = Math.Max(most, returned.Count);
+            }
+        });
+        return error is not null && most > 0
+            ? CheckResult.Of(CheckKinds.Loss, $"{echo}", $"at best {most} of {Datagrams} came back")
+            : CheckResult.Of(CheckKinds.Datagrams, $"{echo}", error);
     }
+
+    /// <summary>It passes if one place treats a pod as it treats the machine.</summary>
+    /// <param name="places">Outside the cluster, each with its answer to the machine.</param>
+    public async Task<CheckResult> LeaveClusterAsync(IReadOnlyList<(IPEndPoint Place, Knock Own)> places) =>
+        CheckResult.Of(
+            CheckKinds.Exit,
+            string.Join(", ", places.Select(static each => each.Place.Address)),
+            await FindErrorAsync(async deadline =>
+            {
+                Task<string?>[] knocks = [.. places.Select(each => CompareAsync(each.Place, each.Own, deadline))];
+                await foreach (Task<string?> knock in Task.WhenEach(knocks))
+                {
+                    if (await knock is null)
+                    {
+                        return;
+                    }
+                }
+
+                throw new IOException(await knocks[0]);
+            }));
+
+    private async Task<string?> CompareAsync(IPEndPoint place, Knock own, CancellationToken deadline)
+    {
+        Knock knock = await Knock.AtAsync(open(() => TcpDialer.CreateSocket(place)), place, source: null, deadline);
+        return knock.IsAccepted || knock.Code == own.Code ? null : knock.Text;
+    }
+
+    private Socket OpenUdp(IPAddress target) =>
+        open(() => new Socket(target.AddressFamily, SocketType.Dgram, ProtocolType.Udp));
 
     private async Task<NetworkStream> ConnectAsync(IPEndPoint target, CancellationToken deadline) => new(
         await TcpDialer.ConnectAsync(open(() => TcpDialer.CreateSocket(target)), target, source: null, deadline),
@@ -125,6 +164,8 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
             try
             {
                 await call(either.Token);
+                // It may have left attempts behind that it no longer needs.
+                await either.CancelAsync();
                 return null;
             }
             catch (Exception exception) when (!cancellation.IsCancellationRequested

@@ -2,12 +2,13 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base;
 using Keelson.Base.Codec;
-using Keelson.Base.Net;
+using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Netlink;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Situation;
 
 namespace Keelson.NodeAgent.Checks;
 
@@ -40,21 +41,25 @@ internal sealed class PodCensus(AgentContext agent, CancellationToken cancellati
     }
 
     /// <summary>The pods of Keelson's own network that do not answer their node. Policies do not apply to it.</summary>
+    /// <param name="findPod">By its UID.</param>
     /// <exception cref="RuntimeException">The runtime does not respond.</exception>
-    public async Task<CheckResult[]> FindSilentAsync()
+    public async Task<CheckResult[]> FindSilentAsync(Func<string, Pod?> findPod)
     {
-        CheckResult[] first = await KnockOnAllAsync();
+        CheckResult[] first = await KnockOnAllAsync(findPod);
+        if (!Array.Exists(first, static result => result.Outcome == CheckOutcome.Failed))
+        {
+            return first;
+        }
+
         // A pod loses its network shortly before the runtime says that it has stopped.
-        return Array.Exists(first, static result => result.Outcome == CheckOutcome.Failed)
-            ? [.. first.Intersect(await KnockOnAllAsync(after: RetryDelays.AfterFailure))]
-            : first;
+        await Task.Delay(RetryDelays.AfterFailure, agent.Time, cancellation);
+        return [.. first.Intersect(await KnockOnAllAsync(findPod))];
     }
 
-    private static HashSet<IPNetwork> ReadRoutes()
-    {
-        using var kernel = new KernelNetwork();
-        return [.. kernel.Routes.List().Select(static route => route.Destination)];
-    }
+    /// <summary>Such a pod may have a firewall or routes of its own, as VPN clients do.</summary>
+    private static bool MayChangeItsNetwork(Pod pod) => ContainerRules.AllOf(pod.Spec).Any(static container =>
+        container.SecurityContext is { } rights && (rights.Privileged == true
+            || (rights.Capabilities?.Add ?? []).Any(static name => name.ToUpperInvariant() is "NET_ADMIN" or "ALL")));
 
     private async Task<RunningPod> DescribeAsync(RuntimeSandbox listed, RunningContainer[] containers)
     {
@@ -63,40 +68,37 @@ internal sealed class PodCensus(AgentContext agent, CancellationToken cancellati
         return new RunningPod(listed.Pod.Uid, $"{listed.Pod.Namespace}/{listed.Pod.Name}", addresses, containers);
     }
 
-    private async Task<CheckResult[]> KnockOnAllAsync(TimeSpan after = default)
+    private async Task<CheckResult[]> KnockOnAllAsync(Func<string, Pod?> findPod)
     {
-        await Task.Delay(after, agent.Time, cancellation);
         RunningPod[] pods = await ListAsync();
-        HashSet<IPNetwork> routes = ReadRoutes();
+        (HashSet<IPNetwork> routes, IPAddress[] sources) = ReadKernel();
         CheckResult[] all = await Task.WhenAll(
             from pod in pods
             where pod.Addresses.Count > 0
-            select KnockAsync(pod.Name, IPText.Parse(pod.Addresses[0]), routes));
+            let address = IPText.Parse(pod.Addresses[0])
+            select routes.Contains(PodRanges.Only(address))
+                ? KnockAsync(pod.Name, address, sources, findPod(pod.Uid))
+                : Task.FromResult(CheckResult.Of(CheckKinds.Pod, pod.Name, "the node has no route to the pod")));
         return Array.FindAll(all, static result => result.Outcome != CheckOutcome.Passed);
     }
 
-    private async Task<CheckResult> KnockAsync(string pod, IPAddress address, HashSet<IPNetwork> routes)
+    /// <summary>A pod answers the node's own addresses by its default route, so these test that too.</summary>
+    private (HashSet<IPNetwork> Routes, IPAddress[] Sources) ReadKernel()
     {
-        if (!routes.Contains(PodRanges.Only(address)))
-        {
-            return CheckResult.Of(CheckKinds.Pod, pod, "the node has no route to the pod");
-        }
+        using var kernel = new KernelNetwork();
+        IEnumerable<IPAddress> present =
+            from each in kernel.Addresses.List() where !IPAddress.IsLoopback(each.Address) select each.Address;
+        return (
+            [.. kernel.Routes.List().Select(static route => route.Destination)],
+            [.. Addresses.ParseAll(agent.Addresses).Intersect(present)]);
+    }
 
-        using var timeout = new CancellationTokenSource(KnockTimeout, agent.Time);
-        try
-        {
-            using Socket socket = await TcpDialer.ConnectAsync(new IPEndPoint(address, UnusedPort), timeout.Token);
-            return CheckResult.Of(CheckKinds.Pod, pod, error: null);
-        }
-        catch (SocketException exception)
-        {
-            bool hasAnswered = exception.SocketErrorCode == SocketError.ConnectionRefused;
-            return CheckResult.Of(CheckKinds.Pod, pod, hasAnswered ? null : exception.Message);
-        }
-        catch (OperationCanceledException)
-        {
-            // A pod may have a firewall of its own, as VPN clients do.
-            return new CheckResult(CheckKinds.Pod, CheckOutcome.Skipped, pod, "a firewall drops the check's packets");
-        }
+    private async Task<CheckResult> KnockAsync(string name, IPAddress address, IPAddress[] sources, Pod? pod)
+    {
+        IPAddress? source = Array.Find(sources, own => own.AddressFamily == address.AddressFamily);
+        Knock knock = await Knock.AtAsync(new IPEndPoint(address, UnusedPort), KnockTimeout, agent.Time, source);
+        return knock.Code == SocketError.TimedOut && (pod is null || MayChangeItsNetwork(pod))
+            ? new CheckResult(CheckKinds.Pod, CheckOutcome.Skipped, name, "it may have a firewall of its own")
+            : CheckResult.Of(CheckKinds.Pod, name, knock.IsAnswered ? null : knock.Text);
     }
 }

@@ -107,8 +107,7 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
 
     public async Task<string> RunPodSandboxAsync(PodSandboxConfig config, CancellationToken cancellation)
     {
-        string image = SandboxImageIn(
-            await CallAsync(_runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation));
+        string image = await ReadSandboxImageAsync(cancellation);
         try
         {
             return await RunSandboxAsync(config, image, cancellation);
@@ -297,11 +296,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         return CallAsync(_images.PullImageAsync, request, cancellation);
     }
 
+    public async Task<RuntimeImage?> FindSandboxImageAsync(CancellationToken cancellation) =>
+        await ReadSandboxImageAsync(cancellation) is [_, ..] name ? await ImageStatusAsync(name, cancellation) : null;
+
     public async Task<IReadOnlyList<RuntimeImage>> ListImagesAsync(CancellationToken cancellation)
     {
-        StatusResponse status = await CallAsync(
-            _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
-        string sandbox = SandboxImageIn(status);
+        string sandbox = await ReadSandboxImageAsync(cancellation);
         ListImagesResponse response = await CallAsync(_images.ListImagesAsync, new ListImagesRequest(), cancellation);
         return [.. response.Images.Select(image => CriResponses.Of(image, sandbox))];
     }
@@ -355,8 +355,12 @@ public sealed class CriRuntime : IContainerRuntime, IDisposable
         }
     }
 
-    private string SandboxImageIn(StatusResponse status) =>
-        CriResponses.SandboxImageIn(status.Info) is [_, ..] reported ? reported : SandboxImage;
+    private async Task<string> ReadSandboxImageAsync(CancellationToken cancellation)
+    {
+        StatusResponse status = await CallAsync(
+            _runtime.StatusAsync, new StatusRequest { Verbose = true }, cancellation);
+        return CriResponses.SandboxImageIn(status.Info) is [_, ..] reported ? reported : SandboxImage;
+    }
 
     private async Task<string> RunSandboxAsync(PodSandboxConfig config, string image, CancellationToken cancellation)
     {

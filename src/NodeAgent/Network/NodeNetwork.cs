@@ -90,6 +90,9 @@ public sealed class NodeNetwork : IAsyncDisposable
     /// <summary>Where the node serves DNS; null if it does not.</summary>
     public IPAddress? NameServer => _dns?.Listen[0].Address;
 
+    /// <summary>Null while the node serves no DNS.</summary>
+    internal Resolvers? Resolvers => _names?.Resolvers;
+
     internal bool HasServices => _options.HasServices;
 
     /// <summary>The meter behind the network's page /metrics.</summary>

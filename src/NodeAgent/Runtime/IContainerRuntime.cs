@@ -85,6 +85,9 @@ public interface IContainerRuntime
     /// <returns>Null if the image is not on the node.</returns>
     Task<RuntimeImage?> ImageStatusAsync(string image, CancellationToken cancellation);
 
+    /// <returns>The image that sandboxes run; null if the runtime does not say, or if it is not on the node.</returns>
+    Task<RuntimeImage?> FindSandboxImageAsync(CancellationToken cancellation) => Task.FromResult<RuntimeImage?>(null);
+
     /// <param name="login">For its registry; null for none.</param>
     Task PullImageAsync(string image, RegistryLogin? login, CancellationToken cancellation);
 

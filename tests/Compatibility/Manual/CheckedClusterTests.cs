@@ -20,7 +20,7 @@ internal sealed partial class CheckedClusterTests : PageFixture
         apiVersion: v1
         kind: Service
         metadata: {name: traefik, namespace: ingress}
-        spec: {selector: {app: web}, ports: [{port: 80}]}
+        spec: {type: NodePort, selector: {app: web}, ports: [{port: 80}]}
         ---
         apiVersion: v1
         kind: Pod
@@ -62,14 +62,25 @@ internal sealed partial class CheckedClusterTests : PageFixture
             _master.Run("keelson status"),
             Does.Contain("pods resolve a Service's name on m1, m2").And.Contain("it responds on m1, m2")
                 .And.Contain("pass between 1 pair of nodes").And.Contain("true for 1 pod")
+                .And.Contain("one takes connections on m1, m2").And.Contain("a trial pod starts on m1, m2")
                 .And.EndWith("All is well.\n"));
         Assert.That(_node.Run("keelson status"), Does.Contain("pods reach a Service on m2"));
         _master.Run("! kubectl get pods,replicasets,leases,events -A | grep check", "! ip link | grep keel");
+        _node.Run("! ls /var/log/pods | grep trial", "! find /sys/fs/cgroup -name '*keelson?trial*' | grep .");
 
         RequireFault("input", "udp dport 53 reject", "DNS +pods on m2 resolve no name");
         RequireFault("forward", "tcp dport 6443 reject", "services +pods on m2 do not reach the API's Service");
         RequireFault("forward", "meta length > 1300 drop", "pod network +pods connect, but full-size packets are lost");
         RequireFault("forward", "tcp dport 80 reject", "Ingress +it does not respond at 10.0.0.2:80, as tried on m2");
+        RequireFault("forward", "meta l4proto udp reject", "pod network +the TCP of pods passes, but not their UDP");
+        RequireFault(
+            "forward",
+            "meta l4proto udp numgen inc mod 3 0 drop",
+            @"pod network +many packets of pods are lost[\s\S]*cause +on m2, the firewall's table ip test has");
+
+        _node.Run("mount --bind /var/log/pods /var/log/pods", "mount -o remount,bind,ro /var/log/pods");
+        Assert.That(_master.Try("keelson status").Output, Does.Match("FAULT +new pods +no pod .* m2.*read-only"));
+        _node.Run("umount /var/log/pods");
 
         _node.Run("ip link set $(ip -brief link | grep -oE '^keel[^@ ]*') down");
         Assert.That(

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
+using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.NodeAgent.Checks;
 
@@ -52,6 +53,8 @@ internal sealed class CheckDiagnosisTests
     [TestCase(CheckKinds.Service, "services")]
     [TestCase(CheckKinds.Ingress, "Ingress")]
     [TestCase(CheckKinds.Pod, "pod network")]
+    [TestCase(CheckKinds.Exit, "way out")]
+    [TestCase(CheckKinds.NodePort, "node ports")]
     public void Failure_NamesItsMachine_AndItsCause(string kind, string topic)
     {
         CheckedMachine[] nodes = Nodes();
@@ -61,6 +64,74 @@ internal sealed class CheckDiagnosisTests
         Assert.That((fault.Severity, fault.Topic), Is.EqualTo((FindingSeverity.Fault, topic)));
         Assert.That(fault.Text, Does.Contain("n1").And.Contain("the cause"));
         Assert.That(fault.Machines, Is.EqualTo(["n1"]));
+    }
+
+    [TestCase(null, CheckKinds.Datagrams, "but not their UDP, between n2 and other nodes")]
+    [TestCase(null, CheckKinds.Loss, "many packets of pods are lost between n2 and other nodes")]
+    [TestCase(CheckKinds.LargePackets, CheckKinds.Loss, "many packets of pods are lost between n2 and other nodes")]
+    [TestCase(CheckKinds.Connection, CheckKinds.Datagrams, "pods cannot connect between n2 and other nodes")]
+    public void Path_GetsOneFinding_ForBothProtocols(string? stream, string datagrams, string text)
+    {
+        CheckedMachine[] tcp = Nodes((from, to) => from == "n2" || to == "n2" ? stream : null);
+        CheckedMachine[] both = Array.ConvertAll(tcp, node => node.With(
+            CheckPage.Of(
+            [
+                .. from peer in Names.Except([node.Name])
+                   let fails = node.Name == "n2" || peer == "n2"
+                   select CheckResult.Of(fails ? datagrams : CheckKinds.Datagrams, $"at-{peer}", fails ? "lost" : null),
+            ]),
+            error: null));
+
+        StatusPage page = PageOf(both);
+
+        Assert.That(page.Findings.Single(static each => each.IsProblem).Text, Does.Contain(text));
+        Assert.That(page.ToText(), Does.Not.Contain("packets pass"));
+    }
+
+    [Test]
+    public void Suspect_IsShownOnlyForAMachineAtFault()
+    {
+        var rule = new CheckResult(CheckKinds.Firewall, CheckOutcome.Failed, "table ip own", "udp dport 8472 drop");
+        CheckedMachine[] nodes = Array.ConvertAll(
+            Nodes(static (from, to) => from == "n2" || to == "n2" ? CheckKinds.Connection : null),
+            node => node.With(CheckPage.Of(rule), error: null));
+
+        Assert.That(
+            PageOf(nodes).Findings.Single(static each => each.Topic == "cause").Text,
+            Is.EqualTo("on n2, the firewall's table ip own has the rule \"udp dport 8472 drop\""));
+    }
+
+    [TestCase(CheckOutcome.Failed, false, FindingSeverity.Fault)]
+    [TestCase(CheckOutcome.Skipped, true, FindingSeverity.Fault)]
+    [TestCase(CheckOutcome.Skipped, false, FindingSeverity.Unchecked)]
+    public void Resolver_ThatIsSilent_IsAFault_IfOneHasEverResponded(
+        CheckOutcome own, bool servesOthers, FindingSeverity severity)
+    {
+        CheckedMachine[] nodes = Nodes();
+        var result = new CheckResult(CheckKinds.Resolvers, own, "10.0.0.254", "no response");
+        nodes[1] = nodes[1].With(CheckPage.Of(result), error: null);
+        CheckResult[] others = servesOthers ? [CheckResult.Of(result.Kind, result.Target, error: null)] : [];
+        nodes[2] = nodes[2].With(CheckPage.Of(others), error: null);
+
+        Finding line = PageOf(nodes).Findings.Single(static each => each.Severity != FindingSeverity.Ok);
+
+        Assert.That((line.Severity, line.Machines.Single()), Is.EqualTo((severity, "n1")));
+        Assert.That(Examination.Of(Cluster, [line]).Problems, Is.Empty, "it says nothing about a release");
+    }
+
+    [TestCase(null, FindingSeverity.Unchecked)]
+    [TestCase("shop/web", FindingSeverity.Warning)]
+    public void Taints_OnAllOpenNodes_AreAProblem_IfAPodWaits(string? pod, FindingSeverity severity)
+    {
+        NodeFacts[] nodes = [.. Cluster.Nodes.Select(static node => node with { Taint = "oops:NoSchedule" })];
+        MachineFacts facts = Cluster with { Nodes = nodes, Checks = new([], Nodes()) { WaitingPod = pod } };
+        nodes[0] = nodes[0] with { Taint = null, IsCordoned = true };
+
+        Finding line = MachineDiagnosis.Of(facts).Single(static each => each.Severity != FindingSeverity.Ok);
+
+        Assert.That((line.Severity, line.Text.Contains("n1 (oops:NoSchedule)")), Is.EqualTo((severity, true)));
+        nodes[0] = nodes[0] with { IsCordoned = false };
+        Assert.That(MachineDiagnosis.Summarize(MachineDiagnosis.Of(facts)), Is.EqualTo("All is well."));
     }
 
     [Test]

@@ -50,8 +50,10 @@ internal sealed class MasterChecksTests : HostFixture
         Assert.That((await host.Admin.ListAsync<Pod>()).Items, Is.Empty);
     }
 
-    [Test]
-    public async Task Webhook_ThatIsDown_Fails_ButAQuotaDoesNot()
+    [TestCase("pods", CheckKinds.Admission, "Pod")]
+    [TestCase("services", CheckKinds.Admission, "Service")]
+    [TestCase("secrets", CheckKinds.Webhook, "gone.example.com")]
+    public async Task Webhook_ThatIsDown_Fails_ButAQuotaDoesNot(string resource, string kind, string target)
     {
         await using ControlPlaneHost host = await StartWithAccountsAsync(Options);
         await host.Admin.CreateAsync(new ResourceQuota
@@ -75,14 +77,17 @@ internal sealed class MasterChecksTests : HostFixture
                     ClientConfig = { Service = new() { Namespace = "policies", Name = "absent" } },
                     Rules =
                     [
-                        new() { Operations = ["CREATE"], ApiGroups = [""], ApiVersions = ["v1"], Resources = ["pods"] },
+                        new() { Operations = ["*"], ApiGroups = [""], ApiVersions = ["v1"], Resources = [resource] },
                     ],
                 },
             ],
         });
 
-        await AdvanceUntilAsync(Step, async () => (await CheckAsync(host))[1].Outcome == CheckOutcome.Failed);
-        Assert.That((await CheckAsync(host))[1].Detail, Does.Contain("gone.example.com"));
+        await AdvanceUntilAsync(Step, async () =>
+            (await CheckAsync(host))[1] is { Outcome: CheckOutcome.Failed } failure && failure.Kind == kind);
+        CheckResult result = (await CheckAsync(host))[1];
+        Assert.That(result.Target, Is.EqualTo(target));
+        Assert.That(result.Detail, Does.Contain("absent"));
     }
 
     private async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)

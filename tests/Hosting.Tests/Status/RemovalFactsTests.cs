@@ -28,6 +28,17 @@ internal sealed class RemovalFactsTests : HostFixture
     }
 
     [Test]
+    public void DeletedNode_ThatKeepsItsTunnel_IsAWarning()
+    {
+        MachineFacts facts = ClusterSample.Of("m1", static report => new(report with { Tunnels = ["gone"] }, null));
+        KnownMachine deleted = new("gone") { DeletedNode = "uid", HoldsRanges = true };
+
+        Finding line = RemovalFacts.Diagnose(facts with { Removals = new([deleted], []) }).Single();
+
+        Assert.That($"{line}", Does.Match("(?s)^WARN.*the Node was deleted: gone.*keelson leave gone"));
+    }
+
+    [Test]
     public void AutonomousNode_ThatIsNotReady_IsSaidToKeepItsPods()
     {
         var shop = new NodeFacts("shop", "") { IsAutonomous = true, Error = "no longer reporting" };

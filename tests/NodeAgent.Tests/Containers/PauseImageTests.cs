@@ -29,16 +29,16 @@ public sealed class PauseImageTests
         await using var daemon =
             await TestContainerd.StartAsync(TestContainerd.ProgramsOf(peer), network.Path, Standard);
         using CriRuntime runtime = daemon.Connect();
-        Assert.That(await TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, default), Is.Null);
+        Assert.That(await new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, default), Is.Null);
         RuntimeImage ours = (await runtime.ListImagesAsync(default)).Single(image => image.Names.Contains(Standard));
         Assert.That(ours.IsPinned);
 
         await runtime.RemoveImageAsync(ours.Id, default);
-        Assert.That(await TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, default), Is.Null);
+        Assert.That(await new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, default), Is.Null);
 
         await runtime.RemoveImageAsync(ours.Id, default);
         daemon.Import(Standard, "/bin/sleep", "1000");
-        Assert.That(await TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, default), Is.Null);
+        Assert.That(await new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, default), Is.Null);
         Assert.That((await runtime.ImageStatusAsync(Standard, default))!.Id, Is.Not.EqualTo(ours.Id));
         Assert.That(await runtime.ListPodSandboxAsync("", default), Is.Empty);
     }
@@ -51,7 +51,7 @@ public sealed class PauseImageTests
         await using var daemon = await TestContainerd.StartAsync(network: network.Path, sandboxImage: Chosen);
         using CriRuntime runtime = daemon.Connect();
         Assert.That(
-            PauseImage.NameIn(await TrialSandbox.FindErrorAsync(runtime, hasPodNetwork: false, default) ?? ""),
+            PauseImage.NameIn(await new TrialSandbox(runtime).FindErrorAsync(hasPodNetwork: false, default) ?? ""),
             Is.EqualTo(Chosen));
     }
 

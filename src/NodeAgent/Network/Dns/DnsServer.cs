@@ -30,6 +30,8 @@ internal sealed class DnsServer : IAsyncDisposable
 
     public DnsCounters Counters { get; }
 
+    public Resolvers Resolvers => _forwarder.Resolvers;
+
     /// <summary>Answers from now on; for the cluster's names with a failure until the informers have synced.</summary>
     /// <exception cref="System.Net.Sockets.SocketException">An address cannot be bound; then none is.</exception>
     /// <exception cref="ArgumentException">The cluster's domain is no name.</exception>

@@ -11,11 +11,12 @@ internal sealed class Forwarder(DnsServerOptions options, DnsCounters counters, 
     private static readonly DnsMessage Refusal = new() { Code = ResponseCode.Refused };
 
     private readonly Lock _lock = new();
-    private readonly Resolvers _resolvers = new(options);
     private readonly ResolverCache _cache = new(options.Limits.CacheBytesMax);
     private readonly Dictionary<UpstreamQuery, Forward> _forwards = [];
     private readonly long _start = options.Time.GetTimestamp();
     private int _waiting;
+
+    public Resolvers Resolvers { get; } = new(options);
 
     private TimeSpan Now => options.Time.GetElapsedTime(_start);
 
@@ -64,7 +65,7 @@ internal sealed class Forwarder(DnsServerOptions options, DnsCounters counters, 
     {
         try
         {
-            DnsMessage response = await _resolvers.QueryAsync(question, stop);
+            DnsMessage response = await Resolvers.QueryAsync(question, stop);
             lock (_lock)
             {
                 return _cache.Add(question, response, Now);

@@ -7,17 +7,50 @@ namespace Keelson.NodeAgent.Network.Dns;
 internal sealed class Resolvers(DnsServerOptions options)
 {
     private static readonly DnsMessage Failure = new() { Code = ResponseCode.ServFail };
+    private static readonly UpstreamQuery RootServers = new("", RecordType.NS, false, false);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     private readonly ResolverFile _file = new(options);
     private readonly Lock _lock = new();
     private volatile IPEndPoint? _preferred;
     private long? _warnedAt;
+    private UpstreamQuery? _lastAnswered;
+
+    public IPEndPoint[] List() => _file.Read();
 
     /// <returns>Records, that there are none, or a server failure.</returns>
     public async Task<DnsMessage> QueryAsync(UpstreamQuery question, CancellationToken stop)
     {
-        IPEndPoint[] all = _file.Read();
+        IPEndPoint[] all = List();
+        DnsMessage? response = await AskAsync(all, question, stop);
+        if (response is null && all.Length > 0 && !stop.IsCancellationRequested)
+        {
+            Warn(all);
+        }
+
+        return response ?? Failure;
+    }
+
+    /// <summary>Repeats a question that was answered, since a resolver may know only the names of its site.</summary>
+    public async Task<ResolverState> TryAsync(CancellationToken cancellation)
+    {
+        UpstreamQuery? known;
+        bool isMissed;
+        lock (_lock)
+        {
+            known = _lastAnswered;
+            isMissed = _warnedAt is { } last && options.Time.GetElapsedTime(last) < WarningInterval * 2;
+        }
+
+        return await AskAsync(List(), known ?? RootServers, cancellation) is not null ? ResolverState.Responding
+            : known is not null ? ResolverState.Lost
+            : isMissed ? ResolverState.Missed
+            : ResolverState.Unused;
+    }
+
+    /// <returns>Null if none has responded.</returns>
+    private async Task<DnsMessage?> AskAsync(IPEndPoint[] all, UpstreamQuery question, CancellationToken stop)
+    {
         int first = Math.Max(0, Array.IndexOf(all, _preferred));
         bool isSilent = true;
 
@@ -36,18 +69,18 @@ internal sealed class Resolvers(DnsServerOptions options)
                     _preferred = resolver;
                 }
 
+                lock (_lock)
+                {
+                    _lastAnswered = question;
+                }
+
                 return response;
             }
 
             isSilent &= response is null;
         }
 
-        if (isSilent && all.Length > 0 && !stop.IsCancellationRequested)
-        {
-            Warn(all);
-        }
-
-        return Failure;
+        return isSilent ? null : Failure;
     }
 
     private void Warn(IPEndPoint[] all)
@@ -61,4 +94,18 @@ internal sealed class Resolvers(DnsServerOptions options)
             }
         }
     }
+}
+
+internal enum ResolverState
+{
+    Responding,
+
+    /// <summary>None responds, although one has since the node's start.</summary>
+    Lost,
+
+    /// <summary>None has ever responded, and pods have asked lately.</summary>
+    Missed,
+
+    /// <summary>None has ever responded, and no pod has asked lately, as in a network without any.</summary>
+    Unused,
 }

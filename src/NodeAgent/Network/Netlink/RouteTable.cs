@@ -25,6 +25,32 @@ internal sealed class RouteTable(NetlinkSocket socket)
 
     public List<Route> List() => socket.List(new NetlinkRequest(Get, 0, new byte[HeaderBytes]), "list routes", Parse);
 
+    /// <summary>The table that has the kernel's route to an address; null for this one, and without a route.</summary>
+    public int? FindOtherTable(IPAddress address)
+    {
+        const int nameTheTable = 0x1000, local = 255;
+        const ushort tableAttribute = 15;
+        byte[] header =
+        [
+            NetlinkRequest.FamilyOf(address), (byte)(address.GetAddressBytes().Length * 8), 0, 0, 0, 0, 0, 0,
+            .. BitConverter.GetBytes(nameTheTable),
+        ];
+        int table = Main;
+        try
+        {
+            socket.Request(
+                new NetlinkRequest(Get, 0, header).Add(Destination, address),
+                $"look up the route to {address}",
+                message => table = new NetlinkAttributes(message[HeaderBytes..]).Number(tableAttribute));
+        }
+        catch (NetlinkException)
+        {
+            // The kernel reports an unreachable address as an error, and names no table then.
+        }
+
+        return table is Main or local ? null : table;
+    }
+
     /// <summary>Fails if there is a route with the same destination and metric.</summary>
     public void Add(Route route) =>
         socket.Request(Addition(route, NetlinkRequest.Create), $"add a route to {route.Destination}");

@@ -192,6 +192,26 @@ public sealed partial class DnsServerTests
     }
 
     [Test]
+    public async Task Resolver_CountsAsLost_OnlyIfItHasAnswered()
+    {
+        bool isUp = false;
+        await using var site = new FakeResolver(query =>
+            Volatile.Read(ref isUp) && query.Question!.Name == "site.test" ? [FakeResolver.Found(query, 1)] : []);
+        await using TestNames names = Start(site);
+        var resolvers = new Resolvers(names.Options);
+        var question = new UpstreamQuery("site.test", RecordType.A, WantsSignatures: false, IsUnchecked: false);
+        var givenUp = new CancellationToken(canceled: true);
+        Assert.That(await resolvers.TryAsync(givenUp), Is.EqualTo(ResolverState.Unused));
+
+        Volatile.Write(ref isUp, true);
+        await resolvers.QueryAsync(question, default);
+        Assert.That(await resolvers.TryAsync(default), Is.EqualTo(ResolverState.Responding), "it asks that again");
+
+        Volatile.Write(ref isUp, false);
+        Assert.That(await resolvers.TryAsync(givenUp), Is.EqualTo(ResolverState.Lost));
+    }
+
+    [Test]
     public async Task OutsideName_WithLongAnswer_ComesOverTcp()
     {
         await using var resolver = new FakeResolver(static query => [FakeResolver.Found(query, 1, count: 200)]);

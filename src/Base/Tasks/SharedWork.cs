@@ -1,4 +1,4 @@
-namespace Keelson.Machines.Status;
+namespace Keelson.Base.Tasks;
 
 /// <summary>
 /// Lets callers share one run of some work. A disk that hangs then holds one thread, however often it is asked.
@@ -9,6 +9,9 @@ internal sealed class SharedWork<T>(Func<Task<T>> work, TimeSpan ageMax, TimePro
     private readonly Lock _lock = new();
     private Task<T>? _run;
     private long _startedAt;
+
+    /// <summary>The latest run, without starting one.</summary>
+    public Task Latest => Volatile.Read(ref _run) ?? Task.CompletedTask;
 
     public Task<T> GetAsync(CancellationToken cancellation)
     {

@@ -1,0 +1,64 @@
+using System.Net;
+using System.Net.Sockets;
+using Keelson.NodeAgent.Network.Dns;
+using Keelson.NodeAgent.Network.Netlink;
+
+namespace Keelson.NodeAgent.Checks;
+
+/// <summary>
+/// Tries the way out of the cluster. A network may have none, so only what the machine itself reaches, or what has
+/// worked before, can fail.
+/// </summary>
+/// <param name="resolvers">Null if the node serves no DNS.</param>
+internal sealed class OutsideChecks(Resolvers? resolvers, TimeProvider time, CancellationToken cancellation)
+{
+    private const int DnsPort = 53;
+
+    /// <summary>What is slower is only left out.</summary>
+    private static readonly TimeSpan NeighbourTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>Such an address may be a cloud's metadata service, from which pods are kept on purpose.</summary>
+    private static readonly IPNetwork LinkLocal = IPNetwork.Parse("169.254.0.0/16");
+
+    public async Task<CheckResult[]> TryResolversAsync()
+    {
+        if (resolvers?.List() is not [_, ..] all)
+        {
+            return [];
+        }
+
+        string target = string.Join(", ", all.Select(static each => each.Address));
+        return await resolvers.TryAsync(cancellation) switch
+        {
+            ResolverState.Responding => [CheckResult.Of(CheckKinds.Resolvers, target, error: null)],
+            ResolverState.Lost => [CheckResult.Of(CheckKinds.Resolvers, target, "no response")],
+            ResolverState.Missed => [new(CheckKinds.Resolvers, CheckOutcome.Skipped, target, "no response")],
+            _ => [],
+        };
+    }
+
+    /// <summary>Sees whether pods reach one of the routers and resolvers that their machine reaches.</summary>
+    /// <param name="families">Those in which pods have addresses.</param>
+    public async Task<CheckResult[]> TryExitAsync(PodCalls calls, IReadOnlyList<AddressFamily> families)
+    {
+        IPEndPoint[] places = [.. families.SelectMany(ListPlaces)];
+        Knock[] own = await Task.WhenAll(places.Select(place => Knock.AtAsync(place, NeighbourTimeout, time)));
+        (IPEndPoint Place, Knock Own)[] reached = [.. places.Zip(own).Where(static each => each.Second.IsAnswered)];
+        return reached.Length == 0 ? [] : [await calls.LeaveClusterAsync(reached)];
+    }
+
+    private IPEndPoint[] ListPlaces(AddressFamily family)
+    {
+        using var kernel = new KernelNetwork();
+        IEnumerable<IPAddress> routers = kernel.Routes.List().Where(static route => route.Destination.PrefixLength == 0)
+            .Select(static route => route.Gateway).OfType<IPAddress>();
+        return
+        [
+            .. from address in routers.Concat(resolvers?.List().Select(static each => each.Address) ?? [])
+                   .Except(kernel.Addresses.List().Select(static own => own.Address))
+               where address.AddressFamily == family && !IPAddress.IsLoopback(address)
+                   && !address.IsIPv6LinkLocal && !LinkLocal.Contains(address)
+               select new IPEndPoint(address, DnsPort),
+        ];
+    }
+}

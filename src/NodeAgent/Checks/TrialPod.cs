@@ -1,0 +1,68 @@
+using Keelson.Base.Tasks;
+using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Logs;
+using Keelson.NodeAgent.Runtime;
+
+namespace Keelson.NodeAgent.Checks;
+
+/// <summary>
+/// Starts and removes a pod that the API does not have. It has a control group and a log where other pods have theirs,
+/// and one container, which runs the sandbox's own image.
+/// </summary>
+internal sealed class TrialPod(AgentContext agent)
+{
+    private const string Name = "trial";
+
+    /// <summary>If pods have no memory left, the kernel ends this container and no other.</summary>
+    private const int FirstToEnd = 1000;
+
+    private readonly LogFiles _logs = new(agent.Settings);
+
+    /// <summary>Why no pod can start; null if one can.</summary>
+    /// <inheritdoc cref="TrialSandbox.FindErrorAsync"/>
+    public async Task<string?> FindErrorAsync(bool hasPodNetwork, CancellationToken cancellation)
+    {
+        // The other classes would starve it on a busy node.
+        var pod = new Pod
+        {
+            Metadata = new() { Namespace = TrialSandbox.Namespace, Name = TrialSandbox.Uid, Uid = TrialSandbox.Uid },
+            Status = new() { QosClass = "Guaranteed" },
+        };
+        var trial = new TrialSandbox(agent.Runtime)
+        {
+            CgroupParent = agent.Cgroups.NameOf(pod),
+            LogDirectory = agent.Settings.LogDirectory.Length > 0 ? _logs.FolderOf(pod) : "",
+            Use = StartContainerAsync,
+        };
+        string? error = await trial.FindErrorAsync(hasPodNetwork, cancellation);
+        // What remains has the same name at the next trial, which tries again.
+        await RemoveFilesAsync(cancellation).IgnoreFailure();
+        return error;
+    }
+
+    private async Task StartContainerAsync(string sandboxId, PodSandboxConfig sandbox, CancellationToken cancellation)
+    {
+        if (await agent.Runtime.FindSandboxImageAsync(cancellation) is not { } image)
+        {
+            return;
+        }
+
+        var container = new ContainerConfig
+        {
+            Name = Name,
+            Image = image.Id,
+            LogPath = sandbox.LogDirectory.Length > 0 ? $"{Name}/0.log" : "",
+            Labels = sandbox.Labels,
+            Resources = new() { OutOfMemoryScore = FirstToEnd },
+            Security = new() { Namespaces = sandbox.Namespaces, DroppedCapabilities = ["ALL"] },
+        };
+        await agent.Runtime.StartContainerAsync(
+            await agent.Runtime.CreateContainerAsync(sandboxId, container, sandbox, cancellation), cancellation);
+    }
+
+    private async Task RemoveFilesAsync(CancellationToken cancellation)
+    {
+        _logs.Remove(TrialSandbox.Uid);
+        await agent.Cgroups.RemoveAsync([TrialSandbox.Uid], cancellation);
+    }
+}
