@@ -5,7 +5,6 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.Base;
 using Keelson.Base.Net;
-using Keelson.Base.Tasks;
 using Keelson.Network.Dns;
 using Keelson.NodeAgent.Network.Dns;
 
