@@ -30,7 +30,10 @@ internal sealed class NodeMembership(NodeHostOptions options, HostContext contex
     {
         try
         {
-            await (CreateCredentials()?.PrepareAsync(stop) ?? Task.CompletedTask);
+            if (CreateCredentials() is { } credentials)
+            {
+                await credentials.PrepareAsync(stop);
+            }
         }
         catch (NodeNameRefusedException refusal) when (HasJoined(options))
         {

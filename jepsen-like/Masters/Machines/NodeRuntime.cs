@@ -54,6 +54,9 @@ internal sealed class NodeRuntime : IDisposable
 
     public string Socket => Path.Combine(_folder, "c.sock");
 
+    /// <summary>It names a resolver at which nothing listens. The status warns of a file without any.</summary>
+    public string ResolverFile => Path.Combine(_folder, "resolv.conf");
+
     public CriRuntime Cri { get; }
 
     /// <summary>When it last lost its power.</summary>
@@ -79,6 +82,7 @@ internal sealed class NodeRuntime : IDisposable
             [plugins."io.containerd.internal.v1.opt"]
               path = "{_folder}/opt"
             """);
+        await File.WriteAllTextAsync(ResolverFile, "nameserver 127.0.0.1\n");
         await BootAsync();
         ImportBusybox(PauseImage, "/bin/sh", "-c", "trap 'exit 0' TERM; while :; do sleep 3600 & wait; done");
         ImportBusybox(Image, "/bin/sh");

@@ -45,7 +45,8 @@ internal sealed class TestMachine : IDisposable
     /// <summary>A full host disk must not evict pods or remove images.</summary>
     private string[] OwnFlags => Runtime is null ? [$"--hostname-override={Name}"] :
     [
-        $"--hostname-override={Name}", $"--container-runtime-endpoint={Runtime.Socket}", "--resolv-conf=/dev/null",
+        $"--hostname-override={Name}", $"--container-runtime-endpoint={Runtime.Socket}",
+        $"--resolv-conf={Runtime.ResolverFile}",
         "--eviction-hard", Disk is null ? "" : "nodefs.available<10%", "--image-gc-high-threshold=0",
     ];
 

@@ -1,8 +1,7 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using Keelson.Machines.Plans;
-using static Keelson.Machines.Plans.StoreCalls;
+using static Keelson.Machines.Membership.StoreCalls;
 
 namespace Keelson.Machines.Membership;
 

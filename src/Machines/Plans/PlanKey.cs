@@ -1,7 +1,8 @@
 using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Etcd;
-using static Keelson.Machines.Plans.StoreCalls;
+using Keelson.Machines.Membership;
+using static Keelson.Machines.Membership.StoreCalls;
 
 namespace Keelson.Machines.Plans;
 

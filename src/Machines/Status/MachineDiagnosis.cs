@@ -173,12 +173,7 @@ internal static class MachineDiagnosis
 
         if (facts.RuntimeError is { } error)
         {
-            bool hangs = error.Kind == FailureKind.TimedOut;
-            string command = facts.HasOwnRuntime ? $" with `systemctl restart {OwnContainerd.Unit}`" : "";
-            yield return Finding.Error(
-                Topic,
-                $"the container runtime {(hangs ? "hangs" : "is down")}: {error}",
-                $"{(hangs ? "restart" : "start")} it{command}; the node then recovers by itself");
+            yield return OfRuntime(error, facts);
         }
 
         if (facts.DiskFreeBytes < DiskFreeMin)
@@ -188,6 +183,16 @@ internal static class MachineDiagnosis
                 $"the disk of {facts.Directory} has only {HumanBytes.Format(facts.DiskFreeBytes)} left",
                 "make room on it, before pods are evicted and the store is full");
         }
+    }
+
+    private static Finding OfRuntime(QueryFailure error, MachineFacts facts)
+    {
+        bool hangs = error.Kind == FailureKind.TimedOut;
+        string command = facts.HasOwnRuntime ? $" with `systemctl restart {OwnContainerd.Unit}`" : "";
+        return Finding.Error(
+            OwnTopic,
+            $"the container runtime {(hangs ? "hangs" : "is down")}: {error}",
+            $"{(hangs ? "restart" : "start")} it{command}; the node then recovers by itself");
     }
 
     private static IEnumerable<Finding> OfServers(MachineFacts facts)

@@ -89,7 +89,11 @@ internal sealed class StatusSource(
         TimeSpan age = known?.Value is null ? TimeSpan.MaxValue : time.GetElapsedTime(known.Timestamp);
         if (age >= CheckPeriod && facts.Unknown is null)
         {
-            _checking = _checking.IsCompleted ? CheckAsync(facts) : _checking;
+            if (_checking.IsCompleted)
+            {
+                _checking = CheckAsync(facts);
+            }
+
             if (age >= CheckPeriod * 2)
             {
                 await _checking;

@@ -31,6 +31,7 @@ internal static class Echo
         while (true)
         {
             SocketReceiveFromResult received = await socket.ReceiveFromAsync(datagram, anyone, stop);
+            // The other side reports a datagram that is lost.
             await socket.SendToAsync(datagram.AsMemory(), received.RemoteEndPoint, stop).AsTask().IgnoreFailure();
         }
     }

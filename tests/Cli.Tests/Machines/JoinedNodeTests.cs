@@ -60,6 +60,29 @@ internal sealed class JoinedNodeTests
         Assert.That(Directory.GetFiles(machines.DirectoryOf(2)).Select(Path.GetFileName), Is.EqualTo(["machine.lock"]));
     }
 
+    [Test]
+    public async Task Join_WhoseNameIsRefused_DoesNotTakeItLaterByItself()
+    {
+        if (TestContainerd.Error is { } error)
+        {
+            Assert.Ignore(error);
+        }
+
+        using var machines = new LoopbackMachines();
+        await using TestContainerd containerd = await TestContainerd.StartAsync();
+        await machines.UpAsync(1, ["--simulated-nodes", "0", .. KeelsonProcess.WithoutNetwork]);
+        Dictionary<string, string> autonomous = new() { ["node.keelson/autonomous"] = "true" };
+        await machines.ClientOf(1).CreateAsync(new Node { Metadata = { Name = "shop", Annotations = autonomous } });
+        string[] line = await machines.CreateLineAsync(1);
+        string[] own = ["--container-runtime-endpoint", containerd.Socket, "--port", "0", "--hostname-override=shop"];
+        await machines.ExpectAsync(2, [.. line, .. own], 2, "the name of an autonomous node", "joining again");
+
+        await machines.ClientOf(1).DeleteAsync<Node>("", "shop");
+
+        await machines.ExpectAsync(2, ["join", .. own], 1, "the node has no certificate yet", "join again");
+        await machines.Start(2, [.. line, .. own]).WaitForLineAsync("node shop is registered");
+    }
+
     /// <summary>A restore from before an unfinished rotation leaves a node with such a certificate.</summary>
     private static async Task ReturnWithARefusedCertificateAsync(LoopbackMachines machines, string[] own)
     {

@@ -3,7 +3,6 @@ using Keelson.Client.Failover;
 using Keelson.Client.Machines;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent;
-using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Cli.Tests.Machines;
@@ -102,22 +101,6 @@ internal sealed class RevocationTests
         Assert.That(await StartArbiter(machines, Thief, old).WaitForExitAsync(), Is.EqualTo(1));
 
         await StartArbiter(machines, Thief, await machines.CreateLineAsync(1, "--arbiter")).WaitForLineAsync("Ctrl+C");
-    }
-
-    [Test]
-    public async Task Join_WhoseNameIsRefused_DoesNotTakeItLaterByItself()
-    {
-        using var machines = new LoopbackMachines();
-        await machines.UpAsync(1, "--simulated-nodes=0");
-        Dictionary<string, string> autonomous = new() { [WellKnown.AutonomousAnnotation] = "true" };
-        await machines.ClientOf(1).CreateAsync(new Node { Metadata = { Name = "m5", Annotations = autonomous } });
-        string[] line = await machines.CreateLineAsync(1);
-        await machines.ExpectAsync(5, [.. line, "--hostname-override=m5"], 2, "autonomous node", "joining again");
-
-        await machines.ClientOf(1).DeleteAsync<Node>("", "m5");
-
-        await machines.ExpectAsync(5, ["join"], 1, "the node has no certificate yet", "join again");
-        await PrepareNodeAsync(machines, 5, line);
     }
 
     private static async Task PrepareNodeAsync(LoopbackMachines machines, int machine, string[] line)

@@ -72,7 +72,7 @@ internal sealed partial class CheckedClusterTests : PageFixture
         RequireFault("forward", "tcp dport 6443 reject", "services +pods on m2 do not reach the API's Service");
         RequireFault("forward", "meta length > 1300 drop", "pod network +pods connect, but full-size packets are lost");
         RequireFault("forward", "tcp dport 80 reject", "Ingress +it does not respond at 10.0.0.2:80, as tried on m2");
-        RequireFault("forward", "meta l4proto udp reject", "pod network +the TCP of pods passes, but not their UDP");
+        RequireFault("forward", "udp dport > 1024 reject", "pod network +the TCP of pods passes, but not their UDP");
         RequireFault(
             "forward",
             "meta l4proto udp numgen inc mod 3 0 drop",

@@ -2,7 +2,7 @@ using Keelson.Base.Identity;
 using Keelson.Etcd;
 using Keelson.Rpc;
 
-namespace Keelson.Machines.Plans;
+namespace Keelson.Machines.Membership;
 
 /// <summary>What the keys that machines keep in the store have in common.</summary>
 internal static class StoreCalls
