@@ -24,7 +24,8 @@ internal sealed partial class QuietOutage(Testbed testbed, RunClock clock, Statu
         }
 
         TestMachine node = nodes[random.Next(nodes.Length)];
-        string[] rules = ["forward meta l4proto tcp drop", "input udp dport 53 drop"];
+        // A node would open its way past a rule that drops a whole protocol.
+        string[] rules = ["forward tcp dport > 0 drop", "input udp dport 53 drop"];
         await WithRuleAsync(master, node, rules[random.Next(rules.Length)].Split(' ', 2));
 
         clock.Log($"the probe pod of {node.Name} loses its link, and only the advice mends that");

@@ -44,8 +44,8 @@ internal static class CauseDiagnosis
     {
         PortBehaviour.Refuses => Finding.Warn(
             Topic,
-            $"Keelson seems not to run on {names}: {first.Port} refuses connections",
-            "there, `keelson status` says why it has ended, and how to start it"),
+            $"Keelson has ended on {names}, or has not finished its start: {first.Port} refuses connections",
+            "there, `keelson status` and `journalctl -u keelson` say why. A start needs a master and a right clock"),
         PortBehaviour.Hangs => Finding.Warn(
             Topic,
             $"Keelson seems to hang on {names}: {first.Port} accepts connections, and does not respond",

@@ -146,7 +146,9 @@ internal static class CheckDiagnosis
             Passed = "pods reach their machine's router or resolver on",
             Failed = static (machines, places) =>
                 $"pods on {machines} do not get out of the cluster, to {places}, although their machine does",
-            Advice = "a firewall there must forward what pods send to other networks, and track those connections",
+            Advice = "a firewall there must forward what pods send to other networks. If it keeps them inside on "
+                + "purpose, let them reach TCP port 53 of one of those addresses",
+            NeedsWitness = true,
         },
         new(CheckKinds.NodePort, "node ports")
         {
@@ -197,11 +199,13 @@ internal static class CheckDiagnosis
         foreach (IGrouping<CheckResult, string> same in others)
         {
             string names = Finding.List(same);
-            Finding finding = same.Key.Outcome == CheckOutcome.Failed
-                ? Finding.Error(
-                    subject.Topic, $"{subject.Failed(names, same.Key.Target)}: {same.Key.Detail}", subject.Advice)
-                : Finding.Unchecked(
-                    subject.Topic, $"not checked{(subject.IsClusters ? "" : $" on {names}")}: {same.Key.Detail}");
+            string failure = $"{subject.Failed(names, same.Key.Target)}: {same.Key.Detail}";
+            string skip = subject.NeedsWitness
+                ? $"{failure}. That may be intended"
+                : $"not checked{(subject.IsClusters ? "" : $" on {names}")}: {same.Key.Detail}";
+            Finding finding = same.Key.Outcome == CheckOutcome.Failed || (subject.NeedsWitness && passed.Length > 0)
+                ? Finding.Error(subject.Topic, failure, subject.Advice)
+                : Finding.Unchecked(subject.Topic, skip);
             yield return finding.About(subject.IsClusters ? [] : same);
         }
     }
@@ -256,5 +260,8 @@ internal static class CheckDiagnosis
 
         /// <summary>Whether it does not matter which machine has tried it.</summary>
         public bool IsClusters { get; init; }
+
+        /// <summary>Whether a skipped check has failed, and is a fault if it has passed on another machine.</summary>
+        public bool NeedsWitness { get; init; }
     }
 }

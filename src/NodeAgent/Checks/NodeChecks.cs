@@ -17,6 +17,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
 
     private readonly SharedPost _post = new(agent, network);
     private readonly CancellationTokenSource _stop = new();
+    private volatile bool _hasGotOut;
 
     /// <summary>Callers share a trial that is under way, so a runtime that hangs gets only one.</summary>
     private SharedWork<string?> Trial => LazyInitializer.EnsureInitialized(ref field, () => new(
@@ -61,6 +62,9 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         && service!.Spec.Ports?.Exists(each => each.Port == port) == true
             ? new IPEndPoint(address, port)
             : null;
+
+    private static bool IsSuspicious(CheckResult result) =>
+        result is { Outcome: CheckOutcome.Failed } or { Kind: CheckKinds.Exit, Outcome: CheckOutcome.Skipped };
 
     private static Task<CheckResult> Skip(string kind, string reason) =>
         Task.FromResult(CheckResult.Skip(kind, reason));
@@ -112,16 +116,31 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         CheckResult[][] groups = await Task.WhenAll(
             Task.WhenAll([.. CallServices(calls), .. CallIngress(calls)]),
             Task.WhenAll([.. peers.Select(calls.ExchangeAsync), .. peers.Select(calls.SendDatagramsAsync)]),
-            outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]),
+            TryExitAsync(outside, calls, post),
             post.Obstacle is { } obstacle
                 ? Task.FromResult<CheckResult[]>([obstacle])
                 : new PodCensus(agent, cancellation).FindSilentAsync(workers.Find));
         CheckResult[] results = [.. groups.SelectMany(static group => group)];
-        CheckResult[] suspects = Array.Exists(results, static each => each.Outcome == CheckOutcome.Failed)
+        CheckResult[] suspects = Array.Exists(results, IsSuspicious)
             ? await new NetworkSuspects(agent, cancellation)
                 .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
             : [];
         return CheckPage.Of([.. results, .. await resolvers, .. suspects]);
+    }
+
+    /// <summary>Pods may be kept inside on purpose, so this fails only if they have got out before.</summary>
+    private async Task<CheckResult[]> TryExitAsync(OutsideChecks outside, PodCalls calls, CheckPost post)
+    {
+        CheckResult[] results =
+            await outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]);
+        if (results is [{ Outcome: CheckOutcome.Passed }])
+        {
+            _hasGotOut = true;
+        }
+
+        return _hasGotOut
+            ? results
+            : Array.ConvertAll(results, static each => each with { Outcome = CheckOutcome.Skipped });
     }
 
     private Task<CheckResult>[] CallServices(PodCalls calls)

@@ -56,7 +56,7 @@ internal sealed class PodCensus(AgentContext agent, CancellationToken cancellati
         return [.. first.Intersect(await KnockOnAllAsync(findPod))];
     }
 
-    /// <summary>Such a pod may have a firewall or routes of its own, as VPN clients do.</summary>
+    /// <summary>Such a pod may have routes of its own, as VPN clients do.</summary>
     private static bool MayChangeItsNetwork(Pod pod) => ContainerRules.AllOf(pod.Spec).Any(static container =>
         container.SecurityContext is { } rights && (rights.Privileged == true
             || (rights.Capabilities?.Add ?? []).Any(static name => name.ToUpperInvariant() is "NET_ADMIN" or "ALL")));
@@ -95,10 +95,18 @@ internal sealed class PodCensus(AgentContext agent, CancellationToken cancellati
 
     private async Task<CheckResult> KnockAsync(string name, IPAddress address, IPAddress[] sources, Pod? pod)
     {
+        var port = new IPEndPoint(address, UnusedPort);
         IPAddress? source = Array.Find(sources, own => own.AddressFamily == address.AddressFamily);
-        Knock knock = await Knock.AtAsync(new IPEndPoint(address, UnusedPort), KnockTimeout, agent.Time, source);
-        return knock.Code == SocketError.TimedOut && (pod is null || MayChangeItsNetwork(pod))
-            ? new CheckResult(CheckKinds.Pod, CheckOutcome.Skipped, name, "it may have a firewall of its own")
-            : CheckResult.Of(CheckKinds.Pod, name, knock.IsAnswered ? null : knock.Text);
+        Task<Knock> fromGateway = Knock.AtAsync(port, KnockTimeout, agent.Time);
+        Knock knock = await Knock.AtAsync(port, KnockTimeout, agent.Time, source);
+        if (knock.Code != SocketError.TimedOut)
+        {
+            return CheckResult.Of(CheckKinds.Pod, name, knock.IsAnswered ? null : knock.Text);
+        }
+
+        // Silence proves nothing, unless the same port answers over the link, which needs no default route.
+        return (await fromGateway).IsAnswered && pod is not null && !MayChangeItsNetwork(pod)
+            ? CheckResult.Of(CheckKinds.Pod, name, "it answers only its gateway, as without a default route")
+            : new CheckResult(CheckKinds.Pod, CheckOutcome.Skipped, name, "a firewall drops the check's packets");
     }
 }

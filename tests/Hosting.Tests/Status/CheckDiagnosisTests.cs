@@ -119,6 +119,20 @@ internal sealed class CheckDiagnosisTests
         Assert.That(Examination.Of(Cluster, [line]).Problems, Is.Empty, "it says nothing about a release");
     }
 
+    [TestCase(CheckOutcome.Skipped, FindingSeverity.Unchecked)]
+    [TestCase(CheckOutcome.Passed, FindingSeverity.Fault)]
+    public void WayOut_ThatHasNeverWorked_IsAFault_OnlyIfAnotherNodeHasOne(CheckOutcome other, FindingSeverity severity)
+    {
+        CheckedMachine[] nodes = Nodes();
+        var result = new CheckResult(CheckKinds.Exit, CheckOutcome.Skipped, "10.0.0.254", "no response");
+        nodes[1] = nodes[1].With(CheckPage.Of(result), error: null);
+        nodes[2] = nodes[2].With(CheckPage.Of(result with { Outcome = other }), error: null);
+
+        Finding line = PageOf(nodes).Findings.Single(static each => each.Severity != FindingSeverity.Ok);
+
+        Assert.That((line.Severity, line.Machines[0]), Is.EqualTo((severity, "n1")));
+    }
+
     [TestCase(null, FindingSeverity.Unchecked)]
     [TestCase("shop/web", FindingSeverity.Warning)]
     public void Taints_OnAllOpenNodes_AreAProblem_IfAPodWaits(string? pod, FindingSeverity severity)
