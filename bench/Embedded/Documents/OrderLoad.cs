@@ -3,16 +3,14 @@ using Keelson.Bench.Embedded.Cases;
 
 namespace Keelson.Bench.Embedded.Documents;
 
-/// <summary>Measures one store with one number of orders. Each read draws its order or customer anew.</summary>
+/// <summary>Measures one store with one number of orders.</summary>
 internal sealed class OrderLoad(Func<IOrderStore> open, int count)
 {
-    private const int PageSize = 20;
     private const int Tasks = 64;
 
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
 
-    private readonly int _customers = count / BenchOrder.PerCustomer;
-    private int _last = count - 1;
+    private readonly OrderCalls _calls = new(count);
 
     /// <returns>The figures by the names of their rows.</returns>
     public async Task<Dictionary<string, double>> MeasureAsync(string folder)
@@ -22,16 +20,16 @@ internal sealed class OrderLoad(Func<IOrderStore> open, int count)
         // Stores without asynchronous calls need a thread for each task.
         ThreadPool.SetMinThreads(Tasks, 1);
         using IOrderStore store = open();
-        Cost first = await Cost.OfAsync(async () => await FindAsync(store));
+        Cost first = await Cost.OfAsync(async () => await _calls.FindAsync(store));
         return new()
         {
             ["CPU µs to load and index one"] = load.CpuMicroseconds / count,
             ["bytes on disk for one"] = (double)bytes / count,
             ["ms for the first lookup"] = first.WallMilliseconds,
-            ["CPU µs a lookup"] = (await RepeatAsync(() => FindAsync(store), tasks: 1)).Cpu,
-            ["CPU µs a page of 20"] = (await RepeatAsync(() => ReadPageAsync(store), tasks: 1)).Cpu,
-            ["inserts a second, one at a time"] = (await RepeatAsync(() => InsertAsync(store), tasks: 1)).Rate,
-            [$"inserts a second, {Tasks} tasks"] = (await RepeatAsync(() => InsertAsync(store), Tasks)).Rate,
+            ["CPU µs a lookup"] = (await RepeatAsync(() => _calls.FindAsync(store), tasks: 1)).Cpu,
+            ["CPU µs a page of 20"] = (await RepeatAsync(() => _calls.ReadPageAsync(store), tasks: 1)).Cpu,
+            ["inserts a second, one at a time"] = (await RepeatAsync(() => _calls.InsertAsync(store), tasks: 1)).Rate,
+            [$"inserts a second, {Tasks} tasks"] = (await RepeatAsync(() => _calls.InsertAsync(store), Tasks)).Rate,
             ["CPU µs an insert and a lookup"] = (await RepeatAsync(() => InsertAndFindAsync(store), tasks: 1)).Cpu,
         };
     }
@@ -63,28 +61,12 @@ internal sealed class OrderLoad(Func<IOrderStore> open, int count)
     private async Task LoadAsync()
     {
         using IOrderStore store = open();
-        await store.LoadAsync(Enumerable.Range(0, count).Select(order => BenchOrder.Of(order, _customers)));
+        await store.LoadAsync(_calls.Orders);
     }
-
-    private async ValueTask FindAsync(IOrderStore store)
-    {
-        int order = Random.Shared.Next(count);
-        ResultCheck.Require((await store.FindAsync(BenchOrder.NumberOf(order))).Placed == order);
-    }
-
-    private async ValueTask ReadPageAsync(IOrderStore store)
-    {
-        int customer = Random.Shared.Next(_customers);
-        BenchOrder[] page = await store.ReadNewestAsync(BenchOrder.CustomerOf(customer), PageSize);
-        ResultCheck.Require(page.Length == PageSize && page[0].Placed == count - _customers + customer);
-    }
-
-    private async ValueTask InsertAsync(IOrderStore store) =>
-        await store.InsertAsync(BenchOrder.Of(Interlocked.Increment(ref _last), _customers));
 
     private async ValueTask InsertAndFindAsync(IOrderStore store)
     {
-        await InsertAsync(store);
-        await FindAsync(store);
+        await _calls.InsertAsync(store);
+        await _calls.FindAsync(store);
     }
 }

@@ -8,35 +8,30 @@ namespace Keelson.Bench.Embedded.Documents;
 /// </summary>
 internal sealed class OrderPhases(Func<IChangingOrderStore> open, int count, string folder)
 {
-    private const int PageSize = 20;
     private const int InsertsAtOnce = 1000;
     private const int WarmUpRuns = 3;
     private const double Megabyte = 1e6;
 
-    private readonly int _customers = count / BenchOrder.PerCustomer;
+    private readonly OrderCalls _calls = new(count);
     private readonly Dictionary<string, double> _figures = [];
-    private int _last = count - 1;
 
     /// <summary>In their order. The first two each begin with an empty folder.</summary>
     public static string[] Names { get; } = ["bulk", "load", "open", "lookup", "page", "insert", "update", "index"];
 
     public static bool BeginsEmpty(string phase) => phase is "bulk" or "load";
 
-    private IEnumerable<BenchOrder> Orders =>
-        Enumerable.Range(0, count).Select(order => BenchOrder.Of(order, _customers));
-
     /// <returns>The figures by the names of their rows.</returns>
     public async Task<Dictionary<string, double>> MeasureAsync(string phase)
     {
         await (phase switch
         {
-            "bulk" => RunOnceAsync(count, store => store.LoadAsync(Orders)),
+            "bulk" => RunOnceAsync(count, store => store.LoadAsync(_calls.Orders)),
             "load" => RunOnceAsync(count, InsertAllAsync),
-            "open" => RunOnceAsync(1, store => FindAsync(store).AsTask()),
-            "lookup" => RepeatAsync(count / 2, FindAsync),
-            "page" => RepeatAsync(count / PageSize, ReadPageAsync),
-            "insert" => RepeatAsync(count / 40, InsertAsync),
-            "update" => RepeatAsync(count / 40, UpdateAsync),
+            "open" => RunOnceAsync(1, store => _calls.FindAsync(store).AsTask()),
+            "lookup" => RepeatAsync(count / 2, _calls.FindAsync),
+            "page" => RepeatAsync(count / OrderCalls.PageSize, _calls.ReadPageAsync),
+            "insert" => RepeatAsync(count / 40, _calls.InsertAsync),
+            "update" => RepeatAsync(count / 40, _calls.UpdateAsync),
             "index" => RunOnceAsync(count, static store => store.BuildIndexAsync()),
             _ => throw new ArgumentException($"expected one of {string.Join(", ", Names)}, found {phase}"),
         });
@@ -89,29 +84,9 @@ internal sealed class OrderPhases(Func<IChangingOrderStore> open, int count, str
     {
         // With nothing to load, this only creates the indexes.
         await store.LoadAsync([]);
-        foreach (BenchOrder[] orders in Orders.Chunk(InsertsAtOnce))
+        foreach (BenchOrder[] orders in _calls.Orders.Chunk(InsertsAtOnce))
         {
             await store.InsertAsync(orders);
         }
     }
-
-    private async ValueTask FindAsync(IOrderStore store)
-    {
-        int order = Random.Shared.Next(count);
-        ResultCheck.Require((await store.FindAsync(BenchOrder.NumberOf(order))).Placed == order);
-    }
-
-    private async ValueTask ReadPageAsync(IOrderStore store)
-    {
-        int customer = Random.Shared.Next(_customers);
-        BenchOrder[] page = await store.ReadNewestAsync(BenchOrder.CustomerOf(customer), PageSize);
-        ResultCheck.Require(page.Length == PageSize && page[0].Placed == count - _customers + customer);
-    }
-
-    private async ValueTask InsertAsync(IOrderStore store) =>
-        await store.InsertAsync(BenchOrder.Of(++_last, _customers));
-
-    /// <summary>The order gets another note and a later time, so it moves in one of the two indexes.</summary>
-    private async ValueTask UpdateAsync(IChangingOrderStore store) =>
-        await store.UpdateAsync(BenchOrder.Of(Random.Shared.Next(count), _customers) with { Placed = ++_last });
 }
