@@ -16,9 +16,6 @@ internal sealed class GuardedWrite
 
     private const long Never = long.MaxValue;
 
-    /// <summary>Up to this many keys are compared with each other, which is quicker than a set of them.</summary>
-    private const int ComparedMax = 8;
-
     private readonly List<Operation> _items = [];
     private readonly List<Operation> _operations = [];
     private readonly List<Guard> _conditions = [];
@@ -156,17 +153,10 @@ internal sealed class GuardedWrite
 
     private bool WritesDistinctKeys()
     {
-        HashSet<Bytes>? keys = Operations > ComparedMax ? new(Operations) : null;
+        HashSet<Bytes> keys = new(Operations);
         for (int at = 0; at < Operations; at++)
         {
-            Bytes key = OperationAt(at).WrittenKey;
-            bool isNew = keys?.Add(key) ?? true;
-            for (int earlier = 0; keys is null && earlier < at; earlier++)
-            {
-                isNew &= OperationAt(earlier).WrittenKey != key;
-            }
-
-            if (key.IsEmpty || !isNew)
+            if (OperationAt(at).WrittenKey is var key && (key.IsEmpty || !keys.Add(key)))
             {
                 return false;
             }
