@@ -44,6 +44,7 @@ internal sealed class MachineService : INodeAdministration
     private readonly SharedWork<MachineReport> _report;
     private readonly SharedWork<CheckPage> _apiCheck;
     private readonly SharedWork<CheckPage> _workCheck;
+    private readonly TrialServices _services;
     private readonly UpgradeFollower _upgrades;
     private readonly SettingsFollower? _settings;
     private volatile StoreNode? _store;
@@ -63,6 +64,7 @@ internal sealed class MachineService : INodeAdministration
             async () => CheckPage.Of(await Checks.TryWorkAsync(MachineDirectory.ReadSettings(directory))),
             TimeSpan.Zero,
             context.Time);
+        _services = new(RequireAdmin, name, context.Time);
         Status = new StatusSource(
             new MachineSurvey(directory, SurveyTimeout, context.Time) { IsInside = true }.RunAsync,
             (facts, isFull) => new CheckSurvey(facts, context.Time) { StartsSandboxes = isFull }.RunAsync(),
@@ -103,7 +105,7 @@ internal sealed class MachineService : INodeAdministration
     /// <summary>Null where <see cref="Admin"/> is.</summary>
     public Func<IReadOnlyList<string>>? ListTunnels { get; set; }
 
-    private MasterChecks Checks => new(Admin ?? throw new IOException("it is starting"), _name, _context.Time);
+    private MasterChecks Checks => new(RequireAdmin(), _name, _context.Time);
 
     public bool AreWritesPaused() =>
         Volatile.Read(ref _pausedAt) is not 0 and var since && _context.Time.GetElapsedTime(since) < PauseMax;
@@ -175,6 +177,8 @@ internal sealed class MachineService : INodeAdministration
             [StatusPage.Path] => Encoding.UTF8.GetBytes((await Status.ReadAsync(cancellation)).ToJson()),
             [CheckPages.Root, CheckPages.Api] => CheckPages.Write(await _apiCheck.GetAsync(cancellation)),
             [CheckPages.Root, CheckPages.Work] => CheckPages.Write(await _workCheck.GetAsync(cancellation)),
+            [CheckPages.Root, CheckPages.Offer, .. var echoes] => CheckPages.Write(await _services.OfferAsync(echoes)),
+            [CheckPages.Root, CheckPages.Withdraw, var name] => CheckPages.Write(await _services.WithdrawAsync(name)),
             _ => await RespondToAnyAsync(path, cancellation),
         };
 
@@ -221,6 +225,8 @@ internal sealed class MachineService : INodeAdministration
                 return null;
         }
     }
+
+    private ApiClient RequireAdmin() => Admin ?? throw new IOException("it is starting");
 
     private RolloutStore? PlansOf(PlanKind kind) => _values is { } store ? new(store, kind) : null;
 

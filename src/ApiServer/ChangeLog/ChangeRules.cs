@@ -35,7 +35,7 @@ internal static class ChangeRules
     /// </summary>
     public static bool IsRecorded(WriteRequest request, KubernetesObject value, bool removes)
     {
-        if (request.IsDryRun || (!removes && request.Subresource == "status"))
+        if (request.IsDryRun || (!removes && request.Subresource == "status") || IsOfCheck(value))
         {
             return false;
         }
@@ -49,7 +49,10 @@ internal static class ChangeRules
     public static bool IsFollowed(KubernetesObject value) => value is Endpoints or EndpointSlice
         ? value.Metadata.OwnerReferences is not { Count: > 0 }
             && !IsMadeForService(label => value.Metadata.Labels?.GetValueOrDefault(label))
-        : value is not (Lease or Event) && !WellKnown.IsOfCheck(value.Metadata.Namespace, value.Metadata.Name);
+        : value is not (Lease or Event) && !IsOfCheck(value);
+
+    private static bool IsOfCheck(KubernetesObject value) =>
+        WellKnown.IsOfCheck(value.Metadata.Namespace, value.Metadata.Name);
 
     public static bool IsNeverRecorded(string resource) =>
         resource is "events" or "events.events.k8s.io" or "leases.coordination.k8s.io";

@@ -13,11 +13,17 @@ internal sealed class MachinePages(Func<string, CancellationToken, Task<byte[]?>
     /// <summary>A machine's log and settings. No role opens them, as on a node.</summary>
     private const string SupportPrefix = $"{Prefix}support/";
 
+    /// <summary>Nor these, because they create objects.</summary>
+    private const string CheckPrefix = $"{Prefix}check/";
+
     public async ValueTask<Response> ReadAsync(string path, UserInfo user, CancellationToken cancellation)
     {
-        if (path.StartsWith(SupportPrefix, StringComparison.Ordinal) && !user.Groups.Contains(UserInfo.Masters))
+        string? command = path.StartsWith(SupportPrefix, StringComparison.Ordinal) ? "logs"
+            : path.StartsWith(CheckPrefix, StringComparison.Ordinal) ? "status"
+            : null;
+        if (command is not null && !user.Groups.Contains(UserInfo.Masters))
         {
-            return StatusErrors.Forbidden("", "", "", "run `keelson logs` as root on a master");
+            return StatusErrors.Forbidden("", "", "", $"run `keelson {command}` as root on a master");
         }
 
         try

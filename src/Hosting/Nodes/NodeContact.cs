@@ -58,8 +58,12 @@ internal sealed class NodeContact : IAsyncDisposable
         Masters is { IsOffline: true, Failure: { } refusal } && MachineRegister.ProvesRemoval(refusal);
 
     /// <summary>Since when the node in this data directory is offline; null if it is not.</summary>
-    public static DateTimeOffset? FindOfflineSince(string directory) => HintFile.Offline.Read(directory) is [var text]
+    public static DateTimeOffset? FindOfflineSince(string directory) =>
+        HintFile.Offline.Read(directory) is [var text, ..]
         && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out DateTimeOffset since) ? since : null;
+
+    /// <summary>What its request got when it last went offline; null if that is not known.</summary>
+    public static string? FindOfflineReason(string directory) => HintFile.Offline.Read(directory).ElementAtOrDefault(1);
 
     /// <summary>As <see cref="Client"/>, but acts as another user.</summary>
     public ApiClient ConnectAs(string user)
@@ -149,7 +153,7 @@ internal sealed class NodeContact : IAsyncDisposable
                 _access.Logger.NodeOffline(Masters.Reason);
                 since ??= _access.Time.GetUtcNow() - Masters.Silence;
                 Directory.CreateDirectory(_node.NodeDirectory);
-                HintFile.Offline.Write(_node.DataDirectory, [$"{since:u}"]);
+                HintFile.Offline.Write(_node.DataDirectory, [$"{since:u}", Masters.Reason.ReplaceLineEndings(" ")]);
             }
             else if (since is not null)
             {

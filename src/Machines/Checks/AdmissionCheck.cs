@@ -11,8 +11,8 @@ namespace Keelson.Machines.Checks;
 
 /// <summary>Sees whether the API would take the objects that every application has. It writes nothing.</summary>
 /// <param name="name">Of those objects.</param>
-/// <param name="createSpec">Makes the spec of a pod that never runs.</param>
-internal sealed class AdmissionCheck(ApiClient client, string name, Func<PodSpec> createSpec, TimeProvider time)
+/// <param name="createPod">Makes the template of a pod that never runs.</param>
+internal sealed class AdmissionCheck(ApiClient client, string name, Func<PodTemplateSpec> createPod, TimeProvider time)
 {
     /// <summary>Most webhooks leave kube-system alone, so this is tried where users' objects are.</summary>
     private const string Namespace = "default";
@@ -35,18 +35,14 @@ internal sealed class AdmissionCheck(ApiClient client, string name, Func<PodSpec
     private KubernetesObject[] CreateSamples()
     {
         ObjectMeta CreateMetadata() => new() { Namespace = Namespace, Name = name };
-        Dictionary<string, string> labels = new() { [MasterChecks.Label] = name };
+        PodTemplateSpec template = createPod();
         return
         [
-            new Pod { Metadata = CreateMetadata(), Spec = createSpec() },
+            new Pod { Metadata = CreateMetadata(), Spec = createPod().Spec },
             new Deployment
             {
                 Metadata = CreateMetadata(),
-                Spec = new()
-                {
-                    Selector = new() { MatchLabels = labels },
-                    Template = new() { Metadata = new() { Labels = labels }, Spec = createSpec() },
-                },
+                Spec = { Selector = new() { MatchLabels = template.Metadata.Labels }, Template = template },
             },
             new Service { Metadata = CreateMetadata(), Spec = new() { Ports = [new() { Port = 80 }] } },
             new ConfigMap { Metadata = CreateMetadata() },

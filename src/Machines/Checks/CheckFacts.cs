@@ -12,8 +12,10 @@ internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOn
     /// <summary>Some of the machines that gave no report.</summary>
     public IReadOnlyList<SilentMachine> Silent { get; init; } = [];
 
-    /// <summary>A pod that fits no node, with its namespace. It is looked for only if all nodes are tainted.</summary>
-    public string? WaitingPod { get; init; }
+    public WaitingWork Waiting { get; init; } = WaitingWork.None;
+
+    /// <summary>Those that have lasted.</summary>
+    public IReadOnlyList<ReadyEndpoint> WrongEndpoints { get; init; } = [];
 }
 
 internal sealed record CheckedMachine(string Name)

@@ -22,7 +22,11 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
 {
     public const string Label = "keelson/check";
 
-    private readonly string _name = $"{WellKnown.CheckPrefix}{Hash64.Compute(Encoding.UTF8.GetBytes(master)):x16}";
+    private readonly string _name = NameOf(master);
+
+    /// <summary>The name of a master's objects.</summary>
+    public static string NameOf(string master) =>
+        $"{WellKnown.CheckPrefix}{Hash64.Compute(Encoding.UTF8.GetBytes(master)):x16}";
 
     /// <summary>Writes an object, reads it, and waits for its event.</summary>
     public async Task<CheckResult> TryApiAsync() => await TryAsync(
@@ -45,7 +49,8 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
 
     /// <summary>Sees whether a pod would be admitted, and whether controllers and scheduler act.</summary>
     public Task<CheckResult[]> TryWorkAsync(ClusterSettings cluster) => Task.WhenAll(
-        new AdmissionCheck(client, _name, CreateSpec, time).RunAsync(),
+        new AdmissionCheck(client, _name, CreateTemplate, time).RunAsync(),
+        TryRolesAsync(),
         cluster.HasControllers
             ? TryControllersAsync()
             : Task.FromResult(CheckResult.Skip(CheckKinds.Controllers, $"{FlagNames.DisableControllers} is set")),
@@ -76,18 +81,23 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
         ],
     };
 
+    private PodTemplateSpec CreateTemplate() =>
+        new() { Metadata = new() { Labels = new() { [Label] = _name } }, Spec = CreateSpec() };
+
+    private async Task<CheckResult> TryRolesAsync()
+    {
+        (CheckResult? result, QueryFailure? error) =
+            await TimedQuery.RunAsync(CheckPages.Patience, time, end => DefaultRoles.CheckAsync(client, end));
+        return result ?? CheckResult.Skip(CheckKinds.Roles, error!.Text);
+    }
+
     private Task<CheckResult> TryControllersAsync()
     {
-        Dictionary<string, string> labels = new() { [Label] = _name };
+        PodTemplateSpec template = CreateTemplate();
         var set = new ReplicaSet
         {
             Metadata = CreateMetadata(),
-            Spec = new()
-            {
-                Replicas = 0,
-                Selector = new() { MatchLabels = labels },
-                Template = new() { Metadata = new() { Labels = labels }, Spec = CreateSpec() },
-            },
+            Spec = { Replicas = 0, Selector = new() { MatchLabels = template.Metadata.Labels }, Template = template },
         };
         return TryAsync(
             CheckKinds.Controllers,
@@ -117,7 +127,7 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
         {
             try
             {
-                await DeleteAsync(value, end);
+                await DeleteAsync(client, value, end);
                 T created = await client.CreateAsync(value, end);
                 isCreated = true;
                 await use(created, end);
@@ -129,7 +139,7 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
             }
         });
         // A creation that timed out may have succeeded. The next check deletes what this one cannot.
-        await TimedQuery.RunAsync(CheckPages.Patience / 3, time, end => DeleteAsync(value, end));
+        await TimedQuery.RunAsync(CheckPages.Patience / 3, time, end => DeleteAsync(client, value, end));
         return result ?? (isCreated, error!.Kind) switch
         {
             (true, FailureKind.TimedOut) =>
@@ -141,7 +151,7 @@ internal sealed class MasterChecks(ApiClient client, string master, TimeProvider
     }
 
     /// <returns>Whether the object existed.</returns>
-    private async Task<bool> DeleteAsync(KubernetesObject value, CancellationToken end)
+    public static async Task<bool> DeleteAsync(ApiClient client, KubernetesObject value, CancellationToken end)
     {
         try
         {

@@ -18,8 +18,6 @@ internal sealed class NodePortRound(Func<IPEndPoint, Task<Knock>> knock, TimePro
     /// <summary>The Services that are looked at for one with a backend.</summary>
     private const int CandidatesMax = 10;
 
-    public static TimeSpan KnockTimeout { get; } = TimeSpan.FromSeconds(2);
-
     /// <summary>A TCP port that every node should serve now; null if there is none.</summary>
     public static async Task<int?> ChoosePortAsync(
         ApiClient client, IEnumerable<Service> services, CancellationToken end)

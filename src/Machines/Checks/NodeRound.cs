@@ -18,12 +18,16 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
     /// <summary>A group is checked at once, so no node's check lapses while others take their time.</summary>
     private const int GroupSize = 31;
 
-    private static readonly QueryFailure Unsupported = new("its release has no checks", FailureKind.Unsupported);
+    private static readonly QueryFailure Unsupported =
+        new("its release has no checks, or it is still starting", FailureKind.Unsupported);
 
     private readonly string _id = Guid.NewGuid().ToString("N");
 
     /// <summary>Lists the API's pods of a node; null to compare none.</summary>
     public Func<string, CancellationToken, Task<List<Pod>>>? ListPods { get; init; }
+
+    /// <summary>Asks a master for a path; null to try no new Service.</summary>
+    public Func<string, CancellationToken, Task<byte[]?>>? AskMaster { get; init; }
 
     /// <summary>That is the only costly part: the runtime starts processes, and writes megabytes.</summary>
     public bool StartsSandboxes { get; init; } = true;
@@ -71,12 +75,32 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
         Dictionary<string, string[]> echoes = ring.Index().ToDictionary(
             static each => each.Item.Name,
             each => PeersOf(ring, each.Index).SelectMany(static peer => peer.Echoes).ToArray());
+        Task<CheckPage[]> followed = FollowNewServiceAsync(begun[..names.Length]);
         CheckedMachine[] done = await ManyMachines.AskAsync(
             begun[..names.Length], node => CheckAsync(node, echoes.GetValueOrDefault(node.Name, [])));
+        done = [.. done.Zip(await followed, static (node, page) => node.With(page, error: null))];
         // A node that does not get this ends the check by itself a little later.
         await ManyMachines.AskAsync(
             Array.FindAll(begun, static node => node.Error is null), node => AskAsync(node, CheckPages.End, _id));
         return [.. done, .. begun[names.Length..].Select(static node => node with { Results = [], Error = null })];
+    }
+
+    /// <summary>A machine that fails to respond here fails to in its other checks too, which report that.</summary>
+    /// <returns>A page for each node.</returns>
+    private async Task<CheckPage[]> FollowNewServiceAsync(CheckedMachine[] nodes)
+    {
+        string[] echoes = [.. from node in nodes from echo in node.Echoes select $"{node.Name}={echo}"];
+        CheckPage? offer = echoes.Length > 0 ? await QueryMasterAsync([CheckPages.Offer, .. echoes]) : null;
+        if (offer is not { Results: [{ Target: var name }], Echoes: [var address] })
+        {
+            return Array.ConvertAll(nodes, _ => offer ?? CheckPage.Of());
+        }
+
+        CheckPage[] pages = await ManyMachines.AskAsync(nodes, async node =>
+            (node.Echoes.Count > 0 ? (await QueryAsync(node.Name, CheckPages.Follow, _id, name, address)).Page : null)
+            ?? CheckPage.Of());
+        await QueryMasterAsync(CheckPages.Withdraw, name);
+        return pages;
     }
 
     private async Task<CheckedMachine> CheckAsync(CheckedMachine node, string[] echoes)
@@ -134,6 +158,12 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
         return node.With(page, error);
     }
 
-    private Task<(CheckPage? Page, QueryFailure? Error)> QueryAsync(string node, params string[] path) => AskAsync(
-        end => ask(node, string.Join('/', [CheckPages.Root, .. path.Select(Uri.EscapeDataString)]), end), time);
+    private Task<(CheckPage? Page, QueryFailure? Error)> QueryAsync(string node, params string[] path) =>
+        AskAsync(end => ask(node, PathOf(path), end), time);
+
+    private async Task<CheckPage?> QueryMasterAsync(params string[] path) =>
+        AskMaster is null ? null : (await AskAsync(end => AskMaster(PathOf(path), end), time)).Page;
+
+    private static string PathOf(string[] parts) =>
+        string.Join('/', [CheckPages.Root, .. parts.Select(Uri.EscapeDataString)]);
 }

@@ -42,11 +42,11 @@ internal static class CauseDiagnosis
 
     private static Finding Describe(PortBehaviour behaviour, string names, SilentMachine first) => behaviour switch
     {
-        PortBehaviour.Refuses => Finding.Warn(
+        PortBehaviour.Refuses => Finding.Error(
             Topic,
             $"Keelson has ended on {names}, or has not finished its start: {first.Port} refuses connections",
-            "there, `keelson status` and `journalctl -u keelson` say why. A start needs a master and a right clock"),
-        PortBehaviour.Hangs => Finding.Warn(
+            "there, `keelson status` says why. If it is well there, another device has its address"),
+        PortBehaviour.Hangs => Finding.Error(
             Topic,
             $"Keelson seems to hang on {names}: {first.Port} accepts connections, and does not respond",
             "there, run `systemctl restart keelson`"),
@@ -70,6 +70,14 @@ internal static class CauseDiagnosis
             Topic,
             $"on {names}, the routing table {suspect.Target} takes the packets for pods, as VPN clients do",
             "there, `ip rule` shows the rule that selects it. Keep the pod range out of that table"),
+        { Kind: CheckKinds.Overlap } => Finding.Warn(
+            Topic,
+            $"on {names}, the link {suspect.Target} has the network {suspect.Detail}, in which pods have addresses",
+            "remove that link, or give it another network. Docker's networks often have such addresses"),
+        { Kind: CheckKinds.Tracking } => Finding.Warn(
+            Topic,
+            $"on {names}, the kernel's table of connections is full",
+            $"there, raise the sysctl net/{suspect.Target}, or find who opens so many connections"),
         { Kind: CheckKinds.DnsService } when suspect.Target.Split('/') is [var space, var name] => Finding.Warn(
             Topic,
             $"the Service {suspect.Target} has the address of the cluster's DNS, and gets the queries of {names}",
@@ -78,7 +86,7 @@ internal static class CauseDiagnosis
         { Kind: CheckKinds.Firewall } => Finding.Warn(
             Topic,
             $"on {names}, the firewall's {suspect.Target} has "
-                + (suspect.Detail.Length > 0 ? $"the rule \"{suspect.Detail}\"" : "rules that drop packets"),
+                + (suspect.Detail.Length > 0 ? $"the rule \"{suspect.Detail}\"" : "rules that drop or divert packets"),
             $"there, {Remedies.Quote(["nft", "list", .. suspect.Target.Split(' ')])} shows it. It must not apply to "
                 + "the packets of pods"),
         _ => null,

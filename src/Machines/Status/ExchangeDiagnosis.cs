@@ -33,7 +33,8 @@ internal static class ExchangeDiagnosis
                 tcp,
                 CheckKinds.LargePackets,
                 "pods connect, but full-size packets are lost",
-                "the path's MTU is smaller than the pods'. Lower theirs, as with `keelson config set pod-mtu=1280`"),
+                "unless the line is very slow, its MTU is smaller than the pods'. Lower theirs, as with "
+                    + "`keelson config set pod-mtu=1280`"),
             .. OfFailures(
                 udp,
                 CheckKinds.Datagrams,
@@ -74,8 +75,8 @@ internal static class ExchangeDiagnosis
 
         return facts.Machines.Any(static machine => machine.Report?.Vxlan is not null)
             ? $"open the port of VXLAN between the machines, by default UDP 8472; {Forward}"
-            : $"{Forward}, and the network between them must carry packets with the pods' addresses. Where it does "
-                + "not, as in clouds that check source addresses, run `keelson config set pod-network=vxlan`";
+            : $"{Forward}, and the network between them must carry packets with the pods' addresses. If no line "
+                + "below names another cause, and your cloud checks source addresses, set pod-network=vxlan";
     }
 
     private static Exchange[] List(IReadOnlyList<CheckedMachine> nodes, params string[] kinds)

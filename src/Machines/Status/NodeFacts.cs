@@ -1,3 +1,4 @@
+using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Simulated;
@@ -50,6 +51,9 @@ internal sealed record NodeFacts(string Name, string Version)
 
     /// <summary>Empty if it has reported none.</summary>
     public string Address { get; init; } = "";
+
+    /// <summary>Null with WireGuard: the node may be behind a router, and its address a stranger's here.</summary>
+    public IPAddress? DirectAddress => !HasWireGuard && IPText.TryParse(Address, out IPAddress? parsed) ? parsed : null;
 
     /// <summary>Its agent's; 0 if it has reported none.</summary>
     public int Port { get; init; }

@@ -15,6 +15,9 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
     /// <summary>Whether it has stored the objects for a start without a master.</summary>
     public bool IsAutonomous { get; init; }
 
+    /// <summary>What the service itself has got. Its clock and its proxy may differ from this command's.</summary>
+    public string? Reason { get; init; }
+
     /// <summary>Null if the node is online, and one of its masters is ready.</summary>
     public static async Task<OfflineFacts?> FindAsync(MachineFacts facts, TimeSpan timeout, TimeProvider time)
     {
@@ -23,6 +26,7 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
             : new(since, await ListPodsAsync(facts.Directory, timeout, time))
             {
                 IsAutonomous = HintFile.OfflineObjects.IsIn(facts.Directory),
+                Reason = since is null ? null : NodeContact.FindOfflineReason(facts.Directory),
             };
     }
 
@@ -41,7 +45,7 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
         string advice = IsAutonomous
             ? "this node is autonomous: it runs its last pods, and catches up by itself when a master responds"
             : "after a boot, only static pods start before a master responds, unless the node is --autonomous";
-        return Finding.Warn(Topic, $"{contact}; {pods}", advice);
+        return Finding.Warn(Topic, $"{contact}; {pods}{(Reason is null ? "" : $". It has got: {Reason}")}", advice);
     }
 
     private static async Task<string[]?> ListPodsAsync(string directory, TimeSpan timeout, TimeProvider time)

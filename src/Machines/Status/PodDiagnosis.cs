@@ -7,6 +7,7 @@ namespace Keelson.Machines.Status;
 internal static class PodDiagnosis
 {
     private const string Topic = "pods";
+    private const string EndpointsTopic = "endpoints";
 
     public static IEnumerable<Finding> Of(IReadOnlyList<CheckedMachine> nodes, MachineFacts facts)
     {
@@ -22,6 +23,16 @@ internal static class PodDiagnosis
             ? [Finding.Ok(Topic, $"the API's status and address are true for {Finding.Count(count, "pod")}")]
             : bad;
     }
+
+    public static IEnumerable<Finding> OfEndpoints(IReadOnlyList<ReadyEndpoint> wrong, MachineFacts facts) =>
+        from endpoint in wrong
+        group endpoint.Address by (endpoint.Namespace, endpoint.Service, endpoint.Slice) into same
+        select Finding.Error(
+            EndpointsTopic,
+            $"the Service {same.Key.Namespace}/{same.Key.Service} leads to {Finding.List(same)}, where none of its "
+                + $"pods or servers runs. The EndpointSlice {same.Key.Slice} has that",
+            $"{facts.Kubectl("delete", "endpointslice", "-n", same.Key.Namespace, same.Key.Slice)} removes it. For a "
+                + "Service with a selector, the controllers then write a correct one");
 
     private static string Delete(MachineFacts facts, string pod) => pod.Split('/') is [var space, var name]
         ? $"{facts.Kubectl("delete", "pod", "-n", space, name)}{(facts.IsNode ? " or the same on a master" : "")}"

@@ -12,7 +12,8 @@ internal static partial class NftDrops
 
     /// <summary>A chain's policy is left out, because <see cref="FirewallOpening"/>s come before it.</summary>
     [GeneratedRegex(
-        @"^\t\t(?!type )((?:(?:[^""\n]|""[^""\n]*"")* )?(?:drop|reject|notrack)(?: .*)?)$", RegexOptions.Multiline)]
+        @"^\t\t(?!type )((?:(?:[^""\n]|""[^""\n]*"")* )?(?:drop|reject|notrack|dnat)(?: .*)?)$",
+        RegexOptions.Multiline)]
     private static partial Regex Rules { get; }
 
     /// <param name="tables">The output of <c>nft list tables</c>.</param>
@@ -22,7 +23,7 @@ internal static partial class NftDrops
         where table.Groups[1].Value is not (NftScript.Table or MeshGuard.Table)
         select table.Value;
 
-    /// <summary>Without connection tracking, no Service works, so a rule that turns it off counts too.</summary>
+    /// <summary>A rule that redirects connections, or turns their tracking off, can break a Service too.</summary>
     /// <param name="table">The output of <c>nft list table</c>.</param>
     public static IEnumerable<string> ListRules(string table) =>
         Rules.Matches(table).Select(static rule => rule.Groups[1].Value);

@@ -14,9 +14,15 @@ internal static class CheckPages
     public const string Pods = "pods";
     public const string Api = "api";
     public const string Work = "work";
+    public const string Offer = "offer";
+    public const string Withdraw = "withdraw";
+    public const string Follow = "follow";
 
     /// <summary>How long one thing may take before it has failed. A busy machine needs several seconds.</summary>
     public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>When a check ends whose caller has gone. A master begins it on many nodes before it goes on.</summary>
+    public static TimeSpan Lapse { get; } = TimeSpan.FromMinutes(3);
 
     public static byte[] Write(CheckPage page) =>
         JsonSerializer.SerializeToUtf8Bytes(page, CheckJson.Default.CheckPage);

@@ -38,10 +38,9 @@ internal sealed class CheckPost : IAsyncDisposable
         try
         {
             _link = new VisitorLink(settings);
-            Socket listener = Open(static () => Listeners.Open(new IPEndPoint(IPAddress.Any, 0)));
-            int port = ((IPEndPoint)listener.LocalEndPoint!).Port;
+            Socket listener = Open(static () => Listeners.Open(new IPEndPoint(IPAddress.Any, Echo.Port)));
             _echoes.Add(Echo.ServeStreamsAsync(listener, _stop.Token));
-            Echoes = [.. _link.Addresses.Select(address => new IPEndPoint(address, port))];
+            Echoes = [.. _link.Addresses.Select(static address => new IPEndPoint(address, Echo.Port))];
             _echoes.AddRange(Echoes.Select(ServeDatagramsAsync));
         }
         catch (Exception exception)

@@ -25,12 +25,18 @@ internal static class CheckKinds
     public const string Write = "write";
     public const string Admission = "admission";
     public const string Webhook = "webhook";
+    public const string Access = "access";
+    public const string Roles = "roles";
     public const string Controllers = "controllers";
     public const string Scheduler = "scheduler";
     public const string Sandbox = "sandbox";
+    public const string Folder = "folder";
     public const string Link = "link";
     public const string Dns = "dns";
     public const string Service = "service";
+    public const string NewService = "newService";
+    public const string NewName = "newName";
+    public const string UsersService = "usersService";
     public const string Ingress = "ingress";
     public const string Pod = "pod";
     public const string Connection = "connection";
@@ -44,6 +50,8 @@ internal static class CheckKinds
     // These name what may have caused another failure.
     public const string Forwarding = "forwarding";
     public const string RoutingTable = "routingTable";
+    public const string Overlap = "overlap";
+    public const string Tracking = "tracking";
     public const string Firewall = "firewall";
     public const string DnsService = "dnsService";
 }

@@ -7,6 +7,9 @@ namespace Keelson.NodeAgent.Checks;
 /// <summary>Sends back what the <see cref="PodCalls"/> of other nodes send, until it is cancelled.</summary>
 internal static class Echo
 {
+    /// <summary>The port "echo". It is free, since each echo has a network of its own.</summary>
+    public const int Port = 7;
+
     /// <summary>More than one packet of any MTU, and little for a slow line.</summary>
     public const int StreamBytes = 16 << 10;
 

@@ -8,6 +8,9 @@ namespace Keelson.NodeAgent.Checks;
 /// <param name="Text">Why it was not accepted; empty if it was.</param>
 internal sealed record Knock(SocketError Code, string Text)
 {
+    /// <summary>Long enough for one lost packet.</summary>
+    public static TimeSpan Patience { get; } = TimeSpan.FromSeconds(2);
+
     public bool IsAccepted => Code == SocketError.Success;
 
     /// <summary>A refusal too shows that packets pass both ways.</summary>

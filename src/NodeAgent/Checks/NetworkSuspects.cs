@@ -13,6 +13,8 @@ internal sealed class NetworkSuspects(AgentContext agent, CancellationToken canc
     /// <summary>A firewall with more has them for other reasons, and is only named.</summary>
     private const int QuotedRulesMax = 3;
 
+    private const string TrackedMax = "netfilter/nf_conntrack_max";
+
     private readonly Tool _nft = new("nft", agent.Time) { Timeout = CheckPages.Patience / 3 };
 
     /// <param name="pods">The addresses in the pod network that the check has used, here and on other nodes.</param>
@@ -34,25 +36,37 @@ internal sealed class NetworkSuspects(AgentContext agent, CancellationToken canc
 
     private static CheckResult Suspect(string kind, string target) => new(kind, CheckOutcome.Failed, target, "");
 
+    /// <summary>The kernel drops new connections then. The count is seldom exactly at its limit.</summary>
+    private static bool IsTrackingFull() =>
+        long.TryParse(NetworkSysctls.Read("netfilter/nf_conntrack_count"), out long count)
+        && long.TryParse(NetworkSysctls.Read(TrackedMax), out long limit) && limit > 0 && count >= limit * 0.95;
+
     private static CheckResult[] FindInKernel(IReadOnlyList<IPAddress> pods)
     {
         using var kernel = new KernelNetwork();
+        (List<LinkAddress> addresses, List<Link> links) = (kernel.Addresses.List(), kernel.Links.List());
         HashSet<int> addressed =
         [
-            .. from each in kernel.Addresses.List()
+            .. from each in addresses
                where each.Address.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(each.Address)
                select each.Link,
         ];
         bool hasIPv4 = pods.Any(static address => address.AddressFamily == AddressFamily.InterNetwork);
         return
         [
-            .. from link in kernel.Links.List()
+            .. from link in links
                where hasIPv4 && link.IsUp && addressed.Contains(link.Index)
                let setting = $"ipv4/conf/{link.Name}/forwarding"
                where NetworkSysctls.Read(setting) == "0"
                select Suspect(CheckKinds.Forwarding, $"net/{setting}"),
             .. from table in pods.Select(kernel.Routes.FindOtherTable).OfType<int>().Distinct()
                select Suspect(CheckKinds.RoutingTable, $"{table}"),
+            .. from own in addresses
+               let subnet = new IPNetwork(own.Address, own.PrefixLength)
+               join link in links on own.Link equals link.Index
+               where link.IsUp && pods.Any(subnet.Contains)
+               select Suspect(CheckKinds.Overlap, link.Name) with { Detail = $"{subnet}" },
+            .. IsTrackingFull() ? [Suspect(CheckKinds.Tracking, TrackedMax)] : (CheckResult[])[],
         ];
     }
 

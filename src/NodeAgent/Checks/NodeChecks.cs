@@ -16,14 +16,16 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     private const int HttpPort = 80;
 
     private readonly SharedPost _post = new(agent, network);
+    private readonly OutsideChecks _outside = new(network, agent.Time);
     private readonly CancellationTokenSource _stop = new();
-    private volatile bool _hasGotOut;
 
     /// <summary>Callers share a trial that is under way, so a runtime that hangs gets only one.</summary>
     private SharedWork<string?> Trial => LazyInitializer.EnsureInitialized(ref field, () => new(
         () => new TrialPod(agent).FindErrorAsync(network?.ReadOwnPlugin() is not null, _stop.Token),
         TimeSpan.Zero,
         agent.Time));
+
+    private IPAddress? NameServer => Addresses.ParseAll(agent.Settings.ClusterDns).FirstOrDefault();
 
     /// <summary>Null for an unknown path.</summary>
     /// <exception cref="IOException">The runtime does not respond, or the agent is stopping.</exception>
@@ -35,6 +37,9 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
             {
                 [CheckPages.Root, CheckPages.Begin, var id] => await BeginAsync(id, cancellation),
                 [CheckPages.Root, CheckPages.Run, var id, .. var echoes] => await RunAsync(id, echoes, cancellation),
+                [CheckPages.Root, CheckPages.Follow, var id, var name, var text]
+                    when IPText.TryParseEndPoint(text, out IPEndPoint? service) =>
+                    await FollowAsync(id, name, service, cancellation),
                 [CheckPages.Root, CheckPages.End, var id] => await EndAsync(id, cancellation),
                 [CheckPages.Root, CheckPages.Sandbox] => CheckPage.Of(await TrySandboxAsync(cancellation)),
                 [CheckPages.Root, CheckPages.Pods] => new([], [], await new PodCensus(agent, cancellation).ListAsync()),
@@ -104,7 +109,6 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         }
 
         var calls = new PodCalls(post.Open, agent.Time, cancellation);
-        var outside = new OutsideChecks(network?.Resolvers, agent.Time, cancellation);
         IPEndPoint[] peers =
         [
             .. from echo in echoes
@@ -112,11 +116,14 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
                where peer is not null && post.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
                select peer,
         ];
-        Task<CheckResult[]> resolvers = outside.TryResolversAsync();
+        Task<CheckResult[]> resolvers = _outside.TryResolversAsync(cancellation);
         CheckResult[][] groups = await Task.WhenAll(
             Task.WhenAll([.. CallServices(calls), .. CallIngress(calls)]),
             Task.WhenAll([.. peers.Select(calls.ExchangeAsync), .. peers.Select(calls.SendDatagramsAsync)]),
-            TryExitAsync(outside, calls, post),
+            _outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]),
+            network is { HasServices: true } && post.Echoes is [var first, ..]
+                ? new ServiceCensus(agent, network, calls).RunAsync(first.Address.Family, cancellation)
+                : Task.FromResult<CheckResult[]>([]),
             post.Obstacle is { } obstacle
                 ? Task.FromResult<CheckResult[]>([obstacle])
                 : new PodCensus(agent, cancellation).FindSilentAsync(workers.Find));
@@ -125,22 +132,27 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
             ? await new NetworkSuspects(agent, cancellation)
                 .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
             : [];
-        return CheckPage.Of([.. results, .. await resolvers, .. suspects]);
+        return CheckPage.Of([.. results, .. await resolvers, .. suspects, .. new TrialPod(agent).TryFolders()]);
     }
 
-    /// <summary>Pods may be kept inside on purpose, so this fails only if they have got out before.</summary>
-    private async Task<CheckResult[]> TryExitAsync(OutsideChecks outside, PodCalls calls, CheckPost post)
+    /// <summary>Uses a Service that a master has just created for this check.</summary>
+    private async Task<CheckPage> FollowAsync(
+        string id, string name, IPEndPoint service, CancellationToken cancellation)
     {
-        CheckResult[] results =
-            await outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]);
-        if (results is [{ Outcome: CheckOutcome.Passed }])
+        CheckPost post = await _post.UseAsync(id).WaitAsync(cancellation);
+        if (network is not { HasServices: true } || !post.Echoes.Any(own => own.AddressFamily == service.AddressFamily))
         {
-            _hasGotOut = true;
+            return CheckPage.Of();
         }
 
-        return _hasGotOut
-            ? results
-            : Array.ConvertAll(results, static each => each with { Outcome = CheckOutcome.Skipped });
+        var calls = new PodCalls(post.Open, agent.Time, cancellation);
+        CheckResult call = await calls.AwaitServiceAsync(service);
+
+        // The name comes second, because a name server in a pod would remember that it was unknown.
+        string whole = $"{name}.{WellKnown.CheckNamespace}.svc.{agent.Settings.ClusterDomain}";
+        return call.Outcome == CheckOutcome.Passed && NameServer is { } server
+            ? CheckPage.Of(call, await calls.AwaitNameAsync(server, whole, service.Address))
+            : CheckPage.Of(call);
     }
 
     private Task<CheckResult>[] CallServices(PodCalls calls)
@@ -153,7 +165,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
 
         return
         [
-            Addresses.ParseAll(agent.Settings.ClusterDns).FirstOrDefault() is { } server
+            NameServer is { } server
                 ? calls.ResolveAsync(server, $"kubernetes.default.svc.{agent.Settings.ClusterDomain}", api.Address)
                 : Skip(CheckKinds.Dns, "pods get no name server of the cluster"),
             network is { HasServices: true }

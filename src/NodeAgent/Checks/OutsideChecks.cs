@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Dns;
 using Keelson.NodeAgent.Network.Netlink;
 
@@ -9,20 +10,19 @@ namespace Keelson.NodeAgent.Checks;
 /// Tries the way out of the cluster. A network may have none, so only what the machine itself reaches, or what has
 /// worked before, can fail.
 /// </summary>
-/// <param name="resolvers">Null if the node serves no DNS.</param>
-internal sealed class OutsideChecks(Resolvers? resolvers, TimeProvider time, CancellationToken cancellation)
+internal sealed class OutsideChecks(NodeNetwork? network, TimeProvider time)
 {
-    private const int DnsPort = 53;
-
     /// <summary>What is slower is only left out.</summary>
     private static readonly TimeSpan NeighbourTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Such an address may be a cloud's metadata service, from which pods are kept on purpose.</summary>
     private static readonly IPNetwork LinkLocal = IPNetwork.Parse("169.254.0.0/16");
 
-    public async Task<CheckResult[]> TryResolversAsync()
+    private volatile bool _hasGotOut;
+
+    public async Task<CheckResult[]> TryResolversAsync(CancellationToken cancellation)
     {
-        if (resolvers?.List() is not [_, ..] all)
+        if (network?.Resolvers is not { } resolvers || resolvers.List() is not [_, ..] all)
         {
             return [];
         }
@@ -44,7 +44,18 @@ internal sealed class OutsideChecks(Resolvers? resolvers, TimeProvider time, Can
         IPEndPoint[] places = [.. families.SelectMany(ListPlaces)];
         Knock[] own = await Task.WhenAll(places.Select(place => Knock.AtAsync(place, NeighbourTimeout, time)));
         (IPEndPoint Place, Knock Own)[] reached = [.. places.Zip(own).Where(static each => each.Second.IsAnswered)];
-        return reached.Length == 0 ? [] : [await calls.LeaveClusterAsync(reached)];
+        if (reached.Length == 0)
+        {
+            return [];
+        }
+
+        CheckResult result = await calls.LeaveClusterAsync(reached);
+        if (result.Outcome == CheckOutcome.Passed)
+        {
+            _hasGotOut = true;
+        }
+
+        return [_hasGotOut ? result : result with { Outcome = CheckOutcome.Skipped }];
     }
 
     private IPEndPoint[] ListPlaces(AddressFamily family)
@@ -54,11 +65,11 @@ internal sealed class OutsideChecks(Resolvers? resolvers, TimeProvider time, Can
             .Select(static route => route.Gateway).OfType<IPAddress>();
         return
         [
-            .. from address in routers.Concat(resolvers?.List().Select(static each => each.Address) ?? [])
+            .. from address in routers.Concat(network?.Resolvers?.List().Select(static each => each.Address) ?? [])
                    .Except(kernel.Addresses.List().Select(static own => own.Address))
                where address.AddressFamily == family && !IPAddress.IsLoopback(address)
                    && !address.IsIPv6LinkLocal && !LinkLocal.Contains(address)
-               select new IPEndPoint(address, DnsPort),
+               select new IPEndPoint(address, DnsServer.Port),
         ];
     }
 }

@@ -25,22 +25,25 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
     /// <summary>A Service may have one backend that has just ended, and rules follow a new address.</summary>
     private const int TriesMax = 3;
 
-    private const int DnsPort = 53;
-
     /// <param name="expected">The address that the name has.</param>
-    public async Task<CheckResult> ResolveAsync(IPAddress server, string name, IPAddress expected) =>
-        CheckResult.Of(CheckKinds.Dns, $"{server}", await FindErrorAsync(async deadline =>
-        {
-            using Socket socket = OpenUdp(server);
-            var wanted = ResourceRecord.Address(DomainName.Of(name), expected);
-            var question = new UpstreamQuery(wanted.Name, wanted.Type, WantsSignatures: false, IsUnchecked: false);
-            DnsMessage response = await ResolverExchange.QueryUdpAsync(
-                socket, new(server, DnsPort), question.ToQuery(ResolverExchange.CreateId(), hasEdns: false), deadline);
-            if (!response.Answers.Any(record => record.Head.AsSpan().SequenceEqual(wanted.Head)))
-            {
-                throw new IOException($"expected {expected} for {name}, and got {response.Code} without that address");
-            }
-        }));
+    public async Task<CheckResult> ResolveAsync(IPAddress server, string name, IPAddress expected) => CheckResult.Of(
+        CheckKinds.Dns, $"{server}", await FindErrorAsync(deadline => QueryAsync(server, name, expected, deadline)));
+
+    /// <summary>Waits until a Service that was just created takes connections.</summary>
+    public async Task<CheckResult> AwaitServiceAsync(IPEndPoint service) => CheckResult.Of(
+        CheckKinds.NewService,
+        "",
+        await WaitAsync(async deadline => await (await ConnectAsync(service, deadline)).DisposeAsync()));
+
+    /// <summary>Waits until the name of a Service that was just created is known.</summary>
+    public async Task<CheckResult> AwaitNameAsync(IPAddress server, string name, IPAddress expected) => CheckResult.Of(
+        CheckKinds.NewName, "", await WaitAsync(deadline => QueryAsync(server, name, expected, deadline)));
+
+    public async Task<Knock> KnockAsync(IPEndPoint target)
+    {
+        using var timeout = new CancellationTokenSource(Knock.Patience, time);
+        return await KnockAsync(target, timeout.Token);
+    }
 
     /// <summary>
     /// Calls the Service of the API servers. It sends no secret, so only the name in the certificate is checked: that
@@ -142,8 +145,25 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
 
     private async Task<string?> CompareAsync(IPEndPoint place, Knock own, CancellationToken deadline)
     {
-        Knock knock = await Knock.AtAsync(open(() => TcpDialer.CreateSocket(place)), place, source: null, deadline);
+        Knock knock = await KnockAsync(place, deadline);
         return knock.IsAccepted || knock.Code == own.Code ? null : knock.Text;
+    }
+
+    private Task<Knock> KnockAsync(IPEndPoint target, CancellationToken deadline) =>
+        Knock.AtAsync(open(() => TcpDialer.CreateSocket(target)), target, source: null, deadline);
+
+    private async Task QueryAsync(IPAddress server, string name, IPAddress expected, CancellationToken deadline)
+    {
+        using Socket socket = OpenUdp(server);
+        var wanted = ResourceRecord.Address(DomainName.Of(name), expected);
+        var question = new UpstreamQuery(wanted.Name, wanted.Type, WantsSignatures: false, IsUnchecked: false);
+        DnsMessage query = question.ToQuery(ResolverExchange.CreateId(), hasEdns: false);
+        DnsMessage response =
+            await ResolverExchange.QueryUdpAsync(socket, new(server, DnsServer.Port), query, deadline);
+        if (!response.Answers.Any(record => record.Head.AsSpan().SequenceEqual(wanted.Head)))
+        {
+            throw new IOException($"expected {expected} for {name}, and got {response.Code} without that address");
+        }
     }
 
     private Socket OpenUdp(IPAddress target) =>
@@ -158,28 +178,45 @@ internal sealed class PodCalls(Func<Func<Socket>, Socket> open, TimeProvider tim
     {
         for (int count = 1; ; count++)
         {
-            using var timeout = new CancellationTokenSource(CheckPages.Patience / TriesMax, time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            try
+            Task pause = Task.Delay(RetryDelays.AfterFailure, time, cancellation);
+            string? error = await TryAsync(call, CheckPages.Patience / TriesMax);
+            if (error is null || count == TriesMax)
             {
-                await call(either.Token);
-                // It may have left attempts behind that it no longer needs.
-                await either.CancelAsync();
-                return null;
-            }
-            catch (Exception exception) when (!cancellation.IsCancellationRequested
-                && exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
-            {
-                if (count == TriesMax)
-                {
-                    return timeout.IsCancellationRequested ? "no response" : exception.GetBaseException().Message;
-                }
+                return error;
             }
 
-            if (!timeout.IsCancellationRequested)
+            await pause;
+        }
+    }
+
+    /// <summary>The same for what fails until the node has learned of it, however quickly the tries end.</summary>
+    private async Task<string?> WaitAsync(Func<CancellationToken, Task> call)
+    {
+        for (long started = time.GetTimestamp(); ; await Task.Delay(RetryDelays.UntilReady, time, cancellation))
+        {
+            string? error = await TryAsync(call, Knock.Patience);
+            if (error is null || time.GetElapsedTime(started) >= CheckPages.Patience)
             {
-                await Task.Delay(RetryDelays.AfterFailure, time, cancellation);
+                return error;
             }
+        }
+    }
+
+    private async Task<string?> TryAsync(Func<CancellationToken, Task> call, TimeSpan limit)
+    {
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            await call(either.Token);
+            // It may have left attempts behind that it no longer needs.
+            await either.CancelAsync();
+            return null;
+        }
+        catch (Exception exception) when (!cancellation.IsCancellationRequested
+            && exception is SocketException or IOException or AuthenticationException or OperationCanceledException)
+        {
+            return timeout.IsCancellationRequested ? "no response" : exception.GetBaseException().Message;
         }
     }
 }

@@ -9,9 +9,6 @@ namespace Keelson.NodeAgent.Checks;
 /// </summary>
 internal sealed class SharedPost(AgentContext agent, NodeNetwork? network) : IAsyncDisposable
 {
-    /// <summary>A master begins the check on a group of nodes before it goes on with any.</summary>
-    private static readonly TimeSpan Lapse = TimeSpan.FromMinutes(3);
-
     private readonly Lock _lock = new();
     private readonly Dictionary<string, ITimer> _checks = [];
     private Task<CheckPost>? _current;
@@ -30,7 +27,8 @@ internal sealed class SharedPost(AgentContext agent, NodeNetwork? network) : IAs
 
             if (!_checks.ContainsKey(id))
             {
-                _checks[id] = agent.Time.CreateTimer(state => _ = EndAsync(id), null, Lapse, Timeout.InfiniteTimeSpan);
+                _checks[id] =
+                    agent.Time.CreateTimer(state => _ = EndAsync(id), null, CheckPages.Lapse, Timeout.InfiniteTimeSpan);
             }
 
             return _current ??= OpenAsync(_closing);

@@ -2,6 +2,7 @@ using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
+using Keelson.NodeAgent.Volumes;
 
 namespace Keelson.NodeAgent.Checks;
 
@@ -38,6 +39,32 @@ internal sealed class TrialPod(AgentContext agent)
         // What remains has the same name at the next trial, which tries again.
         await RemoveFilesAsync(cancellation).IgnoreFailure();
         return error;
+    }
+
+    /// <summary>Writes a file where the volumes of pods and of claims are, which may be other disks.</summary>
+    /// <returns>Only the failures.</returns>
+    public IEnumerable<CheckResult> TryFolders() =>
+        from folder in (string[])
+            [Path.Combine(agent.Settings.DataDirectory, "pods"), DirectoryVolume.FolderOf(agent.Settings)]
+        where agent.Settings.KeepsFiles && Directory.Exists(folder)
+        let error = FindWriteError(folder)
+        where error is not null
+        select CheckResult.Of(CheckKinds.Folder, folder, error);
+
+    private static string? FindWriteError(string folder)
+    {
+        try
+        {
+            string path = Path.Combine(folder, $".{TrialSandbox.Uid}");
+            using var file = File.OpenHandle(
+                path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, FileOptions.DeleteOnClose);
+            RandomAccess.Write(file, [0], 0);
+            return null;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return exception.Message;
+        }
     }
 
     private async Task StartContainerAsync(string sandboxId, PodSandboxConfig sandbox, CancellationToken cancellation)

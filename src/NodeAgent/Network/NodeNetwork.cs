@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using Keelson.Client;
 using Keelson.Client.Caches;
+using Keelson.Network;
 using Keelson.Network.Routes;
 using Keelson.NodeAgent.Network.Balancers;
 using Keelson.NodeAgent.Network.Dns;
@@ -22,8 +24,6 @@ namespace Keelson.NodeAgent.Network;
 /// </summary>
 public sealed class NodeNetwork : IAsyncDisposable
 {
-    private const int DnsPort = 53;
-
     /// <summary>After this time without the cluster's names, DNS begins with the names outside it.</summary>
     private static readonly TimeSpan DnsSyncTimeout = TimeSpan.FromSeconds(30);
 
@@ -124,6 +124,9 @@ public sealed class NodeNetwork : IAsyncDisposable
     public Task IsolateAsync(Pod pod, IReadOnlyList<string> addresses, CancellationToken cancellation) =>
         _inputs.IsolateAsync(pod, addresses, cancellation);
 
+    /// <inheritdoc cref="ProxyInputs.FindPodService"/>
+    internal PodService? FindPodService(ObjectKey key, IPFamily family) => _inputs.FindPodService(key, family);
+
     /// <inheritdoc cref="PodNetwork.FindPlugins"/>
     internal NodePlugins? FindPlugins() => _pods.FindPlugins();
 
@@ -200,7 +203,7 @@ public sealed class NodeNetwork : IAsyncDisposable
                     ((IInformer[])[_dns.Services, _dns.Slices]).Select(informer => informer.WaitForSyncAsync(stop))),
                 Task.Delay(DnsSyncTimeout, _options.Time, stop));
             stop.ThrowIfCancellationRequested();
-            _names = Dns.DnsServer.Start(_dns);
+            _names = DnsServer.Start(_dns);
         }
     }
 
@@ -216,7 +219,7 @@ public sealed class NodeNetwork : IAsyncDisposable
             LocalAddresses.Add(address, _options.DataDirectory);
             var names = new DnsServerOptions
             {
-                Listen = [new IPEndPoint(address, DnsPort)],
+                Listen = [new IPEndPoint(address, DnsServer.Port)],
                 ClusterDomain = _options.ClusterDomain,
                 ResolverFile = _options.ResolverFile,
                 Services = _options.Services,

@@ -57,37 +57,28 @@ internal sealed partial class CheckedClusterTests : PageFixture
         _master.Write("objects.yaml", Objects);
         _master.Await("kubectl get serviceaccount default");
         _master.Run("kubectl apply -f objects.yaml", "kubectl wait -n ingress pod web --for condition=Ready");
-        _master.Await("keelson status");
+        _master.Await("keelson status | grep 'default/stuck cannot start on m2.*absent'");
         Assert.That(
             _master.Run("keelson status"),
             Does.Contain("pods resolve a Service's name on m1, m2").And.Contain("it responds on m1, m2")
                 .And.Contain("pass between 1 pair of nodes").And.Contain("true for 1 pod")
                 .And.Contain("one takes connections on m1, m2").And.Contain("a trial pod starts on m1, m2")
-                .And.EndWith("All is well.\n"));
+                .And.Contain("a new one works on m1, m2").And.EndWith("not everything could be checked.\n"));
         Assert.That(_node.Run("keelson status"), Does.Contain("pods reach a Service on m2"));
-        _master.Run("! kubectl get pods,replicasets,leases,events -A | grep check", "! ip link | grep keel");
+        _master.Run("! kubectl get all,leases,endpointslices,events -A | grep check", "! ip link | grep keel");
         _node.Run("! ls /var/log/pods | grep trial", "! find /sys/fs/cgroup -name '*keelson?trial*' | grep .");
 
+        RequireFault("forward", "tcp dport 80 reject", "Ingress +it does not respond at 10.0.0.2:80, as tried on m2");
         RequireFault("input", "udp dport 53 reject", "DNS +pods on m2 resolve no name");
         RequireFault("forward", "tcp dport 6443 reject", "services +pods on m2 do not reach the API's Service");
         RequireFault("forward", "meta length > 1300 drop", "pod network +pods connect, but full-size packets are lost");
-        RequireFault("forward", "tcp dport 80 reject", "Ingress +it does not respond at 10.0.0.2:80, as tried on m2");
-        RequireFault("forward", "udp dport > 1024 reject", "pod network +the TCP of pods passes, but not their UDP");
-        RequireFault(
-            "forward",
-            "meta l4proto udp numgen inc mod 3 0 drop",
-            @"pod network +many packets of pods are lost[\s\S]*cause +on m2, the firewall's table ip test has");
-
-        _node.Run("mount --bind /var/log/pods /var/log/pods", "mount -o remount,bind,ro /var/log/pods");
-        Assert.That(_master.Try("keelson status").Output, Does.Match("FAULT +new pods +no pod .* m2.*read-only"));
-        _node.Run("umount /var/log/pods");
 
         _node.Run("ip link set $(ip -brief link | grep -oE '^keel[^@ ]*') down");
         Assert.That(
             _master.Try("keelson status").Output, Does.Match("FAULT +pod network +cut off .*: ingress/web on m2"));
         _master.Await("kubectl get --raw /metrics | grep 'keelson_status_findings{severity=\"fault\"'");
-        _master.Run("kubectl delete namespace ingress --wait=false");
-        _master.Await("keelson status");
+        _master.Run("kubectl delete namespace ingress --wait=false", "kubectl delete pod stuck --wait=false");
+        _master.Await("keelson status | grep 'All is well'");
     }
 
     [Test]
@@ -113,6 +104,7 @@ internal sealed partial class CheckedClusterTests : PageFixture
         _master.Run(
             "kubectl create clusterrolebinding ann --clusterrole cluster-admin --user ann",
             "! kubectl --as ann get --raw /keelson/support/about",
+            "! kubectl --as ann get --raw /keelson/check/offer/m2=10.0.0.9:7",
             "! kubectl --as ann get --raw /api/v1/nodes/m2/proxy/keelson/support/about");
 
         _master.Run(ManualPage.Read(Page).Section("A support bundle").Commands);

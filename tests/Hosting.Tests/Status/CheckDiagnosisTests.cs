@@ -54,6 +54,11 @@ internal sealed class CheckDiagnosisTests
     [TestCase(CheckKinds.Ingress, "Ingress")]
     [TestCase(CheckKinds.Pod, "pod network")]
     [TestCase(CheckKinds.Exit, "way out")]
+    [TestCase(CheckKinds.Access, "pods' access")]
+    [TestCase(CheckKinds.Folder, "volumes")]
+    [TestCase(CheckKinds.NewService, "services")]
+    [TestCase(CheckKinds.NewName, "DNS")]
+    [TestCase(CheckKinds.UsersService, "services")]
     [TestCase(CheckKinds.NodePort, "node ports")]
     public void Failure_NamesItsMachine_AndItsCause(string kind, string topic)
     {
@@ -138,14 +143,56 @@ internal sealed class CheckDiagnosisTests
     public void Taints_OnAllOpenNodes_AreAProblem_IfAPodWaits(string? pod, FindingSeverity severity)
     {
         NodeFacts[] nodes = [.. Cluster.Nodes.Select(static node => node with { Taint = "oops:NoSchedule" })];
-        MachineFacts facts = Cluster with { Nodes = nodes, Checks = new([], Nodes()) { WaitingPod = pod } };
+        WaitingWork waiting = WaitingWork.None with { Pods = pod is null ? [] : [new(pod, "", "no node fits")] };
+        MachineFacts facts = Cluster with { Nodes = nodes, Checks = new([], Nodes()) { Waiting = waiting } };
         nodes[0] = nodes[0] with { Taint = null, IsCordoned = true };
 
-        Finding line = MachineDiagnosis.Of(facts).Single(static each => each.Severity != FindingSeverity.Ok);
+        Finding line = MachineDiagnosis.Of(facts).Single(static each => each.Text.Contains("taint"));
 
         Assert.That((line.Severity, line.Text.Contains("n1 (oops:NoSchedule)")), Is.EqualTo((severity, true)));
         nodes[0] = nodes[0] with { IsCordoned = false };
-        Assert.That(MachineDiagnosis.Summarize(MachineDiagnosis.Of(facts)), Is.EqualTo("All is well."));
+        Assert.That(MachineDiagnosis.Of(facts).Select(static each => $"{each}"), Has.None.Match("^WARN|taint"));
+    }
+
+    [Test]
+    public void Pod_ThatCannotStart_IsNamed_AndKeepsTheClusterFromBeingWell()
+    {
+        WaitingWork waiting = WaitingWork.None with { Pods = [new("shop/web", "n1", "proxyconnect: refused")] };
+        MachineFacts facts = Cluster with { Checks = new([], Nodes()) { Waiting = waiting } };
+
+        var page = new StatusPage(facts, MachineDiagnosis.Of(facts));
+
+        Assert.That(page.ToText(), Does.Match("shop/web cannot start on n1.*proxyconnect").And.Not.Contain("All is"));
+        Assert.That(page.IsHealthy, "it may be the pod's own mistake");
+    }
+
+    [Test]
+    public void Failure_ThatFollowsFromAnother_GetsNoAdviceOfItsOwn()
+    {
+        CheckedMachine[] nodes = Nodes();
+        CheckResult Fail(string kind) => CheckResult.Of(kind, "", "no response");
+        nodes[1] = nodes[1].With(CheckPage.Of(Fail(CheckKinds.Service), Fail(CheckKinds.NewService)), error: null);
+
+        Assert.That(PageOf(nodes).Findings.Single(static each => each.IsProblem).Text, Does.Contain("the API's"));
+    }
+
+    [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-0", false)]
+    [TestCase("shop/db", "db-1", "10.244.1.2", null, false)]
+    [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-1", true, Description = "another pod has the address")]
+    [TestCase("shop/db", "db-1", "10.244.1.9", null, true)]
+    [TestCase("shop/db", "db-1", "10.244.2.9", "shop/db-2", false, Description = "its node was not asked")]
+    [TestCase("shop/db", "db-1", "192.0.2.1", null, false)]
+    [TestCase("default/kubernetes", "kubernetes", "192.0.2.1", null, false)]
+    [TestCase("default/kubernetes", "old", "192.0.2.1", null, true)]
+    public void Endpoint_IsWrong_OnlyWherePodsAreKnown(
+        string service, string slice, string at, string? pod, bool isWrong)
+    {
+        var endpoint = new ReadyEndpoint(service.Split('/')[0], service.Split('/')[1], slice, at, pod);
+
+        ReadyEndpoint[] wrong = EndpointTruth.FindWrong(
+            [endpoint], [System.Net.IPNetwork.Parse("10.244.1.0/24")], [new("u", "shop/db-0", ["10.244.1.2"], [])]);
+
+        Assert.That(wrong, Has.Length.EqualTo(isWrong ? 1 : 0));
     }
 
     [Test]

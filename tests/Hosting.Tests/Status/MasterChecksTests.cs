@@ -26,13 +26,43 @@ internal sealed class MasterChecksTests : HostFixture
         await using ControlPlaneHost host = await StartWithAccountsAsync(Options with { SimulatedNodes = 1 });
 
         CheckResult[] results = await CheckAsync(host);
+        var services = new TrialServices(() => host.Admin, "m1", _patience);
+        await services.WithdrawAsync((await services.OfferAsync(["n1=10.244.1.2:7"])).Results[0].Target);
 
-        Assert.That(results.Select(static each => each.Outcome), Has.Exactly(4).EqualTo(CheckOutcome.Passed));
+        Assert.That(results.Select(static each => each.Outcome), Has.Exactly(5).EqualTo(CheckOutcome.Passed));
         var everything = new RangeCommand(KeyBounds.Prefix("/"u8.ToArray()));
         Assert.That(
             (await host.KeyValues.RangeAsync(everything, default)).Value!.Values
                 .Select(static item => Encoding.UTF8.GetString([.. item.Key.Span, .. item.Value.Span])),
             Has.None.Contain("keelson-check-"));
+    }
+
+    [Test]
+    public async Task Service_OfAnInterruptedCheck_Lapses_AndOneOfAKilledMasterGoesWithTheNext()
+    {
+        await using ControlPlaneHost host = await StartWithAccountsAsync(Options);
+        async Task<int> CountAsync() => (await host.Admin.ListAsync<Service>("kube-system")).Items
+            .Count(static each => each.Metadata.Name.StartsWith("keelson-check-", StringComparison.Ordinal));
+
+        await new TrialServices(() => host.Admin, "m1", new FakeTimeProvider()).OfferAsync(["n1=10.244.1.2:7"]);
+        CheckPage offer = await new TrialServices(() => host.Admin, "m1", _patience).OfferAsync(["n1=10.244.1.2:7"]);
+        Assert.That((offer.Echoes.Count, await CountAsync()), Is.EqualTo((1, 2)));
+
+        _patience.Advance(CheckPages.Lapse);
+
+        await AdvanceUntilAsync(Step, async () => await CountAsync() == 0);
+        Assert.That((await host.Admin.ListAsync<Objects.DiscoveryV1.EndpointSlice>("kube-system")).Items, Is.Empty);
+    }
+
+    [Test]
+    public async Task DefaultBinding_ThatIsDeleted_IsNamed()
+    {
+        await using ControlPlaneHost host = await StartWithAccountsAsync(Options);
+
+        await host.Admin.DeleteAsync<Objects.RbacV1.ClusterRoleBinding>("", "system:discovery");
+
+        CheckResult result = await DefaultRoles.CheckAsync(host.Admin, default);
+        Assert.That(result.Detail, Is.EqualTo("the ClusterRoleBinding system:discovery"));
     }
 
     [Test]

@@ -43,6 +43,19 @@ internal sealed class NodeRoundTests : HostFixture
     }
 
     [Test]
+    public async Task Nodes_FollowANewService_WhichIsThenWithdrawn()
+    {
+        var round = new NodeRound(RespondAsync, Clock) { AskMaster = (path, end) => RespondAsync("m1", path, end) };
+
+        await round.RunAsync(["n1"], ["n2"]);
+
+        Assert.That(
+            _requests.Where(static each => each.Node == "m1" || each.Path[1] == CheckPages.Follow)
+                .Select(static each => $"{each.Node} {each.Path[1]} {Uri.UnescapeDataString(each.Path[^1])}"),
+            Is.EqualTo(["m1 offer n1=n1", "n1 follow 10.96.0.9:7", "m1 withdraw trial"]));
+    }
+
+    [Test]
     public async Task Difference_CountsOnlyIfItLasts([Values] bool lasts)
     {
         int looks = 0;
@@ -114,6 +127,7 @@ internal sealed class NodeRoundTests : HostFixture
         return Task.FromResult<byte[]?>(CheckPages.Write(path.Split('/')[1] switch
         {
             CheckPages.Begin => new([], [node], []),
+            CheckPages.Offer => new([CheckResult.Of(CheckKinds.NewService, "trial", error: null)], ["10.96.0.9:7"], []),
             CheckPages.Pods => new([], [], _running),
             _ => CheckPage.Of(),
         }));

@@ -14,6 +14,7 @@ public sealed class NftDropsTests
     [TestCase("ip saddr 10.244.0.0/16 notrack", true)]
     [TestCase("iifname \"eth0\" tcp dport 80 reject with tcp reset", true)]
     [TestCase("type filter hook forward priority filter; policy drop;", false)]
+    [TestCase("ip daddr 10.96.3.4 dnat to 10.244.0.9", true)]
     [TestCase("jump drop-list", false)]
     [TestCase("accept comment \"do not drop this\"", false)]
     public void Rule_IsListed_IfItsVerdictStopsPods(string rule, bool isListed) => Assert.That(

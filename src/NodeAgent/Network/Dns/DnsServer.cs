@@ -6,6 +6,8 @@ namespace Keelson.NodeAgent.Network.Dns;
 /// <summary>The cluster's DNS on one node: its own names from the informers, all others by the resolvers.</summary>
 internal sealed class DnsServer : IAsyncDisposable
 {
+    public const int Port = 53;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly List<ListenSockets> _sockets;
     private readonly Forwarder _forwarder;

@@ -110,6 +110,22 @@ internal sealed class ProxyInputs
         }
     }
 
+    /// <summary>The first TCP port of a Service; null unless it has backends, and all are in the pod network.</summary>
+    public PodService? FindPodService(ObjectKey key, IPFamily family)
+    {
+        Service? service = _options.Services.Lister.Find(key.Namespace, key.Name);
+        Forwarding? port = ServicePlan.Of(service, _byService?.Of(key) ?? [], new ProxyNode(_options.NodeName, family))
+            .Forwardings.FirstOrDefault(
+                static each => each is { Kind: DestinationKind.ClusterIP, Destination.Protocol: "tcp" });
+        IPEndPoint[] backends = [.. port?.Backends.Select(static backend => backend.Address) ?? []];
+        bool IsOfPod(IPEndPoint backend) =>
+            _nodes.Lister.List().SelectMany(RangesOf).Any(range => range.Contains(backend.Address));
+
+        return backends.Length > 0 && Array.TrueForAll(backends, IsOfPod)
+            ? new PodService(new IPEndPoint(port!.Destination.Address!, port.Destination.Port), backends)
+            : null;
+    }
+
     /// <summary>The kernel has the rules of the last <see cref="Plan"/>.</summary>
     public void MarkWritten() => _sandboxes?.MarkWritten();
 

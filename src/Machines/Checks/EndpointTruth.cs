@@ -1,0 +1,45 @@
+using System.Net;
+using Keelson.Base.Codec;
+using Keelson.NodeAgent.Checks;
+using Keelson.Objects;
+using Keelson.Objects.DiscoveryV1;
+
+namespace Keelson.Machines.Checks;
+
+/// <summary>Compares the addresses that Services lead to with the pods that really run.</summary>
+internal static class EndpointTruth
+{
+    /// <summary>The ready endpoints of a slice, unless it is a check's.</summary>
+    public static ReadyEndpoint[] Read(EndpointSlice slice) =>
+    [
+        .. from endpoint in slice.Endpoints ?? []
+           let service = slice.Metadata.Labels?.GetValueOrDefault(WellKnown.ServiceNameLabel)
+           where service is not null && endpoint is { Conditions.Ready: not false, Addresses: [_, ..] }
+               && !WellKnown.IsOfCheck(slice.Metadata.Namespace, slice.Metadata.Name)
+           let pod = endpoint.TargetRef is { Kind: "Pod" } target ? $"{target.Namespace}/{target.Name}" : null
+           select new ReadyEndpoint(
+               slice.Metadata.Namespace, service, slice.Metadata.Name, endpoint.Addresses![0], pod),
+    ];
+
+    /// <summary>
+    /// Those at an address that no pod has, or another pod than they name. Of the API's own Service, also those that no
+    /// API server has published.
+    /// </summary>
+    /// <param name="ranges">Those whose pods are all among <paramref name="running"/>.</param>
+    public static ReadyEndpoint[] FindWrong(
+        IEnumerable<ReadyEndpoint> endpoints, IReadOnlyList<IPNetwork> ranges, IEnumerable<RunningPod> running)
+    {
+        ILookup<string, string> holders = running
+            .SelectMany(static pod => pod.Addresses, static (pod, address) => (pod.Name, Address: address))
+            .ToLookup(static each => each.Address, static each => each.Name);
+        bool IsWrong(ReadyEndpoint endpoint) =>
+            endpoint is { Namespace: "default", Service: "kubernetes" } ? endpoint.Slice != endpoint.Service
+            : holders.Contains(endpoint.Address) ? endpoint.Pod is { } pod && !holders[endpoint.Address].Contains(pod)
+            : IPText.TryParse(endpoint.Address, out IPAddress? address) && ranges.Any(each => each.Contains(address));
+
+        return [.. endpoints.Where(IsWrong)];
+    }
+}
+
+/// <param name="Pod">With its namespace; null if the endpoint names none.</param>
+internal sealed record ReadyEndpoint(string Namespace, string Service, string Slice, string Address, string? Pod);
