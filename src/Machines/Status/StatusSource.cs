@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Keelson.Base.Tasks;
+using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
 
@@ -22,8 +23,11 @@ internal sealed class StatusSource(
     /// <summary>A sandbox costs megabytes of writes, and many nodes have a memory card for a disk.</summary>
     private static readonly TimeSpan SandboxPeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>For each master, so that a cluster whose masters are all scraped is checked this often.</summary>
-    private static readonly TimeSpan MetricPeriod = TimeSpan.FromMinutes(5);
+    /// <summary>More would add over a tenth to the disk writes of an idle cluster.</summary>
+    private static readonly TimeSpan MetricPeriod = TimeSpan.FromMinutes(10);
+
+    /// <summary>For all masters but one. Each finds the same faults, and may be the only one that is scraped.</summary>
+    private static readonly TimeSpan MetricPeriodOfOthers = TimeSpan.FromMinutes(50);
 
     /// <summary>An alert should end soon after its cause.</summary>
     private static readonly TimeSpan MetricPeriodWithFault = TimeSpan.FromMinutes(1);
@@ -78,8 +82,12 @@ internal sealed class StatusSource(
                    new("topic", same.Key.Topic));
     }
 
-    private static TimeSpan PeriodAfter(StatusPage page) =>
-        page.HasFault ? MetricPeriodWithFault : MetricPeriod * Math.Max(1, page.Facts.Servers.Count);
+    private static TimeSpan PeriodAfter(StatusPage page)
+    {
+        bool isFirst = !page.Facts.Machines.Any(other => other is { Role: MachineRole.Master, Report: not null }
+            && string.CompareOrdinal(other.Name, page.Facts.OwnName) < 0);
+        return page.HasFault ? MetricPeriodWithFault : isFirst ? MetricPeriod : MetricPeriodOfOthers;
+    }
 
     /// <summary>Recent checks are used while the next ones run, so that a lost majority shows at once.</summary>
     private async Task<StatusPage> DiagnoseAsync()
@@ -127,7 +135,8 @@ internal sealed class StatusSource(
         if (startsSandboxes && checks is not null)
         {
             bool hasFailed = checks.Nodes.SelectMany(static node => node.Results)
-                .Any(static each => each is { Kind: CheckKinds.Sandbox, Outcome: CheckOutcome.Failed });
+                .Any(static each => each is
+                    { Kind: CheckKinds.Sandbox or CheckKinds.Folder, Outcome: CheckOutcome.Failed });
             _sandboxes = new(hasFailed, time.GetTimestamp());
         }
 

@@ -41,7 +41,8 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
                     when IPText.TryParseEndPoint(text, out IPEndPoint? service) =>
                     await FollowAsync(id, name, service, cancellation),
                 [CheckPages.Root, CheckPages.End, var id] => await EndAsync(id, cancellation),
-                [CheckPages.Root, CheckPages.Sandbox] => CheckPage.Of(await TrySandboxAsync(cancellation)),
+                [CheckPages.Root, CheckPages.Sandbox] =>
+                    CheckPage.Of([await TrySandboxAsync(cancellation), .. new TrialPod(agent).TryFolders()]),
                 [CheckPages.Root, CheckPages.Pods] => new([], [], await new PodCensus(agent, cancellation).ListAsync()),
                 _ => null,
             };
@@ -132,7 +133,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
             ? await new NetworkSuspects(agent, cancellation)
                 .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
             : [];
-        return CheckPage.Of([.. results, .. await resolvers, .. suspects, .. new TrialPod(agent).TryFolders()]);
+        return CheckPage.Of([.. results, .. await resolvers, .. suspects]);
     }
 
     /// <summary>Uses a Service that a master has just created for this check.</summary>
