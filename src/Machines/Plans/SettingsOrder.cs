@@ -4,10 +4,10 @@ namespace Keelson.Machines.Plans;
 
 /// <summary>The cluster's <see cref="StoredSettings"/>, and a machine's part in their latest change.</summary>
 /// <param name="Id">That of the latest plan; empty if there is none.</param>
-/// <param name="Change">Null unless that plan may still be undone.</param>
-internal sealed record SettingsOrder(string Id, IReadOnlyList<string> Settled, RolloutOrder? Change)
+/// <param name="Change">Null unless that plan may still be undone. The JSON then leaves it out.</param>
+internal sealed record SettingsOrder(string Id, IReadOnlyList<string> Settled, RolloutOrder? Change = null)
 {
-    public static SettingsOrder None { get; } = new("", [], null);
+    public static SettingsOrder None { get; } = new("", []);
 
     public static SettingsOrder Of(StoredPlan read, string machine) => new(
         read.Plan?.Release.Id ?? "",

@@ -96,6 +96,12 @@ internal static class SettingsRules
         ? record with { Trial = trial with { Starts = 0 } }
         : record;
 
+    /// <summary>A start that ends because somebody has stopped the machine says nothing against the settings.</summary>
+    public static MachineRecord Stop(MachineRecord record) =>
+        record.Trial is { Phase: RolloutPhase.Upgraded, Starts: > 0 } trial
+            ? record with { Trial = trial with { Starts = trial.Starts - 1 } }
+            : record;
+
     private static MachineRecord TurnBack(MachineRecord record, string? reason) =>
         record with { Trial = record.Trial! with { Phase = RolloutPhase.Returning, Reason = reason } };
 

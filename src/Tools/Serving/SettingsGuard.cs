@@ -39,7 +39,11 @@ internal sealed class SettingsGuard(string directory)
         Console.SetError(errors.Target);
         await ended.CancelAsync();
         await guarding.IgnoreCancellation();
-        if (code != ExitCode.Success && !StopSignals.WasReceived && FindGuarded() is { Phase: RolloutPhase.Trying })
+        if (StopSignals.WasReceived)
+        {
+            _life.TryChange(SettingsRules.Stop, Console.Error.WriteLine);
+        }
+        else if (code != ExitCode.Success && FindGuarded() is { Phase: RolloutPhase.Trying })
         {
             Judge($"it does not start: {errors.Text}");
         }

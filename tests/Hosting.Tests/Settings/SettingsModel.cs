@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Tests.Status;
@@ -78,7 +79,7 @@ internal sealed class SettingsModel
             ? SettingsRules.Judge(record, isHarmed ? "it is not ready" : null)
             : SettingsRules.Follow(
                 record,
-                SettingsOrder.Of(_stored, name),
+                OrderFor(name),
                 settings => new SettingsEffect(NeedsRestart: FlagsOf(name, settings).Find(Flag) != ValueOf(name)));
         if (SettingsRules.IsRestarting(_records[name]))
         {
@@ -95,6 +96,11 @@ internal sealed class SettingsModel
             _records[name] = _records[name] with { LastFlags = FlagsOf(name, this[name].SettingsInForce).ToWords() };
         }
     }
+
+    /// <summary>A node gets it as JSON.</summary>
+    private SettingsOrder OrderFor(string name) => JsonSerializer.Deserialize(
+        JsonSerializer.Serialize(SettingsOrder.Of(_stored, name), RolloutJson.Default.SettingsOrder),
+        RolloutJson.Default.SettingsOrder)!;
 
     private FlagSet FlagsOf(string name, IEnumerable<string> settings) =>
         StoredSettings.Apply(FlagSet.Parse(_records[name].LastFlags!), settings);

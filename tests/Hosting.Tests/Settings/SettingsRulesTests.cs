@@ -114,6 +114,31 @@ internal sealed class SettingsRulesTests
         Assert.That((starts, record.Trial!.Phase), Is.EqualTo((4, RolloutPhase.Returned)));
     }
 
+    [Test]
+    public void Node_AfterTheWatch_KeepsTheSettings_HoweverOftenItStarts()
+    {
+        var model = new SettingsModel();
+        model.Begin("a");
+        Run(model);
+        model.Drive(TimeSpan.FromHours(2));
+        Run(model);
+
+        Array.ForEach(["n1", "n1", "n1", "n1"], model.Start);
+        Assert.That(model.ValueOf("n1"), Is.EqualTo("a"));
+    }
+
+    [Test]
+    public void Machine_ThatSomebodyRestartsInTheWatch_KeepsTheSettings()
+    {
+        var record = new MachineRecord { Trial = new("1", ["--mode=a"], default) { Phase = RolloutPhase.Upgraded } };
+        for (int restarts = 0; restarts < 10; restarts++)
+        {
+            record = SettingsRules.Stop(SettingsRules.Start(record));
+        }
+
+        Assert.That(record.SettingsInForce, Is.EqualTo(["--mode=a"]));
+    }
+
     [TestCase("--a=1 --b=2", "--a=3", "--b=2 --a=3", "--a=1")]
     [TestCase("--a=1 --a=2", "--a=1", "--a=1", "--a=1 --a=2")]
     [TestCase("--a=1 --b=2", "--a --b=2", "--b=2", "--a=1")]
