@@ -6,6 +6,9 @@ namespace Keelson.Hosting.Flags;
 /// </summary>
 internal static class StoredSettings
 {
+    /// <summary>What <see cref="TextOf"/> says of a setting without a value.</summary>
+    public const string Default = "the default";
+
     public static FlagSet Apply(FlagSet own, IEnumerable<string> settings)
     {
         FlagSet stored = FlagSet.Parse(settings);
@@ -34,7 +37,7 @@ internal static class StoredSettings
 
     /// <summary>A setting's values, for people.</summary>
     public static string TextOf(FlagSet flags, string name) =>
-        flags.FindAll(name) is [_, ..] values ? string.Join(',', values) : "the default";
+        flags.FindAll(name) is [_, ..] values ? string.Join(',', values) : Default;
 }
 
 /// <summary>A flag with which a machine runs.</summary>

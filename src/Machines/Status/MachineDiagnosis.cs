@@ -55,6 +55,7 @@ internal static class MachineDiagnosis
         .. RemovalFacts.Diagnose(facts),
         .. facts.Nodes.SelectMany(static node => node.MissingVolumes).Select(static volume => volume.Diagnose()),
         .. PluginDiagnosis.Of(facts.Nodes),
+        .. BackendDiagnosis.Of(facts),
         .. WireGuardDiagnosis.Of(facts),
         .. VxlanDiagnosis.Of(facts),
         .. facts.Policies?.Diagnose() ?? [],

@@ -50,6 +50,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Null if it has no directory volumes.</summary>
     public VolumeFolder? Volumes { get; init; }
 
+    /// <summary>The value of --pod-network with which it runs; null if that is not recorded.</summary>
+    public string? PodNetwork { get; init; }
+
     /// <summary>Null if it does not use WireGuard.</summary>
     public PeerReport? WireGuard { get; init; }
 

@@ -1,5 +1,6 @@
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Text;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
@@ -32,6 +33,7 @@ internal static class OwnReport
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,
             Revoked = RevokedMachine.ReadAll(directory) is [_, ..] revoked ? revoked : null,
             Volumes = facts.VolumeFolder,
+            PodNetwork = BackendDiagnosis.FindValue(MachineLife.In(directory).TryRead()),
             WireGuard = facts.WireGuard,
             Vxlan = facts.Vxlan,
             HasRuntimeTimedOut = facts.RuntimeError?.Kind == FailureKind.TimedOut,
