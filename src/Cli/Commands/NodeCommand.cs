@@ -4,6 +4,7 @@ using Keelson.Hosting.Clients;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.Machines;
+using Keelson.StoreServer.Logging;
 
 namespace Keelson.Cli.Commands;
 
@@ -63,7 +64,11 @@ internal static class NodeCommand
                 AddressTracking = joined ?? AddressTracking.Of(node.DataDirectory, hasDefaultAddress: ip is null),
             };
             host = Access.Read(flags, host);
-            return stop => MachineService.RunNodeAsync(host, context, stop);
+            return async stop =>
+            {
+                await MachineService.RunNodeAsync(host, context, stop);
+                client.Logger.LogWarnings(Systemd.NotifyLeft());
+            };
         });
 
     public static Option<string> RuntimeEndpoint(string initial) => Define.Text(

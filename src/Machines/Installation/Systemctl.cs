@@ -42,16 +42,8 @@ internal sealed class Systemctl(TimeProvider time)
     public async Task<bool> IsInstalledAsync(string unit) => await ShowAsync(unit, "LoadState") == "loaded";
 
     /// <summary>One call gives all values, so they belong to one moment.</summary>
-    public async Task<UnitActivity> ReadActivityAsync(string unit)
-    {
-        ILookup<string, string> values = (await RunAsync("show", "--property", "Job,ActiveState,NRestarts", unit))
-            .Split('\n').Select(static line => line.Split('=', 2))
-            .ToLookup(static parts => parts[0], static parts => parts[^1]);
-        return new UnitActivity(
-            values["ActiveState"].FirstOrDefault(""),
-            IsQueued: values["Job"].FirstOrDefault("") is not ("" or "0"),
-            int.TryParse(values["NRestarts"].FirstOrDefault(), out int restarts) ? restarts : 0);
-    }
+    public async Task<UnitActivity> ReadActivityAsync(string unit) =>
+        UnitActivity.Parse(await RunAsync("show", "--property", UnitActivity.Properties, unit));
 
     /// <summary>Waits for the end of a unit, which need not exist.</summary>
     public async Task StopAsync(string unit)

@@ -83,6 +83,12 @@ internal sealed record GuardRules
             return state.TurnBack("the service has failed again and again", Evidence.Hint);
         }
 
+        // systemd does not restart such a service, so there is no second time to wait for.
+        if (look.Service is { HasEnded: true, HasExitedUnasked: true })
+        {
+            return state.TurnBack("its program has exited, although nobody has stopped the service", Evidence.Hint);
+        }
+
         // Somebody has stopped the service, or the machine has left its cluster.
         if (look.Service.HasEnded || look.Obstacle is not { } symptom)
         {

@@ -17,6 +17,12 @@ internal static class Systemd
     /// <summary>Reports that clients are served. Returns a warning on failure; does nothing without systemd.</summary>
     public static IReadOnlyList<string> NotifyReady() => Notify("READY=1", "that the server is ready");
 
+    /// <summary>
+    /// Reports that the process ends because its machine has left the cluster. The guard of an upgrade takes any other
+    /// exit for a failure, unless the service was stopped. Returns a warning on failure.
+    /// </summary>
+    public static IReadOnlyList<string> NotifyLeft() => Notify("STOPPING=1", "that this machine has left its cluster");
+
     /// <summary>Asks for time on top of the usual minute for a stop. Returns a warning on failure.</summary>
     public static IReadOnlyList<string> ExtendStop(TimeSpan more) => Notify(
         $"EXTEND_TIMEOUT_USEC={(long)(more + TimeSpan.FromMinutes(1)).TotalMicroseconds}", "to wait for the pods");

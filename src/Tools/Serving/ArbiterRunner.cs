@@ -47,7 +47,7 @@ internal static class ArbiterRunner
         await host.StopAsync(signal.IsCompleted ? await signal : StoreNode.RemovedReason);
         if (store.Removed.IsCompleted)
         {
-            await Console.Error.WriteLineAsync(Departure.Explain("arbiter", options.DataDirectory));
+            await Departure.ReportAsync("arbiter", options.DataDirectory);
         }
 
         return ExitCode.Success;

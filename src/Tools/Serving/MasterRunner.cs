@@ -71,5 +71,5 @@ internal static class MasterRunner
     }
 
     private static Task ReportLeftAsync(ControlPlaneOptions options) =>
-        Console.Error.WriteLineAsync(Departure.Explain("master", options.DataDirectory));
+        Departure.ReportAsync("master", options.DataDirectory);
 }

@@ -23,6 +23,27 @@ internal sealed class GuardRulesTests
     public void Machine_GoesBack_OnceItsSymptomHasLasted(string service, string? kind, int? seconds) =>
         Assert.That(Watch(Upgraded, service, kind).Seconds, Is.EqualTo(seconds));
 
+    /// <summary>The times are those at which the process exited, and at which the unit stopped being active.</summary>
+    [TestCase("success", 500, 501, true, TestName = "Program_ThatExitsByItself_IsTakenBack")]
+    [TestCase("success", 500, 400, false, TestName = "Service_ThatWasStoppedOrHasLeft_IsLeftAlone")]
+    [TestCase("signal", 500, 501, false, TestName = "Service_ThatWasStoppedAfterOneCrash_IsLeftAlone")]
+    [TestCase("success", 0, 0, false, TestName = "Service_ThatHasNotRunSinceTheBoot_IsLeftAlone")]
+    public void Service_ThatHasEnded(string result, int exited, int deactivated, bool goesBack)
+    {
+        UnitActivity service = UnitActivity.Parse($"""
+            Result={result}
+            NRestarts=0
+            ExecMainExitTimestampMonotonic={exited}
+            ActiveState=inactive
+            ActiveExitTimestampMonotonic={deactivated}
+            Job=
+            """);
+        UpgradeState next = new GuardRules().See(new GuardLook(service, "0", null), default).Judge(Upgraded, default);
+
+        Assert.That(next.Phase, Is.EqualTo(goesBack ? RolloutPhase.Returning : RolloutPhase.Upgraded));
+        Assert.That(next.Suspicion, Is.EqualTo(goesBack ? 1 : 0));
+    }
+
     /// <param name="cures">For each return, whether the previous program reaches the cluster at once.</param>
     [TestCase("Hang", "yes", true)]
     [TestCase("Hang", "no", false)]

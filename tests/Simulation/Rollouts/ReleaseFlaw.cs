@@ -5,6 +5,7 @@ public enum ReleaseFlaw
 {
     None,
     Crashes,
+    Exits,
     Hangs,
     RebootsTheMachine,
     CutsThePodNetwork,

@@ -14,6 +14,9 @@ public enum RolloutFault
     /// <summary>A guard notices only restarts after its turn.</summary>
     GuardMissesHangs,
 
+    /// <summary>A guard takes every exit with success for a stop that somebody has asked for.</summary>
+    ExitPassesForAStop,
+
     /// <summary>A guard that goes back always blames the release.</summary>
     EveryReturnBlames,
 

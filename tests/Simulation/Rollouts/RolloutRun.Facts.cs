@@ -29,6 +29,7 @@ internal sealed partial class RolloutRun
             : ReleaseFlaw.None;
 
     private bool Runs(RolloutMachine machine) => IsOn(machine) && _now > machine.Started
+        && FlawOf(machine) != ReleaseFlaw.Exits
         && FlawOf(machine) is not (ReleaseFlaw.Hangs or ReleaseFlaw.Crashes or ReleaseFlaw.FillsTheDiskAndCrashes);
 
     private bool IsOnline(RolloutMachine machine) =>

@@ -83,9 +83,8 @@ internal sealed partial class RolloutRun
         }
         else
         {
-            var service = new UnitActivity(_now > machine.Started ? "active" : "activating", false, machine.Restarts);
             bool isBlind = fault == RolloutFault.GuardMissesHangs && state.Phase == RolloutPhase.Upgraded;
-            var look = new GuardLook(service, $"{machine.Started}", isBlind ? null : SymptomOf(machine));
+            var look = new GuardLook(ServiceOf(machine), $"{machine.Started}", isBlind ? null : SymptomOf(machine));
             rules = rules.See(look, _now - started);
             machine.Guard = (rules, started);
             UpgradeState next = rules.Judge(state, _now - started);
@@ -93,6 +92,10 @@ internal sealed partial class RolloutRun
             Record(machine, isFull ? GuardRules.WithoutRecord(state, next) : next);
         }
     }
+
+    private UnitActivity ServiceOf(RolloutMachine machine) => FlawOf(machine) == ReleaseFlaw.Exits
+        ? new("inactive", false, 0) { HasExitedUnasked = fault != RolloutFault.ExitPassesForAStop }
+        : new(_now > machine.Started ? "active" : "activating", false, machine.Restarts);
 
     private void Follow(RolloutMachine machine)
     {

@@ -120,7 +120,9 @@ internal sealed partial class RolloutRun(ulong seed, ReleaseFlaw? given = null, 
 
     private void ChooseFlaw()
     {
-        ReleaseFlaw[] all = Enum.GetValues<ReleaseFlaw>();
+        // Exits shares the draw of Crashes, so that the seeds in the tests keep their scenarios.
+        ReleaseFlaw[] all = [.. Enum.GetValues<ReleaseFlaw>().Except([ReleaseFlaw.Exits])];
+        all[(int)ReleaseFlaw.Crashes] = seed % 2 == 0 ? ReleaseFlaw.Exits : ReleaseFlaw.Crashes;
         _flaw = given ?? (Draw(3) == 0 ? ReleaseFlaw.None : all[Draw(all.Length)]);
         _showsOnNodes = _flaw >= ReleaseFlaw.LosesItsVote ? false : Draw(3) switch { 0 => true, 1 => false, _ => null };
 

@@ -25,6 +25,7 @@ public sealed class RolloutTests
     [TestCase(RolloutFault.NoWatch, ReleaseFlaw.Crashes, "has become the cluster's")]
     [TestCase(RolloutFault.NoDiagnosis, ReleaseFlaw.CutsThePodNetwork, "a second node")]
     [TestCase(RolloutFault.GuardMissesHangs, ReleaseFlaw.Hangs, "does not end")]
+    [TestCase(RolloutFault.ExitPassesForAStop, ReleaseFlaw.Exits, "does not end")]
     [TestCase(RolloutFault.EveryReturnBlames, ReleaseFlaw.None, "was taken back")]
     [TestCase(RolloutFault.NoBaseline, ReleaseFlaw.None, "was taken back")]
     [TestCase(RolloutFault.OnlyWitnesses, ReleaseFlaw.CutsThePodNetwork, "has become the cluster's")]
