@@ -1,4 +1,5 @@
 using Keelson.ApiServer;
+using Keelson.ApiServer.Pipeline.Stages;
 
 namespace Keelson.Cli.Flags;
 
@@ -15,7 +16,8 @@ internal static class AdmissionFlags
 
     private static readonly Option<string?> File = Define.File(
         "--admission-control-config-file", "AdmissionConfiguration file with the settings of plugins.")
-        .Shared(FlagSharing.ComparedFile);
+        .Shared(FlagSharing.ComparedFile)
+        .NamingFiles(AdmissionFile.ListPluginFiles);
 
     private static readonly Option<bool> Privileged = Define.Flag<bool>(
         "--allow-privileged", "Allow privileged containers.")

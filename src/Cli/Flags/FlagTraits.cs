@@ -22,6 +22,10 @@ internal static class FlagTraits
         this Option<T> option, FlagSharing sharing, Predicate<FlagSet>? isReloaded = null) =>
         Mark(option, marks => marks.Shared = new SharedFlag(option.Name, sharing, isReloaded));
 
+    /// <inheritdoc cref="SharedFlag.ListNamedFiles"/>
+    public static Option<T> NamingFiles<T>(this Option<T> shared, Func<string, IEnumerable<string>> list) =>
+        Mark(shared, marks => marks.Shared = marks.Shared! with { ListNamedFiles = list });
+
     public static PathKind? FindPathKind(this Option option) => MarksOf(option).Path;
 
     public static bool IsSecret(this Option option) => MarksOf(option).IsSecret;

@@ -14,7 +14,10 @@ namespace Keelson.Hosting.ControlPlane;
 /// </summary>
 internal sealed class RuleComparison : IAsyncDisposable
 {
-    /// <summary>Followed by NAME@ADDRESS:PORT. The value has a line FLAG=DIGEST for each flag.</summary>
+    /// <summary>
+    /// Followed by NAME@ADDRESS:PORT. The value has a line FLAG=DIGEST for each flag, and FLAG/DIGEST for the files
+    /// that its file names. Release 0.6.0 takes the latter for a flag without a value, and finds no difference in it.
+    /// </summary>
     public const string Prefix = "/registry/masterrules/";
 
     public const string Advice = "give all masters the same flags and files, and restart those that you change";
@@ -62,6 +65,15 @@ internal sealed class RuleComparison : IAsyncDisposable
                static (variant, index) =>
                    $"{(variant.Key is null ? "missing" : index == 0 ? "one way" : "another")} on "
                    + string.Join(", ", variant))),
+        .. from master in masters.OrderBy(static pair => pair.Key, StringComparer.Ordinal)
+           from line in master.Value.Split('\n')
+           let parts = line.Split(SharedFlags.NamedFilesMark)
+           where parts.Length > 1
+           group (Digest: parts[1], Master: master.Key) by parts[0] into flag
+           let variants = flag.GroupBy(static each => each.Digest, static each => each.Master).ToList()
+           where variants.Count > 1
+           select $"a file that {flag.Key} names is " + string.Join("; ", variants.Select(
+               static (variant, index) => $"{(index == 0 ? "one way" : "another")} on {string.Join(", ", variant)}")),
     ];
 
     /// <param name="master">NAME@ADDRESS:PORT.</param>
@@ -151,6 +163,7 @@ internal sealed class RuleComparison : IAsyncDisposable
             // Keep the old digest, as the server keeps the rules that it last read.
         }
 
-        return string.Join('\n', _digests.Select(static pair => $"{pair.Key}={pair.Value}"));
+        return string.Join('\n', _digests.Select(static pair =>
+            pair.Key.EndsWith(SharedFlags.NamedFilesMark) ? pair.Key + pair.Value : $"{pair.Key}={pair.Value}"));
     }
 }

@@ -6,6 +6,9 @@ namespace Keelson.Hosting.Flags;
 /// <summary>The flags that joining machines inherit, as the program declares them.</summary>
 internal sealed class SharedFlags(params IEnumerable<SharedFlag> declared)
 {
+    /// <summary>Follows a flag's name in the name of the digest of <see cref="SharedFlag.ListNamedFiles"/>.</summary>
+    public const char NamedFilesMark = '/';
+
     private const int DigestBytes = 16;
 
     public IReadOnlyList<SharedFlag> All { get; } = [.. declared.OrderBy(static flag => flag.Sharing)];
@@ -24,17 +27,26 @@ internal sealed class SharedFlags(params IEnumerable<SharedFlag> declared)
         [.. words.Where(word => Find(word)?.Sharing == FlagSharing.AllMachines)];
 
     /// <summary>
-    /// A digest of each compared flag. Only masters know the key, so no token can be guessed from it.
+    /// A digest of each compared flag. Only masters know the key, so no token can be guessed from it. The files that a
+    /// flag's file names have a digest of their own, since release 0.6.0 does not compare them.
     /// </summary>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public Dictionary<string, string> Digest(string directory, FlagSet flags)
     {
         byte[] key = File.ReadAllBytes(KeyPathIn(directory));
-        return (from flag in All
-                let values = flags.FindAll(flag.Name)
-                where flag.IsCompared && values.Length > 0
-                let text = string.Join('\n', values.Select(flag.ReadComparedText))
-                let digest = HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{flag.Name}={text}"))
-                select (flag.Name, Convert.ToHexStringLower(digest, 0, DigestBytes))).ToDictionary();
+        Dictionary<string, string> digests = [];
+        void Add(string name, IEnumerable<string> texts) => digests[name] = Convert.ToHexStringLower(
+            HMACSHA256.HashData(key, Encoding.UTF8.GetBytes($"{name}={string.Join('\n', texts)}")), 0, DigestBytes);
+
+        foreach (SharedFlag flag in All.Where(flag => flag.IsCompared && flags.FindAll(flag.Name).Length > 0))
+        {
+            Add(flag.Name, flags.FindAll(flag.Name).Select(flag.ReadComparedText));
+            if (flag.ListNamedFiles is not null)
+            {
+                Add(flag.Name + NamedFilesMark, flags.FindAll(flag.Name).Select(flag.ReadNamedText));
+            }
+        }
+
+        return digests;
     }
 }

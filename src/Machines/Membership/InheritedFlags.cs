@@ -19,7 +19,8 @@ internal static class InheritedFlags
         return master with
         {
             Flags = [.. master.Flags.Where(flag => !flags.Contains(GivenFlag.NameOf(flag)))],
-            Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key)).ToDictionary(),
+            Digests = master.Digests?.Where(pair => !flags.Contains(pair.Key.TrimEnd(SharedFlags.NamedFilesMark)))
+                .ToDictionary(),
         };
     }
 
@@ -46,6 +47,10 @@ internal static class InheritedFlags
     /// <exception cref="IOException">A file is missing, or at the first start has other contents.</exception>
     public static void RequireFiles(SharedFlags shared, string directory, MachineFile master, FlagSet flags)
     {
+        const string IsOther = "is not what theirs was when the token was made";
+        bool Differs(string flag, string name) => master.Digests?.GetValueOrDefault(name) is { } digest
+            && digest != shared.Digest(directory, flags.Named(flag))[name];
+
         string[] errors =
         [
             .. from flag in shared.All.Where(static flag => flag.NeedsLocalFile).Select(static flag => flag.Name)
@@ -54,9 +59,9 @@ internal static class InheritedFlags
                where usual.Length > 0
                let error = own.FirstOrDefault(static path => !File.Exists(path)) is { } missing
                    ? $"this user finds no file {missing}"
-                   : master.Digests?.GetValueOrDefault(flag) is { } digest
-                       && digest != shared.Digest(directory, flags.Named(flag))[flag]
-                       ? $"{string.Join(", ", own)} here is not what theirs was when the token was made"
+                   : Differs(flag, flag) ? $"{string.Join(", ", own)} here {IsOther}"
+                   : Differs(flag, flag + SharedFlags.NamedFilesMark)
+                       ? $"a file that {string.Join(", ", own)} names is missing here, or {IsOther}"
                    : null
                where error is not null
                select $"the masters have {flag}={string.Join(", ", usual)}, and {error}",

@@ -25,6 +25,11 @@ namespace Keelson.Machines.Membership;
 /// <param name="Client">A client for the token's user.</param>
 internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo Info, ApiClient Client)
 {
+    /// <summary>Follows the name of a master for which <see cref="RejectsAnonymousAsync"/> holds.</summary>
+    public const string NoAnonymous = "rejects anonymous requests, and a joining machine sends its token only to a "
+        + "master that it has verified. In place of --anonymous-auth=false, allow anonymous clients only the path "
+        + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in --authentication-config";
+
     /// <summary>Enough for two handshakes and two responses of a master that may be busy.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(20);
 
@@ -87,6 +92,24 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
             : throw new IOException(string.Join('\n', await Task.WhenAll(servers.Zip(attempts, ExplainAsync))));
     }
 
+    /// <summary>Whether a server refuses the first request of a join as anonymous. False if it does not say.</summary>
+    public static async Task<bool> RejectsAnonymousAsync(string server, TimeProvider time)
+    {
+        using var deadline = new CancellationTokenSource(ConnectTimeout, time);
+        using SocketsHttpHandler handler = HandlerOf(ca: null, connected: null);
+        try
+        {
+            await ClientOf(server, handler, token: null, time)
+                .GetAsync<ConfigMap>(ClusterInfo.PublicNamespace, ClusterInfo.Name, deadline.Token);
+            return false;
+        }
+        catch (Exception exception)
+            when (exception is OperationCanceledException || ApiException.IsFailedRequest(exception))
+        {
+            return exception is ApiException { Code: (int)HttpStatusCode.Unauthorized };
+        }
+    }
+
     private static async Task<string> ExplainAsync(string server, Task failed)
     {
         try
@@ -106,10 +129,7 @@ internal sealed record JoinConnection(string Server, IPAddress Own, ClusterInfo 
         }
         catch (ApiException exception) when (exception.Code == (int)HttpStatusCode.Unauthorized)
         {
-            return $"{server} rejects anonymous requests, and the token is sent only to a master "
-                + "that is verified: allow anonymous clients the path "
-                + $"/api/v1/namespaces/{ClusterInfo.PublicNamespace}/configmaps/{ClusterInfo.Name} in "
-                + "--authentication-config";
+            return $"{server} {NoAnonymous}";
         }
         catch (Exception exception) when (exception is ApiException or FormatException or CryptographicException
             or ObjectFormatException or InvalidDataException)

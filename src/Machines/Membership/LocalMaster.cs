@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Keelson.Client;
+using Keelson.Client.Connections;
 using Keelson.Client.Failover;
 using Keelson.Etcd;
 using Keelson.Hosting.Flags;
@@ -49,6 +50,15 @@ internal sealed record LocalMaster(string Directory, MachineFile Machine, ApiCli
     {
         using var members = new StoreMembers(Directory, Time);
         return HasMember ? await members.ListAsync() : [];
+    }
+
+    /// <summary>Why no join command would work at this master; null if one would.</summary>
+    public async Task<string?> FindJoinObstacleAsync()
+    {
+        Uri own = ConfigurationFiles.ReadKubeconfig(Path.Combine(Directory, "admin.kubeconfig"), null).Server;
+        return await JoinConnection.RejectsAnonymousAsync($"{own.Host}:{own.Port}", Time)
+            ? $"this master {JoinConnection.NoAnonymous}"
+            : null;
     }
 
     /// <summary>Creates a token, and returns the command with which another machine joins.</summary>

@@ -25,6 +25,17 @@ internal static class ClusterAccess
 
     public static async Task PrintJoinAsync(LocalMaster master, SharedFlags shared, MachineRole role, TimeSpan ttl)
     {
+        if (await master.FindJoinObstacleAsync() is { } obstacle)
+        {
+            // A kubelet has the CA in its bootstrap kubeconfig, and needs only the token.
+            string line = role == MachineRole.Node
+                ? await master.CreateJoinCommandAsync(shared, role, ttl)
+                : throw new IOException($"no {role.Noun()} can join: {obstacle}");
+            await Console.Out.WriteLineAsync($"--token {FlagSet.Parse(line.Split(' ')).Find("--token")}");
+            await Console.Error.WriteLineAsync($"Only a kubelet can join with this token: {obstacle}.");
+            return;
+        }
+
         if (role == MachineRole.Arbiter)
         {
             await RequireAllMastersAsync(master);

@@ -298,8 +298,14 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         }
         else if (plan.Role == "up" && machine is not null)
         {
-            (string join, DateTimeOffset end) = await LocalMaster.Open(_directory, TimeProvider.System)
-                .FindSetupCommandAsync(shared, ClusterAccess.NodeTtl);
+            LocalMaster master = LocalMaster.Open(_directory, TimeProvider.System);
+            if (await master.FindJoinObstacleAsync() is { } obstacle)
+            {
+                await Console.Out.WriteLineAsync($"\nNo other machine can join: {obstacle}.");
+                return;
+            }
+
+            (string join, DateTimeOffset end) = await master.FindSetupCommandAsync(shared, ClusterAccess.NodeTtl);
             double hours = (end - TimeProvider.System.GetUtcNow()).TotalHours;
             await Console.Out.WriteLineAsync($"""
 

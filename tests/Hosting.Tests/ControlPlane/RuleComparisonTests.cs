@@ -13,6 +13,8 @@ internal sealed class RuleComparisonTests : HostFixture
     [TestCase("", "", "")]
     [TestCase("--a=1", "--a=2", "--a=1", "--a is one way on m1, m3; another on m2")]
     [TestCase("", "--a=1", "--a=1", "--a is one way on m2, m3; missing on m1")]
+    [TestCase("--a=1\n--a/1", "--a=1", "--a=1\n--a/1")]
+    [TestCase("--a=1\n--a/1", "--a=1", "--a=1\n--a/2", "a file that --a names is one way on m1; another on m3")]
     public void Differences_NameFlagsAndMasters(string first, string second, string third, params string[] expected) =>
         Assert.That(
             RuleComparison.FindDifferences(

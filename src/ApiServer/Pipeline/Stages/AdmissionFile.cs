@@ -29,6 +29,12 @@ internal sealed class AdmissionFile
 
     public AdmissionOptions Options { get; }
 
+    /// <summary>The other files in which the file at this path has the settings of plugins.</summary>
+    public static IEnumerable<string> ListPluginFiles(string path) =>
+        from entry in ReadEntries(Path.GetFullPath(path))
+        where entry is { Configuration: null, Path.Length: > 0 }
+        select Path.Combine(Path.GetDirectoryName(path)!, entry.Path);
+
     public PodSecurityConfiguration ReadPodSecurity() => Read(
         "PodSecurity",
         static json => json.PodSecurityConfiguration,
