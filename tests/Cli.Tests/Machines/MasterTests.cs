@@ -10,6 +10,50 @@ namespace Keelson.Cli.Tests.Machines;
 internal sealed class MasterTests
 {
     [Test]
+    public async Task Master_ThatRejectsAnonymousRequests_PrintsNoJoinLine()
+    {
+        using var machines = new LoopbackMachines();
+        await machines.UpAsync(1, "--simulated-nodes", "0", "--anonymous-auth=false");
+
+        await machines.ExpectAsync(1, ["token", "create", "--master"], 1, "no master can join", "--authentication-c");
+        (_, string text) = await machines.RunAsync(1, "token", "create");
+        Assert.That(text, Does.Match(@"--token \w{6}\.\w{16}").And.Contain("Only a kubelet"));
+        Assert.That(text, Does.Not.Contain("keelson join"));
+    }
+
+    [Test]
+    public async Task Masters_CompareTheFileOfAnAdmissionPlugin_AtTheJoin_AndWhileTheyRun()
+    {
+        using var machines = new LoopbackMachines();
+        string Configure(int machine, string? level)
+        {
+            string folder = Directory.CreateDirectory($"{machines.DirectoryOf(machine)}-rules").FullName;
+            File.WriteAllText($"{folder}/all.yaml", "plugins: [{name: PodSecurity, path: pods.yaml}]");
+            if (level is not null)
+            {
+                File.WriteAllText($"{folder}/pods.yaml", $$"""
+                    apiVersion: pod-security.admission.config.k8s.io/v1
+                    kind: PodSecurityConfiguration
+                    defaults: {enforce: {{level}} }
+                    """);
+            }
+
+            return $"--admission-control-config-file={folder}/all.yaml";
+        }
+
+        await machines.UpAsync(1, "--simulated-nodes", "0", Configure(1, "baseline"));
+        string[] line = [.. await machines.CreateLineAsync(1, "--master"), Configure(2, level: null)];
+        await machines.ExpectAsync(2, [.. line, .. machines.FlagsOf(2)], 1, "all.yaml names is missing here");
+        Configure(2, "baseline");
+        await machines.JoinAsync(2, line);
+
+        await machines[2].KillAsync();
+        await machines.JoinAsync(2, "join", Configure(2, "privileged"));
+        await machines.UntilAsync("the report", () => Task.FromResult(machines[1].Text.Contains(
+            "a file that --admission-control-config-file names is one way on m1", StringComparison.Ordinal)));
+    }
+
+    [Test]
     public async Task ThreeMasters_OutliveTheFirst_ReplaceIt_AndLeave()
     {
         using var machines = new LoopbackMachines();

@@ -24,6 +24,7 @@ internal sealed partial class UpgradePageTests
         ["cuts the machine off"] = Dropping("output", "tcp dport 6443"),
         ["hangs later"] = Later("kill -STOP $$"),
         ["crashes later"] = Later("kill -KILL $$"),
+        ["exits later"] = Later("kill -TERM $$"),
         ["cuts the pod network later"] = Dropping("forward", "ip saddr 0.0.0.0/0", isLater: true),
     };
 
@@ -37,6 +38,7 @@ internal sealed partial class UpgradePageTests
     [TestCase("cuts the machine off", "m2", "m2: still waiting for the node")]
     [TestCase("hangs later", "m?", "its process is paused")]
     [TestCase("crashes later", "m2", "m2: the service has failed again and again")]
+    [TestCase("exits later", "m?", "its program has exited, although nobody has stopped the service")]
     [TestCase("cuts the pod network later", "m?", "after the last turn")]
     [Category("Slow")]
     public void BadRelease_EndsInAWorkingClusterOfOneVersion(string flaw, string machine, string reason)
@@ -87,6 +89,23 @@ internal sealed partial class UpgradePageTests
 
         Array.ForEach(all, static each => AwaitLong(each, IsClean));
         Assert.That(all.Select(VersionOf), Has.All.EqualTo("2.0.0"), all[0].Try("keelson upgrade").Text);
+    }
+
+    [Test]
+    [Category("Slow")]
+    public void GoodRelease_Stays_WhereAServiceIsStoppedOrAMachineLeaves_InTheWatch()
+    {
+        PageMachine[] all = SetUp("--master", "", "");
+        Pack(all[0], "2.0.0");
+        Follow(all[0], "keelson upgrade keelson_*.deb --soak 1s").RequireSuccess();
+
+        all[0].Run("keelson leave m2", "keelson leave m3");
+        all[3].Run("systemctl stop keelson");
+        Array.ForEach(all[1..], static each => each.Await("test $(systemctl is-active keelson) = inactive"));
+
+        // Each guard looks twice meanwhile.
+        all[0].Run("sleep 30");
+        Assert.That(all.Select(VersionOf), Has.All.EqualTo("2.0.0"));
     }
 
     /// <param name="isOwn">Whether the node has the fault with any release.</param>
