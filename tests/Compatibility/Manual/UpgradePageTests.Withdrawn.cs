@@ -21,6 +21,7 @@ internal sealed partial class UpgradePageTests
         ["fills the disk"] = $"{{ cat /dev/zero >{Flood}; exit 1; }}",
         ["cuts the pod network"] = Dropping("forward", "ip saddr 0.0.0.0/0"),
         ["breaks DNS"] = Dropping("input", "th dport 53"),
+        ["writes no rules"] = "{ mkdir -p /run/fake; ln -sf /usr/bin/true /run/fake/nft; PATH=/run/fake:$PATH; }",
         ["cuts the machine off"] = Dropping("output", "tcp dport 6443"),
         ["hangs later"] = Later("kill -STOP $$"),
         ["crashes later"] = Later("kill -KILL $$"),
@@ -35,6 +36,7 @@ internal sealed partial class UpgradePageTests
     [TestCase("fills the disk", "m2", "m2: the service does not start")]
     [TestCase("cuts the pod network", "m2", "since the turn of m2")]
     [TestCase("breaks DNS", "m1", "pods on m1 resolve no name")]
+    [TestCase("writes no rules", "m2", "a new Service does not work on m2")]
     [TestCase("cuts the machine off", "m2", "m2: still waiting for the node")]
     [TestCase("hangs later", "m?", "its process is paused")]
     [TestCase("crashes later", "m2", "m2: the service has failed again and again")]
