@@ -66,8 +66,8 @@ internal sealed class KeyPageTests : PageFixture
         RequireLockedOut(first);
         Array.ForEach(machines, static machine => machine.Run("systemctl restart keelson"));
         // Two masters get a warning.
-        const string IsWell = "(keelson status || true) | grep -E '^(0 faults, 1 warning|All is well)'";
-        Array.ForEach(machines, static machine => machine.Await(IsWell));
+        Array.ForEach([first, second], static each => each.Await("(keelson status || true) | grep '^0 faults, 1 w'"));
+        node.Await("keelson status");
     }
 
     [Test]
