@@ -5,6 +5,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Keys;
+using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
@@ -81,6 +82,7 @@ internal sealed class ArbiterHost : IAsyncDisposable
             RefusesClientWrites = true,
             QuotaBackendBytes = -1,
             RespondAsMachine = service.RespondToMemberAsync,
+            Tuning = UpgradeFolder.Guarded(options.Store.Tuning, options.Upgrades),
         };
         member = MasterStore.WithPeers(
             MasterStore.OnSocket(member, directory), directory, options.Listen, options.Address);

@@ -61,6 +61,20 @@ internal sealed record EngineTuning
     /// <summary>The size of a chunk of the revision history's memory tail in bytes.</summary>
     public int HistoryChunkBytes { get; init; } = 1 << 20;
 
+    /// <inheritdoc cref="History.HistoryOptions.SampleBytes"/>
+    public int HistorySampleBytes { get; init; } = 256 << 10;
+
+    /// <summary>
+    /// Whether a store may begin to compress its history. False while a guard may bring back a program that cannot read
+    /// it. A store that has begun does not ask again.
+    /// </summary>
+    public Func<bool> MayCompress { get; init; } = static () => true;
+
+    /// <summary>
+    /// How long a store with a plain history stays open before it begins to compress: as long as an upgrade is watched.
+    /// </summary>
+    public TimeSpan CompressionDelay { get; init; } = TimeSpan.FromHours(1);
+
     /// <summary>The size above which a leaf of the tree is split. An inner page may be twice as large.</summary>
     public int PageSplitBytes { get; init; } = 2048;
 
@@ -141,6 +155,7 @@ internal sealed record EngineTuning
     /// <summary>For a member whose files take memory, beside many others in its process.</summary>
     public EngineTuning ForMemory() => this with
     {
+        MayCompress = static () => false,
         FirstLogSegmentBytes = LogOptions.SegmentBytesMin,
         GrownLogSegmentBytes = 4 << 20,
     };
@@ -173,6 +188,7 @@ internal sealed record EngineTuning
         && ResponseBytesMax > 0
         && LargeRequestKeys > 0
         && DeletionStepVersions > 0
+        && HistorySampleBytes >= History.DictionarySample.Pieces
         && PortionChanges > 0
         && PortionBytes > 0
         && StatePieceBytes > StatePieceLayout.HeaderBytes

@@ -12,8 +12,8 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
     /// </summary>
     public static FileFormat Identity => new(1, 4);
 
-    /// <summary>Version 2 is written only once a leaf has been patched.</summary>
-    public static FileFormat Root => new(1, 2);
+    /// <summary>Version 2 is written only once a leaf has been patched, 3 once the history is compressed.</summary>
+    public static FileFormat Root => new(1, 3);
 
     /// <summary>The format of the records that wrap the batches.</summary>
     public static FileFormat Log => new(1, 1);
@@ -21,7 +21,8 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
     /// <summary>Version 3 is written only with a conditional request, 4 only with conditions on leases.</summary>
     public static FileFormat Batch => new(2, 5);
 
-    public static FileFormat History => new(1, 1);
+    /// <summary>Version 2 is compressed, and written only once the store need not go back to 0.6.0.</summary>
+    public static FileFormat History => new(1, 2);
 
     /// <summary>The files of a continuous backup.</summary>
     public static FileFormat Piece => new(1, 1);

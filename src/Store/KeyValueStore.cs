@@ -170,7 +170,11 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
     private static StoreOptions InMemory(StoreOptions options) => options with
     {
         ScrubInterval = null,
-        Tuning = options.Tuning with { FirstLogSegmentBytes = LogOptions.SegmentBytesMin },
+        Tuning = options.Tuning with
+        {
+            FirstLogSegmentBytes = LogOptions.SegmentBytesMin,
+            MayCompress = static () => false,
+        },
     };
 
     /// <summary>Opens a store on the caller's disk, which is closed with the store.</summary>

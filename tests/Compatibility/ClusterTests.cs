@@ -83,7 +83,7 @@ public sealed partial class ClusterTests
         cluster.Stop(damaged);
         string file = Directory.GetFiles(cluster.DirectoryOf(damaged), "history-*").Order().First();
         byte[] bytes = File.ReadAllBytes(file);
-        bytes[bytes.AsSpan().IndexOf(Encoding.ASCII.GetBytes(Value))] ^= 1;
+        bytes[StoredFile.Find(bytes, Encoding.ASCII.GetBytes(Value))] ^= 1;
         File.WriteAllBytes(file, bytes);
 
         cluster.Start(damaged, checksAtStart ? ["--initial-corrupt-check"] : []);

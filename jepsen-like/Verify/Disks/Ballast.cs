@@ -12,6 +12,8 @@ internal sealed class Ballast(int mebibytes)
     private const int PagesPerSample = 32;
     private const int PagesPerMebibyte = (1 << 20) / (ValueBytes * KeysPerPage);
 
+    private static readonly char[] Letters = [.. Enumerable.Range(' ', '~' - ' ').Select(static code => (char)code)];
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>A member that lets a read wait for longer does not count as serving yet.</summary>
@@ -74,5 +76,10 @@ internal sealed class Ballast(int mebibytes)
 
     private static string MarkOf(string key) => $"the value of {key}";
 
-    private static string ValueOf(string key) => MarkOf(key).PadRight(ValueBytes, '.');
+    /// <summary>It does not compress, so it takes its full size on the disk, and its mark is found there.</summary>
+    private static string ValueOf(string key)
+    {
+        var random = new Random(int.Parse([.. key.Where(char.IsAsciiDigit)], CultureInfo.InvariantCulture));
+        return MarkOf(key) + random.GetString(Letters, ValueBytes - MarkOf(key).Length);
+    }
 }

@@ -33,6 +33,9 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
 
     public RestoreKind Kind { get; init; }
 
+    /// <inheritdoc cref="EngineTuning.MayCompress"/>
+    public bool MayCompress { get; init; } = true;
+
     private bool IsDrill => Kind == RestoreKind.Drill;
 
     /// <exception cref="IOException">The directory is foreign, or has parts on other disks.</exception>
@@ -152,6 +155,7 @@ internal sealed class ClusterRestore(TimeProvider time, IProgress<(long Done, lo
             RevisionBump = bump,
             Progress = progress,
             Jump = JumpTime.Never,
+            Tuning = new EngineTuning { MayCompress = () => MayCompress },
             Replaced = IdentityFile.FindMarks(Path.Combine(Path.GetDirectoryName(work)!, "store")),
             Replay = state => Amend(state, new SkippedRevisions(manifest.Revision, manifest.Revision + bump)),
         };

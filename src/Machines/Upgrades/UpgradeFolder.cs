@@ -5,6 +5,7 @@ using Keelson.Hosting.Local;
 using Keelson.Machines.Plans;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
+using Keelson.Store;
 
 namespace Keelson.Machines.Upgrades;
 
@@ -120,6 +121,23 @@ internal static class UpgradeFolder
             return null;
         }
     }
+
+    /// <summary>Whether a guard may bring the previous program back. If that cannot be read, it may.</summary>
+    public static bool MayGoBack()
+    {
+        try
+        {
+            return ReadState() is { IsGuarded: true };
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>For a store that the previous program must be able to read while it may come back.</summary>
+    public static EngineTuning Guarded(EngineTuning tuning, UpgradeTarget target) =>
+        tuning with { MayCompress = () => tuning.MayCompress() && (target.Exclusion is not null || !MayGoBack()) };
 
     /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
     /// <exception cref="IOException">The disk is full, for example.</exception>

@@ -14,6 +14,7 @@ namespace Keelson.Store.Checkpoint;
 internal sealed record RootRecord
 {
     private const int PatchesVersion = 2;
+    private const int CompressionVersion = 3;
 
     /// <summary>The number of the checkpoint. Of two valid slots, the one with the higher number is used.</summary>
     public required long Sequence { get; init; }
@@ -26,6 +27,9 @@ internal sealed record RootRecord
 
     /// <summary>Whether the trees may have patched leaves. Without them, older programs can read the root.</summary>
     public bool HasPatches { get; init; }
+
+    /// <summary>Whether the store compresses its history. It then does so for good.</summary>
+    public bool IsCompressing { get; init; }
 
     /// <summary>The replicated metadata. Its tree roots are empty until <see cref="OpenTrees"/> has run.</summary>
     public required StoreState State { get; init; }
@@ -76,6 +80,7 @@ internal sealed record RootRecord
         {
             Sequence = sequence,
             HasPatches = version >= PatchesVersion,
+            IsCompressing = version >= CompressionVersion,
             Lineage = BinaryPrimitives.ReadInt32LittleEndian(span[RootLayout.LineageOffset..]),
             State = StateMetadata.Read(span),
             Trees = ReadTrees(span),
@@ -193,7 +198,7 @@ internal sealed record RootRecord
     private void WriteHeader(Span<byte> bytes, ReadOnlySpan<byte> body)
     {
         RootLayout.Magic.CopyTo(bytes[RootLayout.MagicOffset..]);
-        int version = HasPatches ? PatchesVersion : FileFormat.Root.Oldest;
+        int version = IsCompressing ? CompressionVersion : HasPatches ? PatchesVersion : FileFormat.Root.Oldest;
         BinaryPrimitives.WriteInt32LittleEndian(bytes[RootLayout.VersionOffset..], version);
         BinaryPrimitives.WriteInt32LittleEndian(bytes[RootLayout.BodyLengthOffset..], body.Length);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[RootLayout.SequenceOffset..], Sequence);

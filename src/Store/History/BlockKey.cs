@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Keelson.Store.History;
 
-/// <summary>The position of a block: segment and file offset.</summary>
+/// <summary>The position of a block: its segment, and the offset of its first frame.</summary>
 [StructLayout(LayoutKind.Auto)]
 internal readonly record struct BlockKey(ulong Segment, int Offset)
 {

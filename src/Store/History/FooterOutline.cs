@@ -11,8 +11,7 @@ internal sealed class FooterOutline
 {
     public const int PartEntries = 120;
 
-    private const int EntryBytes = SparseIndexView.EntryBytes;
-
+    private readonly bool _isCompressed;
     private readonly byte[] _firsts;
     private readonly uint[] _checksums;
 
@@ -20,6 +19,7 @@ internal sealed class FooterOutline
     public FooterOutline(SparseIndexView index)
     {
         EntryCount = index.Count;
+        _isCompressed = index.IsCompressed;
         _checksums = new uint[(index.Count + PartEntries - 1) / PartEntries];
         _firsts = new byte[_checksums.Length * EntryBytes];
         for (int part = 0; part < _checksums.Length; part++)
@@ -33,7 +33,9 @@ internal sealed class FooterOutline
     public int EntryCount { get; }
 
     /// <summary>The first entry of each part.</summary>
-    public SparseIndexView Parts => new(_firsts);
+    public SparseIndexView Parts => new(_firsts, _isCompressed);
+
+    private int EntryBytes => SparseIndexView.EntryBytesOf(_isCompressed);
 
     /// <summary>Where a part lies within the footer's entries, in bytes.</summary>
     public (int Offset, int Length) Locate(int part)

@@ -14,8 +14,10 @@ internal readonly struct HistoryBlock(NativeBlock bytes, BlockCacheStripe stripe
 
     public required HistorySegment Segment { get; init; }
 
-    /// <summary>The file offset of its first frame.</summary>
-    public required int Offset { get; init; }
+    public required BlockPlace Place { get; init; }
+
+    /// <summary>The offset of its first frame.</summary>
+    public int Offset => Place.Offset;
 
     /// <summary>The first revision of the segment's next block.</summary>
     public required ChangeRevision Next { get; init; }
@@ -27,6 +29,22 @@ internal readonly struct HistoryBlock(NativeBlock bytes, BlockCacheStripe stripe
     /// <summary>The bytes from a change on; all of them if the block does not have it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> From(ChangeRevision revision) => bytes.Span[Changes.Find(revision)..];
+
+    /// <summary>The frame that begins at an offset.</summary>
+    /// <exception cref="StoreDamageException">It is damaged.</exception>
+    public HistoryFrame FrameAt(int offset)
+    {
+        ReadOnlySpan<byte> rest = Bytes[(offset - Offset)..];
+        int length = HistoryFrameLayout.FrameBytes(rest);
+        if (length == 0)
+        {
+            throw HistoryDamage.Truncated(this, offset);
+        }
+
+        return Changes.IsIntact || HistoryFrameLayout.IsIntact(rest[..length])
+            ? new HistoryFrame(rest[..length])
+            : throw HistoryDamage.Checksum(this, offset);
+    }
 
     public int End => Offset + bytes.Length;
 

@@ -7,7 +7,7 @@ namespace Keelson.Store.History;
 
 /// <summary>
 /// Reads segment files in blocks. A block is the part between two entries of the sparse index, so no frame is split
-/// between blocks. Called inside an epoch pin; any thread.
+/// between blocks. The cache has them decompressed. Called inside an epoch pin; any thread.
 /// </summary>
 internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, IDisk disk) : IDisposable
 {
@@ -24,54 +24,73 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     /// <summary>The number of blocks that are then read together, if they are small.</summary>
     private const int BlocksOfRun = 12;
 
-    private readonly HistoryFiles _files = new(disk, options.OpenFilesMax);
+    private readonly OpenHandles<HistorySegment, HistoryFile> _files = new(
+        options.OpenFilesMax,
+        static segment => segment.Id,
+        segment => HistoryFile.Open(disk, segment.Id, segment.First, segment.Written.IsCompressed));
+
     private readonly BlockCache _cache = new(epochs, options.CacheBytesMax);
 
     public long CacheBytes => _cache.Bytes;
 
     /// <summary>The offset of the block that contains <paramref name="revision"/> if the segment has it.</summary>
-    public int Locate(HistorySegment segment, ChangeRevision revision, int end)
+    public int Locate(HistorySegment segment, ChangeRevision revision)
     {
-        SparseIndexView index = IndexAround(segment, revision, ref end);
-        return StartOf(index, index.FindRevision(revision));
+        SparseIndexView index = TableAround(segment, revision).Index;
+        return index.Offset(index.FindRevision(revision));
     }
 
     /// <summary>Loads the block that contains <paramref name="revision"/> if the segment has it.</summary>
-    public HistoryBlock Load(HistorySegment segment, ChangeRevision revision, int end)
+    public HistoryBlock Load(HistorySegment segment, ChangeRevision revision)
     {
-        SparseIndexView index = IndexAround(segment, revision, ref end);
-        return LoadEntry(segment, index, index.FindRevision(revision), end);
+        BlockTable table = TableAround(segment, revision);
+        return LoadEntry(segment, table, table.Index.FindRevision(revision));
+    }
+
+    /// <summary>Loads the block that contains <paramref name="offset"/>.</summary>
+    public HistoryBlock Load(HistorySegment segment, int offset)
+    {
+        BlockTable table = TableAround(segment, offset);
+        return LoadEntry(segment, table, table.Index.FindOffset(offset));
     }
 
     /// <summary>
-    /// Like <see cref="Load(HistorySegment, ChangeRevision, int)"/>. If the block begins where the reader's last one
-    /// ended, the reader is probably sequential, and the same read fetches blocks after it.
+    /// Like <see cref="Load(HistorySegment, ChangeRevision)"/>. If the block begins where the reader's last one ended,
+    /// the reader is probably sequential, and the same read fetches blocks after it.
     /// </summary>
-    public HistoryBlock LoadNext(HistorySegment segment, ChangeRevision revision, int end, int lastEnd)
+    public HistoryBlock LoadNext(HistorySegment segment, ChangeRevision revision, int lastEnd)
     {
-        SparseIndexView index = IndexAround(segment, revision, ref end);
-        int entry = index.FindRevision(revision);
-        return StartOf(index, entry) == lastEnd
-            ? LoadAhead(segment, lastEnd, end)
-            : LoadEntry(segment, index, entry, end);
+        BlockTable table = TableAround(segment, revision);
+        int entry = table.Index.FindRevision(revision);
+        return table.Index.Offset(entry) == lastEnd
+            ? LoadAhead(segment, table, entry)
+            : LoadEntry(segment, table, entry);
     }
 
     /// <summary>
     /// Loads the block that contains <paramref name="offset"/>, and fetches blocks after it with the same read.
     /// </summary>
-    public HistoryBlock LoadAhead(HistorySegment segment, int offset, int end)
+    public HistoryBlock LoadAhead(HistorySegment segment, int offset)
     {
-        SparseIndexView index = IndexAround(segment, offset, ref end);
-        int entry = index.FindOffset(offset);
-        int start = StartOf(index, entry);
-        int length = EndOf(index, entry, end) - start;
-        BlockCacheStripe stripe = _cache.StripeOf(new BlockKey(segment.Id, start));
-        if (!stripe.TryGet(new BlockKey(segment.Id, start), length, out _, out _) && length < options.ReadAheadBytes)
-        {
-            FetchRun(segment, index, entry, end, blocksMax: int.MaxValue);
-        }
+        BlockTable table = TableAround(segment, offset);
+        return LoadAhead(segment, table, table.Index.FindOffset(offset));
+    }
 
-        return LoadEntry(segment, index, entry, end);
+    /// <summary>
+    /// The dictionary of a compressed segment, which may be empty. Null if the file cannot be read: a checkpoint can do
+    /// without it, and reads and the scrubber report the damage.
+    /// </summary>
+    public byte[]? TryReadDictionary(HistorySegment segment)
+    {
+        try
+        {
+            using var held = _files.Hold(segment);
+            return held.File.Dictionary.ToArray();
+        }
+        catch (Exception exception) when (exception is DiskException or StoreDamageException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Closes a file that was reclaimed.</summary>
@@ -86,23 +105,28 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         _files.Dispose();
     }
 
-    private static int StartOf(SparseIndexView index, int entry) =>
-        entry < index.Count ? index.Offset(entry) : HistorySegmentLayout.HeaderBytes;
-
-    private static int EndOf(SparseIndexView index, int entry, int end) =>
-        entry + 1 < index.Count ? Math.Min(index.Offset(entry + 1), end) : end;
-
-    private HistoryBlock LoadEntry(HistorySegment segment, SparseIndexView index, int entry, int end)
+    private HistoryBlock LoadAhead(HistorySegment segment, in BlockTable table, int entry)
     {
-        int start = StartOf(index, entry);
-        int length = EndOf(index, entry, end) - start;
-        var key = new BlockKey(segment.Id, start);
+        BlockPlace place = table[entry];
+        var key = new BlockKey(segment.Id, place.Offset);
+        if (!_cache.StripeOf(key).TryGet(key, place.Length, out _, out _) && place.Length < options.ReadAheadBytes)
+        {
+            FetchRun(segment, table, entry, blocksMax: int.MaxValue);
+        }
+
+        return LoadEntry(segment, table, entry);
+    }
+
+    private HistoryBlock LoadEntry(HistorySegment segment, in BlockTable table, int entry)
+    {
+        BlockPlace place = table[entry];
+        var key = new BlockKey(segment.Id, place.Offset);
         BlockCacheStripe stripe = _cache.StripeOf(key);
         long evictions = stripe.Evictions;
-        if (!stripe.TryGet(key, length, out NativeBlock bytes, out BlockIndex changes)
-            && !(TryFetchAround(segment, index, entry, end) && stripe.TryGet(key, length, out bytes, out changes)))
+        if (!stripe.TryGet(key, place.Length, out NativeBlock bytes, out BlockIndex changes)
+            && !(TryFetchAround(segment, table, entry) && stripe.TryGet(key, place.Length, out bytes, out changes)))
         {
-            NativeBlock fetched = Fetch(segment, start, length);
+            NativeBlock fetched = Fetch(segment, place);
             changes = BlockIndex.Of(fetched.Span);
             bytes = stripe.Add(key, fetched, changes, out bool isKept);
             if (!isKept)
@@ -116,73 +140,85 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         return new HistoryBlock(bytes, stripe, evictions)
         {
             Segment = segment,
-            Offset = start,
+            Place = place,
             Changes = changes,
-            Next = entry + 1 < index.Count ? index.Revision(entry + 1) : new ChangeRevision(long.MaxValue, 0),
+            Next = table.After(entry),
         };
     }
 
     /// <summary>
     /// Fetches a block with its neighbours while the cache has room, if many of the segment's blocks are wanted: a
-    /// program that begins to read its data would otherwise make a system call for every few keys.
+    /// program that begins to read its data would otherwise make a system call for every few keys. Decompressing the
+    /// neighbours would cost more than that saves.
     /// </summary>
-    private bool TryFetchAround(HistorySegment segment, SparseIndexView index, int entry, int end)
+    private bool TryFetchAround(HistorySegment segment, in BlockTable table, int entry)
     {
         int first = entry - (entry % BlocksOfRun);
-        int blocks = segment.Outline?.EntryCount ?? index.Count;
+        int blocks = segment.Outline?.EntryCount ?? table.Index.Count;
         bool isDense = segment.CountBlockRead() > blocks / BlocksPerSingleRead;
-        if (!isDense
-            || EndOf(index, entry, end) - StartOf(index, first) > options.ReadAheadBytes
+        BlockPlace run = table.Span(first, entry);
+        if (!isDense || run.IsCompressed || run.Length > options.ReadAheadBytes
             || _cache.Bytes + options.ReadAheadBytes > options.CacheBytesMax)
         {
             return false;
         }
 
-        FetchRun(segment, index, first, end, BlocksOfRun);
+        FetchRun(segment, table, first, BlocksOfRun);
         return true;
     }
 
-    private void FetchRun(HistorySegment segment, SparseIndexView index, int entry, int end, int blocksMax)
+    private void FetchRun(HistorySegment segment, in BlockTable table, int first, int blocksMax)
     {
-        int start = StartOf(index, entry);
-        int stop = EndOf(index, entry, end);
-        int last = entry;
-        while (stop < end && last + 1 < index.Count && last - entry < blocksMax - 1
-            && EndOf(index, last + 1, end) - start <= options.ReadAheadBytes)
+        int last = first;
+        while (table[last].End < table.End && last - first < blocksMax - 1
+            && table.Span(first, last + 1).Length <= options.ReadAheadBytes)
         {
             last++;
-            stop = EndOf(index, last, end);
         }
 
+        BlockPlace run = table.Span(first, last);
         // Pooled, because page faults on fresh memory would cost a program's first scan more than the read itself.
-        byte[] run = BytePool.Rent(stop - start);
-        if (TryFetch(segment, start, run.AsSpan(0, stop - start)))
+        byte[] stored = BytePool.Rent(run.StoredLength);
+        try
         {
-            AddRun(segment, index, (entry, last), end, run);
+            using var held = _files.Hold(segment);
+            held.File.Read(run.StoredOffset, stored.AsSpan(0, run.StoredLength));
+            // Pre-faults memory that the allocator then reuses for the blocks.
+            NativeBlock.AllocateMapped(run.Length).Free();
+            for (int entry = first; entry <= last; entry++)
+            {
+                BlockPlace place = table[entry];
+                int start = place.StoredOffset - run.StoredOffset;
+                Add(segment, held.File, place, stored.AsSpan(start, place.StoredLength));
+            }
+        }
+        catch (Exception exception) when (exception is DiskException or StoreDamageException)
+        {
+            // The wanted block may be unaffected, and is then read by itself.
         }
 
-        BytePool.Return(run);
+        BytePool.Return(stored);
         CollectWhenDue();
     }
 
-    private void AddRun(
-        HistorySegment segment, SparseIndexView index, (int First, int Last) entries, int end, byte[] run)
+    /// <summary>A block that cannot be decompressed is left out. Whoever wants it reads it again, and fails.</summary>
+    private void Add(HistorySegment segment, HistoryFile file, BlockPlace place, ReadOnlySpan<byte> stored)
     {
-        int start = StartOf(index, entries.First);
-        // Pre-faults memory that the allocator then reuses for the blocks.
-        NativeBlock.AllocateMapped(EndOf(index, entries.Last, end) - start).Free();
-        for (int at = entries.First; at <= entries.Last; at++)
+        var key = new BlockKey(segment.Id, place.Offset);
+        BlockCacheStripe stripe = _cache.StripeOf(key);
+        if (stripe.TryGet(key, place.Length, out _, out _))
         {
-            int from = StartOf(index, at);
-            int length = EndOf(index, at, end) - from;
-            var key = new BlockKey(segment.Id, from);
-            BlockCacheStripe stripe = _cache.StripeOf(key);
-            if (!stripe.TryGet(key, length, out _, out _))
-            {
-                NativeBlock part = NativeBlock.Allocate(length);
-                run.AsSpan(from - start, length).CopyTo(part.Span);
-                stripe.Add(key, part, BlockIndex.Of(part.Span), out _);
-            }
+            return;
+        }
+
+        NativeBlock frames = NativeBlock.Allocate(place.Length);
+        if (file.TryDecode(stored, frames.Span))
+        {
+            stripe.Add(key, frames, BlockIndex.Of(frames.Span), out _);
+        }
+        else
+        {
+            frames.Free();
         }
     }
 
@@ -194,12 +230,13 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         }
     }
 
-    private NativeBlock Fetch(HistorySegment segment, int offset, int length)
+    private NativeBlock Fetch(HistorySegment segment, BlockPlace place)
     {
-        NativeBlock block = NativeBlock.Allocate(length);
+        using var held = _files.Hold(segment);
+        NativeBlock block = NativeBlock.Allocate(place.Length);
         try
         {
-            Fetch(segment, offset, block.Span);
+            held.File.ReadBlock(place, block.Span);
         }
         catch
         {
@@ -210,99 +247,54 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         return block;
     }
 
-    /// <summary>
-    /// False if part of it cannot be read. The wanted block may be unaffected, and is then read by itself.
-    /// </summary>
-    private bool TryFetch(HistorySegment segment, int offset, Span<byte> destination)
+    /// <summary>All blocks if the index is in memory, or else those of the footer's part for a revision.</summary>
+    private BlockTable TableAround(HistorySegment segment, ChangeRevision revision) =>
+        segment.Written is { HasFooter: false } written
+            ? written.Table
+            : LoadPart(segment, OutlineOf(segment).Parts.FindRevision(revision));
+
+    private BlockTable TableAround(HistorySegment segment, int offset) =>
+        segment.Written is { HasFooter: false } written
+            ? written.Table
+            : LoadPart(segment, OutlineOf(segment).Parts.FindOffset(offset));
+
+    private BlockTable LoadPart(HistorySegment segment, int part)
     {
-        try
-        {
-            Fetch(segment, offset, destination);
-            return true;
-        }
-        catch (Exception exception) when (exception is DiskException or StoreDamageException)
-        {
-            return false;
-        }
-    }
-
-    private void Fetch(HistorySegment segment, int offset, Span<byte> destination)
-    {
-        int read = _files.Read(segment, offset, destination);
-        if (read < destination.Length)
-        {
-            throw new StoreDamageException(
-                segment.FileName, offset, $"{destination.Length} bytes", $"{read} bytes");
-        }
-    }
-
-    /// <summary>The segment's sparse index if it is in memory, or else the part of its footer for a revision.</summary>
-    /// <param name="end">The end of the frames, which is lowered to the end of those that the result covers.</param>
-    private SparseIndexView IndexAround(HistorySegment segment, ChangeRevision revision, scoped ref int end) =>
-        segment.Index is { } index
-            ? index.View
-            : LoadPart(segment, OutlineOf(segment).Parts.FindRevision(revision), ref end);
-
-    private SparseIndexView IndexAround(HistorySegment segment, int offset, scoped ref int end) =>
-        segment.Index is { } index
-            ? index.View
-            : LoadPart(segment, OutlineOf(segment).Parts.FindOffset(offset), ref end);
-
-    private SparseIndexView LoadPart(HistorySegment segment, int part, scoped ref int end)
-    {
+        WrittenPart written = segment.Written;
         FooterOutline outline = OutlineOf(segment);
-        end = EndOf(outline.Parts, part, end);
         (int offset, int length) = outline.Locate(part);
-        var key = new BlockKey(segment.Id, segment.End + HistorySegmentLayout.FooterHeadBytes + offset);
+        offset += HistorySegmentLayout.FooterHeadBytes;
+        var key = new BlockKey(segment.Id, written.End + offset);
         BlockCacheStripe stripe = _cache.StripeOf(key);
-        if (stripe.TryGet(key, out NativeBlock cached))
+        if (!stripe.TryGet(key, out NativeBlock entries))
         {
-            return new SparseIndexView(cached.Span);
+            int storedOffset = written.StoredEnd + offset;
+            entries = Fetch(segment, new BlockPlace(key.Offset, length, storedOffset, length));
+            if (!outline.IsIntact(part, entries.Span))
+            {
+                entries.Free();
+                throw new StoreDamageException(segment.FileName, storedOffset, "a footer's checksum", "another");
+            }
+
+            entries = stripe.Add(key, entries, index: default, out _);
         }
 
-        NativeBlock entries = Fetch(segment, key.Offset, length);
-        if (!outline.IsIntact(part, entries.Span))
-        {
-            entries.Free();
-            throw new StoreDamageException(segment.FileName, key.Offset, "a footer's checksum", "another");
-        }
-
-        return new SparseIndexView(stripe.Add(key, entries, index: default, out _).Span);
+        BlockPlace covered = new BlockTable(outline.Parts, written.End, written.StoredEnd)[part];
+        return new BlockTable(
+            new SparseIndexView(entries.Span, written.IsCompressed),
+            covered.End,
+            covered.StoredOffset + covered.StoredLength);
     }
 
     private FooterOutline OutlineOf(HistorySegment segment) => segment.Outline ??= ReadFooter(segment);
 
     private FooterOutline ReadFooter(HistorySegment segment)
     {
-        Span<byte> head = stackalloc byte[HistorySegmentLayout.FooterHeadBytes];
-        int read = _files.Read(segment, segment.End, head);
-        // Every entry refers to a different frame, which limits their number.
-        int entriesMax = segment.End / HistoryFrameLayout.HeaderBytes;
-        int length = HistorySegmentLayout.FooterBytes(head[..read], segment.Id, entriesMax);
-        if (length == 0)
-        {
-            throw new StoreDamageException(segment.FileName, segment.End, "a footer's head", "other bytes");
-        }
-
-        NativeBlock footer = Fetch(segment, segment.End, length);
-        try
-        {
-            if (!HistorySegmentLayout.IsFooterIntact(footer.Span))
-            {
-                throw new StoreDamageException(segment.FileName, segment.End, "a footer's checksum", "another");
-            }
-
-            var index = new SparseIndexView(footer.Span[HistorySegmentLayout.FooterHeadBytes..]);
-            if (!index.IsAscendingWithin(HistorySegmentLayout.HeaderBytes, segment.End))
-            {
-                throw new StoreDamageException(segment.FileName, segment.End, "a sparse index that rises", "another");
-            }
-
-            return new FooterOutline(index);
-        }
-        finally
-        {
-            footer.Free();
-        }
+        using var held = _files.Hold(segment);
+        NativeBlock footer = held.File.ReadFooter(segment.Written);
+        var outline = new FooterOutline(
+            new SparseIndexView(footer.Span[HistorySegmentLayout.FooterHeadBytes..], segment.Written.IsCompressed));
+        footer.Free();
+        return outline;
     }
 }

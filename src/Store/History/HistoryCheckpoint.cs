@@ -8,17 +8,18 @@ namespace Keelson.Store.History;
 /// then write the root.
 /// </summary>
 /// <remarks>
-/// Only bytes after the last completed checkpoint are written, so no data that a root refers to changes. The written
-/// bytes do not depend on when checkpoints are taken.
+/// Only bytes after the last completed checkpoint are written, so no data that a root refers to changes. The frames do
+/// not depend on when checkpoints are taken. The blocks of a compressed segment do, since each checkpoint ends one.
 /// </remarks>
-internal sealed class HistoryCheckpoint
+internal sealed class HistoryCheckpoint : IDisposable
 {
     private readonly HistoryStore _history;
     private readonly HistoryPosition _position;
+    private readonly List<(HistorySegment Segment, WrittenPart Written)> _done = [];
     private readonly List<string> _files = [];
     private HistorySegment? _segment;
+    private SegmentWriter? _writer;
     private int _offset;
-    private byte[] _footer = [];
 
     /// <param name="position">
     /// The batch boundary up to which the checkpoint writes, from <see cref="HistoryStore.Position"/>.
@@ -29,11 +30,12 @@ internal sealed class HistoryCheckpoint
         _position = position;
         HistoryPosition durable = history.Durable;
         Invariant.Require(position.Segment >= durable.Segment && position.Revision >= durable.Revision);
-        HistorySegment[] segments = history.View.Segments;
-        _segment = durable.Segment == 0
-            ? segments.FirstOrDefault(segment => segment.Index is not null)
-            : segments.Single(segment => segment.Id == durable.Segment);
-        _offset = durable.Offset;
+        // A position before the first frame is in no segment.
+        if (position.Segment != 0 && (position.Segment, position.Offset) != (durable.Segment, durable.Offset))
+        {
+            _segment = history.View.Segments.First(static segment => !segment.Written.HasFooter);
+            Invariant.Require(durable.Segment == 0 || _segment.Id == durable.Segment);
+        }
     }
 
     /// <summary>The files written so far, which must be synced before <see cref="Complete"/>.</summary>
@@ -42,31 +44,33 @@ internal sealed class HistoryCheckpoint
     /// <summary>The next write; false when there is none left.</summary>
     public bool TryTake(out HistoryWrite write)
     {
-        while (_segment is { } segment && _position.Segment != 0)
+        while (_segment is { } segment)
         {
             bool isLast = segment.Id == _position.Segment;
             int end = isLast ? _position.Offset : segment.End;
+            SegmentWriter writer = _writer ??= Open(segment, end);
+            if (writer.HasPiece)
+            {
+                write = writer.Take();
+                return true;
+            }
+
             if (_offset < end)
             {
-                write = TakeFrames(segment, end);
-                return true;
+                AddFrames(writer, segment, end);
             }
-
-            if (isLast)
+            else if (writer.Result is not { } written)
             {
-                break;
+                writer.Finish(closes: !isLast);
             }
-
-            if (TryTakeFooter(segment, out write))
+            else
             {
-                return true;
+                _done.Add((segment, written));
+                CloseWriter();
+                // The segments after the last checkpoint were opened by the owner, one after the other.
+                HistoryView view = _history.View;
+                _segment = isLast ? null : view.Segments[view.IndexOf(segment) + 1];
             }
-
-            // The segments after the last checkpoint were opened by the owner, one after the other.
-            HistoryView view = _history.View;
-            _segment = view.Segments[view.IndexOf(segment) + 1];
-            _offset = 0;
-            _footer = [];
         }
 
         write = default;
@@ -76,58 +80,82 @@ internal sealed class HistoryCheckpoint
     /// <summary>Called when all writes are durable; returns the state for the next root.</summary>
     public HistoryState Complete()
     {
-        Invariant.Require(!TryTake(out _));
-        foreach (HistorySegment segment in _history.View.Segments)
+        Invariant.Require(_segment is null);
+        foreach ((HistorySegment segment, WrittenPart written) in _done)
         {
-            // A position before the first frame is in no segment. Segments opened since then have no footer on disk
-            // yet.
-            if (segment.Id == _position.Segment || _position.Segment == 0)
-            {
-                break;
-            }
-
-            // The footer is on disk now, and its blocks are cached like any other.
-            segment.Index = null;
+            segment.Written = written;
         }
 
         return _history.Complete(_position);
     }
 
-    private HistoryWrite TakeFrames(HistorySegment segment, int end)
+    public void Dispose() => CloseWriter();
+
+    private void CloseWriter()
+    {
+        _writer?.Dispose();
+        _writer = null;
+    }
+
+    private SegmentWriter Open(HistorySegment segment, int end)
+    {
+        _files.Add(segment.FileName);
+        WrittenPart written = segment.Written;
+        _offset = Math.Max(written.End, HistorySegmentLayout.HeaderBytes);
+        if (written.End > 0)
+        {
+            bool compresses = written.IsCompressed && _offset < end;
+            return SegmentWriter.Continue(
+                segment, _history.Options, compresses ? _history.Blocks.TryReadDictionary(segment) : null);
+        }
+
+        return _history.IsCompressing
+            ? SegmentWriter.BeginCompressed(segment, _history.Options, Sample(segment, end))
+            : SegmentWriter.BeginPlain(segment, _history.Options);
+    }
+
+    /// <summary>Takes evenly spaced pieces of the frames that this checkpoint writes to a new segment.</summary>
+    private DictionarySample Sample(HistorySegment segment, int end)
+    {
+        var sample = new DictionarySample(_history.Options.SampleBytes);
+        if (sample.IsWorthTaking(end - _offset))
+        {
+            int step = Math.Max(sample.PieceBytes, (end - _offset) / DictionarySample.Pieces);
+            for (int offset = _offset; offset < end; offset += step)
+            {
+                sample.Add(BytesAt(segment, offset, Math.Min(end, offset + sample.PieceBytes)));
+                sample.EndPiece();
+            }
+        }
+
+        return sample;
+    }
+
+    /// <summary>Adds frames of one chunk, until the writer has a piece.</summary>
+    private void AddFrames(SegmentWriter writer, HistorySegment segment, int end)
+    {
+        ReadOnlySpan<byte> frames = BytesAt(segment, _offset, end);
+        while (!frames.IsEmpty && !writer.HasPiece)
+        {
+            int length = HistoryFrameLayout.FrameBytes(frames);
+            Invariant.Require(length > 0);
+            if (writer.TryAdd(new HistoryFrame(frames[..length])))
+            {
+                frames = frames[length..];
+                _offset += length;
+            }
+        }
+    }
+
+    /// <summary>The bytes from an offset up to <paramref name="end"/>, or to the end of their chunk.</summary>
+    private ReadOnlySpan<byte> BytesAt(HistorySegment segment, int offset, int end)
     {
         HistoryView view = _history.View;
-        int index = view.FindChunk(segment, _offset);
+        int index = view.FindChunk(segment, offset);
         Invariant.Require(index >= 0);
         HistoryChunk chunk = view.Chunks[index];
-        int length = Math.Min(Math.Min(chunk.End, end) - _offset, _history.Options.WriteBytesMax);
+        int length = Math.Min(chunk.End, end) - offset;
         Invariant.Require(length > 0);
-        return Take(segment, chunk.Slice(_offset, length));
-    }
-
-    private bool TryTakeFooter(HistorySegment segment, out HistoryWrite write)
-    {
-        if (_footer.Length == 0)
-        {
-            Invariant.Require(segment.IsClosed && segment.Index is not null);
-            _footer = HistorySegmentLayout.EncodeFooter(segment.Id, segment.Index.View);
-        }
-
-        ReadOnlySpan<byte> rest = _footer.AsSpan(_offset - segment.End);
-        write = rest.IsEmpty
-            ? default
-            : Take(segment, rest[..Math.Min(rest.Length, _history.Options.WriteBytesMax)]);
-        return !rest.IsEmpty;
-    }
-
-    private HistoryWrite Take(HistorySegment segment, ReadOnlySpan<byte> bytes)
-    {
-        if (_files.Count == 0 || _files[^1] != segment.FileName)
-        {
-            _files.Add(segment.FileName);
-        }
-
-        var write = new HistoryWrite { FileName = segment.FileName, Offset = _offset, Bytes = bytes };
-        _offset += bytes.Length;
-        return write;
+        return chunk.Slice(offset, length);
     }
 }

@@ -7,7 +7,7 @@ using Keelson.Base.Memory;
 namespace Keelson.Store.History;
 
 /// <summary>
-/// A piece of the memory tail: consecutive bytes of one segment file. From the end of its memory, slots grow towards
+/// A piece of the memory tail: consecutive frames of one segment. From the end of its memory, slots grow towards
 /// them: one for each change, with the offset of its frame. One owner appends; readers see what was published.
 /// </summary>
 /// <remarks>
@@ -33,7 +33,7 @@ internal sealed class HistoryChunk
 
     public HistorySegment Segment { get; }
 
-    /// <summary>The offset of the chunk's first byte in the segment's file.</summary>
+    /// <summary>The offset of the chunk's first byte in the segment, as a plain file would have it.</summary>
     public int FileOffset { get; }
 
     /// <summary>The revision of the first frame.</summary>

@@ -94,7 +94,7 @@ internal sealed class HistoryCursor(HistoryStore history)
 
             if (_chunkIndex < 0 && _offset < view.DiskEnd(_segmentIndex))
             {
-                frame = PeekBlock(view, segment);
+                frame = PeekBlock(segment);
                 return true;
             }
 
@@ -108,24 +108,15 @@ internal sealed class HistoryCursor(HistoryStore history)
         return false;
     }
 
-    private ReadOnlySpan<byte> PeekBlock(HistoryView view, HistorySegment segment)
+    private ReadOnlySpan<byte> PeekBlock(HistorySegment segment)
     {
         if (!_block.IsCurrent || !ReferenceEquals(_block.Segment, segment)
             || _offset < _block.Offset || _offset >= _block.End)
         {
-            _block = history.Blocks.LoadAhead(segment, _offset, view.DiskEnd(_segmentIndex));
+            _block = history.Blocks.LoadAhead(segment, _offset);
         }
 
-        ReadOnlySpan<byte> rest = _block.Bytes[(_offset - _block.Offset)..];
-        int length = HistoryFrameLayout.FrameBytes(rest);
-        if (length == 0)
-        {
-            throw HistoryDamage.Truncated(segment, _offset, rest.Length);
-        }
-
-        return _block.Changes.IsIntact || HistoryFrameLayout.IsIntact(rest[..length])
-            ? rest[..length]
-            : throw HistoryDamage.Checksum(segment, _offset);
+        return _block.FrameAt(_offset).Bytes;
     }
 
     /// <summary>Moves to the next chunk or segment; false at the end of the history.</summary>
@@ -187,13 +178,12 @@ internal sealed class HistoryCursor(HistoryStore history)
             return;
         }
 
-        int end = view.DiskEnd(_segmentIndex);
-        if (end == 0)
+        if (view.DiskEnd(_segmentIndex) == 0)
         {
             TryEnterChunk(view, 0);
             return;
         }
 
-        _offset = history.Blocks.Locate(_segment, _passed, end);
+        _offset = history.Blocks.Locate(_segment, _passed);
     }
 }

@@ -18,9 +18,18 @@ internal sealed record HistoryOptions
     public long CacheBytesMax { get; init; } = 32L << 20;
 
     /// <summary>
-    /// The minimum distance in bytes between two entries of the sparse index. It is part of the format.
+    /// The minimum distance in bytes between two entries of a plain segment's sparse index. It is part of the format.
     /// </summary>
     public int IndexStrideBytes { get; init; } = 4 << 10;
+
+    /// <summary>
+    /// The bytes of frames in a block of a compressed segment, unless one change is larger. Smaller blocks are read
+    /// faster, and larger ones take less disk.
+    /// </summary>
+    public int CompressedBlockBytes { get; init; } = 2 << 10;
+
+    /// <summary>The bytes of frames from which a segment's dictionary is trained.</summary>
+    public int SampleBytes { get; init; } = 256 << 10;
 
     /// <summary>The largest write handed out by a checkpoint or a reclaim.</summary>
     public int WriteBytesMax { get; init; } = 1 << 20;

@@ -69,10 +69,9 @@ internal ref struct HistoryReader
         }
 
         HistorySegment segment = _view.Segments[_segment];
-        int end = _view.DiskEnd(_segment);
         _block = lastSegment == _segment
-            ? _history.Blocks.LoadNext(segment, revision, end, lastEnd)
-            : _history.Blocks.Load(segment, revision, end);
+            ? _history.Blocks.LoadNext(segment, revision, lastEnd)
+            : _history.Blocks.Load(segment, revision);
         _rest = _block.From(revision);
         _passed = default;
     }
@@ -85,7 +84,7 @@ internal ref struct HistoryReader
             int length = HistoryFrameLayout.FrameBytes(_rest);
             if (length == 0)
             {
-                throw HistoryDamage.Truncated(_block.Segment, offset, _rest.Length);
+                throw HistoryDamage.Truncated(_block, offset);
             }
 
             ReadOnlySpan<byte> frame = _rest[..length];
@@ -101,10 +100,10 @@ internal ref struct HistoryReader
             {
                 return _block.Changes.IsIntact || HistoryFrameLayout.IsIntact(frame)
                     ? frame[HistoryFrameLayout.HeaderBytes..]
-                    : throw HistoryDamage.Checksum(_block.Segment, offset);
+                    : throw HistoryDamage.Checksum(_block, offset);
             }
         }
 
-        throw HistoryDamage.Missing(_block.Segment, _block.Offset, revision);
+        throw HistoryDamage.Missing(_block.Segment, _block.Place.StoredOffset, revision);
     }
 }

@@ -15,7 +15,7 @@ namespace Keelson.Store.History;
 /// revision 7 returns, and that of revision 9 is newer. Frames at the compact revision itself are always copied, since
 /// a watch may start there (etcd issue 19179). Readers are not affected, and the old files do not change.
 /// </remarks>
-internal sealed class HistoryReclaim
+internal sealed class HistoryReclaim : IDisposable
 {
     /// <summary>
     /// The estimated size of the new segment's index, as a fraction of the old segments. It leaves a margin, because
@@ -23,23 +23,24 @@ internal sealed class HistoryReclaim
     /// </summary>
     private const int FooterDivisor = 8;
 
+    /// <summary>With little live data, the sample is taken from at most this many times the usual pieces.</summary>
+    private const int SamplePiecesFactorMax = 8;
+
     private readonly HistoryStore _history;
     private readonly HistorySegment[] _sources;
     private readonly long[] _deadBefore;
     private readonly Revision _compactRevision;
     private readonly HistoryLiveness _isLive;
     private readonly ulong _id;
-    private readonly byte[] _buffer;
-    private readonly SparseIndex _index;
+    private readonly DictionarySample? _sample;
+    private readonly int _sampleStep;
     private HistorySegment? _target;
-    private byte[] _footer = [];
+    private SegmentWriter? _writer;
 
-    // The position of the next frame, and the number of its bytes that are copied.
+    // The position of the next piece of the sample, and then that of the next frame to copy.
+    private bool _isSampling;
     private int _sourceIndex;
     private int _offset = HistorySegmentLayout.HeaderBytes;
-    private int _copied;
-    private int _written;
-    private int _buffered;
     private long _epoch;
 
     private HistoryReclaim(
@@ -51,14 +52,21 @@ internal sealed class HistoryReclaim
         _compactRevision = compactRevision;
         _isLive = isLive;
         _id = history.TakeSegmentId();
-        _buffer = new byte[Math.Max(history.Options.WriteBytesMax, HistorySegmentLayout.HeaderBytes)];
-        _index = new SparseIndex(history.Options.IndexStrideBytes);
+        if (history.IsCompressing)
+        {
+            _sample = new DictionarySample(history.Options.SampleBytes);
+            long bytes = sources.Sum(static source => (long)source.End);
+            long live = bytes - _deadBefore.Sum();
+            long spread = Math.Max(live, bytes / SamplePiecesFactorMax);
+            _sampleStep = (int)Math.Max(_sample.PieceBytes, spread / DictionarySample.Pieces);
+            _isSampling = _sample.IsWorthTaking(live);
+        }
     }
 
     /// <summary>The files written, which must be synced before <see cref="Complete"/>.</summary>
     public IEnumerable<string> Files => _target is null ? [] : [_target.FileName];
 
-    /// <summary>The estimated size of the new segment.</summary>
+    /// <summary>The estimated size of the new segment, if nothing of it compresses.</summary>
     public long BytesExpected =>
         _sources.Sum(source => source.End - source.DeadBytes + (source.End / FooterDivisor));
 
@@ -81,37 +89,45 @@ internal sealed class HistoryReclaim
         return run.IsEmpty ? null : new HistoryReclaim(history, [.. run], compactRevision, isLive);
     }
 
-    /// <summary>The next write, which is empty after a piece of garbage; false when there is none left.</summary>
+    /// <summary>The next write, which is empty after a step without one; false when there is none left.</summary>
     /// <exception cref="StoreDamageException">A frame to copy is damaged. The pass cannot continue.</exception>
     public bool TryTake(out HistoryWrite write)
     {
-        _written += _buffered;
-        _buffered = 0;
-        bool hasFrames = _sourceIndex < _sources.Length;
-        if (hasFrames)
+        write = default;
+        if (_writer is { HasPiece: true })
+        {
+            write = _writer.Take();
+        }
+        else if (_isSampling)
+        {
+            SamplePiece();
+        }
+        else if (_sourceIndex < _sources.Length)
         {
             CopyPiece();
         }
-        else if (_target is not null)
+        else if (_writer is { Result: null })
         {
-            FillFooter();
+            _writer.Finish(closes: true);
+        }
+        else
+        {
+            return false;
         }
 
-        write = _target is null || _buffered == 0
-            ? default
-            : new HistoryWrite
-            {
-                FileName = _target.FileName,
-                Offset = _written,
-                Bytes = _buffer.AsSpan(0, _buffered),
-            };
-        return hasFrames || _buffered > 0;
+        return true;
     }
 
     /// <summary>Replaces the old segments by the new one. Called when all writes are durable.</summary>
     public void Complete()
     {
-        Invariant.Require(_sourceIndex == _sources.Length && _buffered == 0);
+        Invariant.Require(_sourceIndex == _sources.Length && _writer is null or { Result: not null, HasPiece: false });
+        if (_target is not null)
+        {
+            _target.Written = _writer!.Result!;
+            _target.End = _target.Written.End;
+        }
+
         _history.ChangeView(view =>
         {
             int at = view.IndexOf(_sources[0]);
@@ -134,6 +150,13 @@ internal sealed class HistoryReclaim
         _epoch = _history.Epochs.Mark();
     }
 
+    /// <summary>Frees what the copying needs. The methods for the old files can still be called.</summary>
+    public void Dispose()
+    {
+        _writer?.Dispose();
+        _writer = null;
+    }
+
     /// <summary>Closes the deleted files, which frees their disk space.</summary>
     public void CloseOldFiles()
     {
@@ -143,51 +166,70 @@ internal sealed class HistoryReclaim
         }
     }
 
+    /// <summary>Adds to the sample what is kept of the bytes at the position, and moves on by one step.</summary>
+    private void SamplePiece()
+    {
+        using EpochPin pin = _history.Epochs.Enter();
+        HistorySegment source = _sources[_sourceIndex];
+        int stop = Math.Min(source.End, _offset + _sample!.PieceBytes);
+        HistoryBlock block = _history.Blocks.Load(source, _offset);
+        for (int at = block.Offset; at < stop;)
+        {
+            if (at == block.End)
+            {
+                block = _history.Blocks.Load(source, at);
+            }
+
+            HistoryFrame frame = block.FrameAt(at);
+            int end = at + frame.Bytes.Length;
+            if (end > _offset && IsKept(frame))
+            {
+                _sample.Add(frame.Bytes[Math.Max(0, _offset - at)..(Math.Min(end, stop) - at)]);
+            }
+
+            at = end;
+        }
+
+        _sample.EndPiece();
+        _offset += _sampleStep;
+        if (_offset >= source.End)
+        {
+            _sourceIndex = (_sourceIndex + 1) % _sources.Length;
+            _offset = HistorySegmentLayout.HeaderBytes;
+            _isSampling = _sourceIndex != 0;
+        }
+    }
+
     /// <summary>
-    /// Copies frames until the buffer is full or as much garbage was skipped. Each piece has an epoch pin of its own,
-    /// because memory that is read inside a pin is not freed before it ends.
+    /// Copies frames until the writer has a piece or as much garbage was skipped. Each piece has an epoch pin of its
+    /// own, because memory that is read inside a pin is not freed before it ends.
     /// </summary>
     private void CopyPiece()
     {
         using EpochPin pin = _history.Epochs.Enter();
-        int source = _sourceIndex;
-        int stop = _offset > int.MaxValue - _buffer.Length ? int.MaxValue : _offset + _buffer.Length;
-        while (_buffered < _buffer.Length && _sourceIndex == source && _sourceIndex < _sources.Length && _offset < stop)
-        {
-            CopyOne();
-        }
-    }
-
-    private void CopyOne()
-    {
         HistorySegment source = _sources[_sourceIndex];
+        long stop = Math.Min(source.End, (long)_offset + _history.Options.WriteBytesMax);
+        HistoryBlock block = _history.Blocks.LoadAhead(source, _offset);
+        while (_offset < stop && _writer is not { HasPiece: true })
+        {
+            if (_offset == block.End)
+            {
+                block = _history.Blocks.LoadAhead(source, _offset);
+            }
+
+            HistoryFrame frame = block.FrameAt(_offset);
+            // A frame that is partly copied is completed, even if it has become garbage meanwhile.
+            bool isCopied = _writer is { IsInFrame: true } || IsKept(frame);
+            if (!isCopied || TryCopy(frame))
+            {
+                _offset += frame.Bytes.Length;
+            }
+        }
+
         if (_offset == source.End)
         {
             _sourceIndex++;
             _offset = HistorySegmentLayout.HeaderBytes;
-            return;
-        }
-
-        HistoryFrame frame = Peek(source);
-        if (_copied == 0 && !IsKept(frame))
-        {
-            _offset += frame.Bytes.Length;
-            return;
-        }
-
-        if (_copied == 0)
-        {
-            Begin(frame.Revision);
-        }
-
-        int length = Math.Min(frame.Bytes.Length - _copied, _buffer.Length - _buffered);
-        frame.Bytes.Slice(_copied, length).CopyTo(_buffer.AsSpan(_buffered));
-        _buffered += length;
-        _copied += length;
-        if (_copied == frame.Bytes.Length)
-        {
-            _offset += _copied;
-            _copied = 0;
         }
     }
 
@@ -197,45 +239,13 @@ internal sealed class HistoryReclaim
         return revision >= _compactRevision || (!frame.IsBatchEnd && _isLive(frame));
     }
 
-    private void Begin(ChangeRevision revision)
+    private bool TryCopy(HistoryFrame frame)
     {
-        if (_target is null)
-        {
-            _target = new HistorySegment(_id, revision);
-            HistorySegmentLayout.WriteHeader(_buffer, _id, revision);
-            _buffered = HistorySegmentLayout.HeaderBytes;
-        }
-
-        _index.Note(revision, _written + _buffered);
-        _target.Last = revision.Revision;
-    }
-
-    private HistoryFrame Peek(HistorySegment source)
-    {
-        HistoryBlock block = _history.Blocks.LoadAhead(source, _offset, source.End);
-        ReadOnlySpan<byte> rest = block.Bytes[(_offset - block.Offset)..];
-        int length = HistoryFrameLayout.FrameBytes(rest);
-        if (length == 0)
-        {
-            throw HistoryDamage.Truncated(source, _offset, rest.Length);
-        }
-
-        return HistoryFrameLayout.IsIntact(rest[..length])
-            ? new HistoryFrame(rest[..length])
-            : throw HistoryDamage.Checksum(source, _offset);
-    }
-
-    private void FillFooter()
-    {
-        Invariant.Require(_target is not null);
-        if (_footer.Length == 0)
-        {
-            _target.End = _written;
-            _footer = HistorySegmentLayout.EncodeFooter(_id, _index.View);
-        }
-
-        ReadOnlySpan<byte> rest = _footer.AsSpan(_written - _target.End);
-        _buffered = Math.Min(rest.Length, _buffer.Length);
-        rest[.._buffered].CopyTo(_buffer);
+        _target ??= new HistorySegment(_id, frame.Revision);
+        _target.Last = frame.Revision.Revision;
+        _writer ??= _sample is null
+            ? SegmentWriter.BeginPlain(_target, _history.Options)
+            : SegmentWriter.BeginCompressed(_target, _history.Options, _sample);
+        return _writer.TryAdd(frame);
     }
 }

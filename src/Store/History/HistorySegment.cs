@@ -6,11 +6,16 @@ namespace Keelson.Store.History;
 /// One segment of the history. The owner updates the end and the last revision while it is open. The count of garbage
 /// changes under the store's lock.
 /// </summary>
+/// <remarks>
+/// An offset counts the bytes of the header and of the frames before it, as a plain file has them. Only what is called
+/// stored refers to the file of a compressed segment.
+/// </remarks>
 internal sealed class HistorySegment(ulong id, ChangeRevision first)
 {
     private int _blocksRead;
     private int _end;
-    private SparseIndex? _index;
+    private volatile int _bytesMax;
+    private volatile WrittenPart _written = WrittenPart.Nothing;
 
     public ulong Id { get; } = id;
 
@@ -22,7 +27,7 @@ internal sealed class HistorySegment(ulong id, ChangeRevision first)
     /// <summary>The main revision of the last frame.</summary>
     public Revision Last { get; set; }
 
-    /// <summary>The file offset after the last frame.</summary>
+    /// <summary>The offset after the last frame.</summary>
     public int End
     {
         get => Volatile.Read(ref _end);
@@ -38,11 +43,17 @@ internal sealed class HistorySegment(ulong id, ChangeRevision first)
     /// <summary>Frame bytes that reclaim would drop.</summary>
     public long DeadBytes { get; set; }
 
-    /// <summary>The sparse index in memory; null once the footer is on disk.</summary>
-    public SparseIndex? Index
+    /// <summary>The owner closes the segment before a frame that would end after this offset.</summary>
+    public int BytesMax
     {
-        get => Volatile.Read(ref _index);
-        set => Volatile.Write(ref _index, value);
+        get => _bytesMax;
+        set => _bytesMax = value;
+    }
+
+    public WrittenPart Written
+    {
+        get => _written;
+        set => _written = value;
     }
 
     /// <summary>Null until the footer was first read.</summary>

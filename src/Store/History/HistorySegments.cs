@@ -6,7 +6,7 @@ namespace Keelson.Store.History;
 /// <summary>Converts between segments and the table of them that a root persists.</summary>
 internal static class HistorySegments
 {
-    public static HistorySegment[] FromState(HistoryState state, HistoryOptions options)
+    public static HistorySegment[] FromState(HistoryState state)
     {
         // Without an open segment, the next frame begins a new one (see HistoryState.WithoutOpen).
         bool hasOpen = state.Position.Segment != 0;
@@ -14,21 +14,19 @@ internal static class HistorySegments
         for (int at = 0; at < segments.Length; at++)
         {
             SegmentState row = state.Segments[at];
+            bool isClosed = at < segments.Length - 1 || !hasOpen;
             segments[at] = new HistorySegment(row.Id, row.First)
             {
                 Last = row.Last,
                 End = row.End,
                 DeadBytes = row.DeadBytes,
-                IsClosed = at < segments.Length - 1 || !hasOpen,
+                IsClosed = isClosed,
+                Written = row.Written(isClosed ? null : state.OpenIndex),
             };
         }
 
-        if (hasOpen)
-        {
-            Invariant.Require(segments[^1].Id == state.Position.Segment && segments[^1].End == state.Position.Offset);
-            segments[^1].Index = SparseIndex.Of(state.OpenIndex, options.IndexStrideBytes);
-        }
-
+        Invariant.Require(
+            !hasOpen || (segments[^1].Id == state.Position.Segment && segments[^1].End == state.Position.Offset));
         return segments;
     }
 
@@ -44,18 +42,22 @@ internal static class HistorySegments
                 break;
             }
 
+            WrittenPart written = segment.Written;
             int end = isOpen ? position.Offset : segment.End;
+            Invariant.Require(written.End == end && written.HasFooter != isOpen);
             Revision last = isOpen ? position.Revision : segment.Last;
             long dead = Math.Min(segment.DeadBytes, end - HistorySegmentLayout.HeaderBytes);
-            rows.Add(new SegmentState(segment.Id, segment.First, last, end, dead));
-            nextSegment = Math.Max(nextSegment, segment.Id + 1);
-            if (isOpen)
+            rows.Add(new SegmentState(segment.Id, segment.First, last, end, dead)
             {
-                Invariant.Require(segment.Index is not null);
+                CompressedEnd = written.IsCompressed ? written.StoredEnd : 0,
+            });
+            nextSegment = Math.Max(nextSegment, segment.Id + 1);
+            if (written.Index is { } index)
+            {
                 return new HistoryState
                 {
                     Segments = [.. rows],
-                    OpenIndex = [.. segment.Index.UpTo(end).Bytes],
+                    OpenIndex = index,
                     Position = position,
                     NextSegment = nextSegment,
                 };

@@ -23,10 +23,11 @@ internal static class HistoryStateCodec
     public const int SegmentLastField = 4;
     public const int SegmentEndField = 5;
     public const int SegmentDeadField = 6;
+    public const int SegmentCompressedEndField = 7;
 
     public static byte[] Encode(HistoryState state)
     {
-        byte[] index = SparseIndexDelta.Encode(new SparseIndexView(state.OpenIndex.AsSpan()));
+        byte[] index = SparseIndexDelta.Encode(state.OpenIndexView);
         byte[] message = new byte[Size(state, index.Length)];
         var writer = new ProtoWriter(message);
         writer.UInt64(NextSegmentField, state.NextSegment);
@@ -43,6 +44,7 @@ internal static class HistoryStateCodec
             writer.Int64(SegmentLastField, segment.Last.Value);
             writer.Int64(SegmentEndField, segment.End);
             writer.Int64(SegmentDeadField, segment.DeadBytes);
+            writer.Int64(SegmentCompressedEndField, segment.CompressedEnd);
         }
 
         writer.Bytes(OpenIndexField, index);
@@ -74,7 +76,7 @@ internal static class HistoryStateCodec
         }
 
         isIntact &= !reader.Malformed && offset is >= 0 and <= int.MaxValue;
-        isIntact &= SparseIndexDelta.TryDecode(index, out byte[] entries);
+        isIntact &= SparseIndexDelta.TryDecode(index, segments is [.., { IsCompressed: true }], out byte[] entries);
         state = !isIntact ? HistoryState.Empty : new HistoryState
         {
             Segments = [.. segments],
@@ -130,12 +132,13 @@ internal static class HistoryStateCodec
         + ProtoSize.Int64(SegmentFirstSubField, segment.First.Sub)
         + ProtoSize.Int64(SegmentLastField, segment.Last.Value)
         + ProtoSize.Int64(SegmentEndField, segment.End)
-        + ProtoSize.Int64(SegmentDeadField, segment.DeadBytes);
+        + ProtoSize.Int64(SegmentDeadField, segment.DeadBytes)
+        + ProtoSize.Int64(SegmentCompressedEndField, segment.CompressedEnd);
 
     private static bool TryDecodeSegment(ReadOnlySpan<byte> message, List<SegmentState> segments)
     {
         ulong id = 0;
-        long main = 0, sub = 0, last = 0, end = 0, dead = 0;
+        long main = 0, sub = 0, last = 0, end = 0, dead = 0, compressedEnd = 0;
         var reader = new ProtoReader(message);
         while (reader.Next())
         {
@@ -147,16 +150,21 @@ internal static class HistoryStateCodec
                 case SegmentLastField: last = reader.ReadInt64(); break;
                 case SegmentEndField: end = reader.ReadInt64(); break;
                 case SegmentDeadField: dead = reader.ReadInt64(); break;
+                case SegmentCompressedEndField: compressedEnd = reader.ReadInt64(); break;
                 default: reader.Skip(); break;
             }
         }
 
-        if (reader.Malformed || sub is < 0 or > int.MaxValue || end is < 0 or > int.MaxValue)
+        if (reader.Malformed || sub is < 0 or > int.MaxValue || end is < 0 or > int.MaxValue
+            || compressedEnd is < 0 or > int.MaxValue)
         {
             return false;
         }
 
-        segments.Add(new SegmentState(id, new ChangeRevision(main, (int)sub), new Revision(last), (int)end, dead));
+        segments.Add(new SegmentState(id, new ChangeRevision(main, (int)sub), new Revision(last), (int)end, dead)
+        {
+            CompressedEnd = (int)compressedEnd,
+        });
         return true;
     }
 }

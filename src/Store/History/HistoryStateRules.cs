@@ -14,6 +14,8 @@ internal static class HistoryStateRules
             bool isPlausible = segment.Id > 0 && segment.Id < state.NextSegment && ids.Add(segment.Id)
                 && segment.First.Revision >= last.Revision && segment.Last >= segment.First.Revision
                 && segment.End is > HistorySegmentLayout.HeaderBytes and <= HistorySegmentLayout.EndMax
+                && segment.StoredEnd > HistorySegmentLayout.HeaderBytes
+                && segment.StoredEnd <= segment.End + HistorySegmentLayout.DictionaryStoredBytesMax
                 && segment.DeadBytes >= 0 && segment.DeadBytes <= segment.End;
             if (!isPlausible)
             {
@@ -32,11 +34,10 @@ internal static class HistoryStateRules
     private static bool IsOpen(HistoryState state, SegmentState open)
     {
         HistoryPosition position = state.Position;
-        var index = new SparseIndexView(state.OpenIndex.AsSpan());
+        SparseIndexView index = state.OpenIndexView;
         bool isOpen = position.Segment == open.Id && position.Offset == open.End && position.Revision == open.Last
-            && index.Count > 0 && index.Offset(0) == HistorySegmentLayout.HeaderBytes
-            && index.Offset(index.Count - 1) < open.End;
-        // The decoder makes sure that offsets ascend. Revisions may repeat between batch ends.
+            && new BlockTable(index, open.End, open.StoredEnd).IsValid();
+        // Revisions may repeat between batch ends.
         for (int entry = 1; isOpen && entry < index.Count; entry++)
         {
             isOpen = index.Revision(entry) >= index.Revision(entry - 1);

@@ -29,6 +29,9 @@ namespace Keelson.Store.History;
 /// </remarks>
 internal sealed class HistoryStore : IDisposable
 {
+    /// <summary>A compressed segment has at most this many times the bytes of all earlier ones.</summary>
+    private const int GrowthFactor = 4;
+
     private readonly EpochGate _epochs;
     private readonly Lock _lock = new();
     private HistoryView _view;
@@ -41,6 +44,7 @@ internal sealed class HistoryStore : IDisposable
 
     // Set by the maintenance thread: the owner closes the open segment before the next batch.
     private volatile bool _isCloseRequested;
+    private volatile bool _isCompressing;
 
     // Used by the owner only: the frame that the caller is still writing, and the end of the history.
     private HistorySegment? _segment;
@@ -63,11 +67,15 @@ internal sealed class HistoryStore : IDisposable
         _last = ChangeRevision.LastOf(state.Position.Revision);
         _nextSegment = state.NextSegment;
         _nextSegmentOfRoots = state.NextSegment;
-        _view = new HistoryView(HistorySegments.FromState(state, options), []);
+        _view = new HistoryView(HistorySegments.FromState(state), []);
         _segment = state.Position.Segment == 0 ? null : _view.Segments[^1];
+        _segment?.BytesMax = options.SegmentBytesMax;
     }
 
     public HistoryOptions Options { get; }
+
+    /// <summary>Whether the files of new segments get version 2. Any thread.</summary>
+    public bool IsCompressing => _isCompressing;
 
     /// <summary>The epochs that readers enter.</summary>
     public EpochGate Epochs => _epochs;
@@ -209,16 +217,30 @@ internal sealed class HistoryStore : IDisposable
         }
     }
 
+    /// <summary>
+    /// Compresses from now on, which programs before that format cannot read. An open segment that has a plain file is
+    /// closed before the next frame. Maintenance only, and not during a checkpoint.
+    /// </summary>
+    public void BeginCompressing()
+    {
+        _isCompressing = true;
+        HistorySegment[] segments = View.Segments;
+        for (int at = segments.Length - 1; at >= 0 && !segments[at].Written.HasFooter; at--)
+        {
+            segments[at].BytesMax = segments[at].Written.IsPlain ? 0 : BytesMaxAfter(segments.AsSpan(0, at));
+        }
+    }
+
     /// <summary>Whether the open segment is to be closed before the next batch.</summary>
     public bool IsCloseRequested => _isCloseRequested;
 
     /// <summary>
-    /// Asks the owner to close the open segment if enough of it is garbage, because reclaim copies only closed
-    /// segments. The next batch then begins a new one. Returns whether it asked. Maintenance only.
+    /// Asks the owner to close the open segment if it is worth copying, because reclaim copies only closed segments.
+    /// The next batch then begins a new one. Returns whether it asked. Maintenance only.
     /// </summary>
     public bool RequestClose()
     {
-        _isCloseRequested = View.Segments is [.., var last] && ReclaimRun.IsWorthClosing(last, Options);
+        _isCloseRequested = View.Segments is [.., var last] && ReclaimRun.IsWorthClosing(last, this);
         return _isCloseRequested;
     }
 
@@ -332,7 +354,6 @@ internal sealed class HistoryStore : IDisposable
     private void Publish(ChangeRevision revision, int frameBytes, bool isChange)
     {
         HistorySegment segment = Chunk.Segment;
-        segment.Index?.Note(revision, segment.End);
         Chunk.Publish(frameBytes, isChange);
         segment.End += frameBytes;
         segment.Last = revision.Revision;
@@ -380,9 +401,23 @@ internal sealed class HistoryStore : IDisposable
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private bool HasSpace(HistorySegment segment, int frameBytes) =>
-        segment.End == HistorySegmentLayout.HeaderBytes
-        || (long)segment.End + frameBytes <= Options.SegmentBytesMax;
+    private static bool HasSpace(HistorySegment segment, int frameBytes) =>
+        segment.End == HistorySegmentLayout.HeaderBytes || (long)segment.End + frameBytes <= segment.BytesMax;
+
+    /// <summary>
+    /// A segment keeps the dictionary that its first checkpoint has trained, and a young store has little to train it
+    /// with. So its segments begin small, and grow with the history.
+    /// </summary>
+    private int BytesMaxAfter(ReadOnlySpan<HistorySegment> earlier)
+    {
+        long bytes = 0;
+        foreach (HistorySegment segment in earlier)
+        {
+            bytes += segment.End;
+        }
+
+        return (int)Math.Min(GrowthFactor * Math.Max(bytes, Options.SampleBytes), Options.SegmentBytesMax);
+    }
 
     private void OpenSegment(ChangeRevision revision, int frameBytes)
     {
@@ -390,7 +425,7 @@ internal sealed class HistoryStore : IDisposable
         _isCloseRequested = false;
         _segment = new HistorySegment(TakeSegmentId(), revision)
         {
-            Index = new SparseIndex(Options.IndexStrideBytes),
+            BytesMax = IsCompressing ? BytesMaxAfter(View.Segments) : Options.SegmentBytesMax,
             End = HistorySegmentLayout.HeaderBytes,
         };
         previous?.IsClosed = true;
@@ -404,8 +439,7 @@ internal sealed class HistoryStore : IDisposable
         var chunk = new HistoryChunk(segment, isFirst ? 0 : segment.End, revision, blockBytes);
         if (isFirst)
         {
-            HistorySegmentLayout.WriteHeader(
-                chunk.Reserve(HistorySegmentLayout.HeaderBytes), segment.Id, segment.First);
+            // Offsets count the header, which only the file has.
             chunk.Publish(HistorySegmentLayout.HeaderBytes, isChange: false);
         }
 

@@ -62,7 +62,7 @@ internal sealed class HistoryView(HistorySegment[] segments, HistoryChunk[] chun
     }
 
     /// <summary>
-    /// The chunk that contains this file offset, or that ends there as the last one of its segment; otherwise -1.
+    /// The chunk that contains this offset, or that ends there as the last one of its segment; otherwise -1.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int FindChunk(HistorySegment segment, int offset)
@@ -82,7 +82,7 @@ internal sealed class HistoryView(HistorySegment[] segments, HistoryChunk[] chun
             return Chunks[0].FileOffset;
         }
 
-        return index < TailSegment ? Segments[index].End : 0;
+        return index < TailSegment ? Segments[index].Written.End : 0;
     }
 
     /// <summary>

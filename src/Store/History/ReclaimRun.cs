@@ -20,8 +20,8 @@ internal static class ReclaimRun
     private const int ClosingDivisor = 4096;
 
     /// <summary>
-    /// The oldest adjacent segments of which one is mostly garbage (in a thorough pass: more than an eighth), or
-    /// several are small; empty if there are none.
+    /// The oldest adjacent segments of which one is mostly garbage (in a thorough pass: more than an eighth, or it
+    /// could be compressed), or several are small; empty if there are none.
     /// </summary>
     public static ReadOnlySpan<HistorySegment> Choose(
         HistoryStore history, Revision compactRevision, bool thorough = false)
@@ -29,11 +29,10 @@ internal static class ReclaimRun
         // Segments with frames still in memory must wait.
         HistoryView view = history.View;
         ReadOnlySpan<HistorySegment> segments = view.Segments.AsSpan(0, view.TailSegment);
-        int full = history.Options.SegmentBytesMax;
         for (int start = 0; start < segments.Length && IsReady(segments[start], compactRevision); start++)
         {
-            ReadOnlySpan<HistorySegment> run = Extend(segments[start..], compactRevision, full, thorough);
-            if (run.Length > 1 || (run.Length == 1 && HasMuchGarbage(run[0], thorough)))
+            ReadOnlySpan<HistorySegment> run = Extend(segments[start..], compactRevision, history, thorough);
+            if (run.Length > 1 || (run.Length == 1 && IsWorthCopying(run[0], history, thorough)))
             {
                 return run;
             }
@@ -43,14 +42,16 @@ internal static class ReclaimRun
     }
 
     /// <summary>Whether a thorough pass would free space in the open segment if it were closed.</summary>
-    public static bool IsWorthClosing(HistorySegment open, HistoryOptions options) =>
+    public static bool IsWorthClosing(HistorySegment open, HistoryStore history) =>
         !open.IsClosed
-        && HasMuchGarbage(open, thorough: true)
-        && open.DeadBytes > options.SegmentBytesMax / ClosingDivisor;
+        && ((history.IsCompressing && open.Written.IsPlain)
+            || (HasMuchGarbage(open, thorough: true)
+                && open.DeadBytes > history.Options.SegmentBytesMax / ClosingDivisor));
 
     private static ReadOnlySpan<HistorySegment> Extend(
-        ReadOnlySpan<HistorySegment> segments, Revision compactRevision, int full, bool thorough)
+        ReadOnlySpan<HistorySegment> segments, Revision compactRevision, HistoryStore history, bool thorough)
     {
+        int full = history.Options.SegmentBytesMax;
         long live = 0;
         long bytes = 0;
         int count = 0;
@@ -60,7 +61,7 @@ internal static class ReclaimRun
             bytes += segment.End;
             // The garbage count is an estimate, so the sum of the files limits the result too.
             bool fits = count == 0 || (live <= full && bytes <= HistorySegmentLayout.SegmentBytesCeiling);
-            bool isWorthIt = HasMuchGarbage(segment, thorough) || Live(segment) < full / SmallDivisor;
+            bool isWorthIt = IsWorthCopying(segment, history, thorough) || Live(segment) < full / SmallDivisor;
             if (count == SegmentsMax || !fits || !isWorthIt || !IsReady(segment, compactRevision))
             {
                 break;
@@ -74,7 +75,10 @@ internal static class ReclaimRun
 
     /// <summary>The segment is complete on disk, and no watch can still need its events.</summary>
     private static bool IsReady(HistorySegment segment, Revision compactRevision) =>
-        segment is { IsClosed: true, Index: null } && segment.Last <= compactRevision;
+        segment is { IsClosed: true, Written.HasFooter: true } && segment.Last <= compactRevision;
+
+    private static bool IsWorthCopying(HistorySegment segment, HistoryStore history, bool thorough) =>
+        HasMuchGarbage(segment, thorough) || (thorough && history.IsCompressing && segment.Written.IsPlain);
 
     private static bool HasMuchGarbage(HistorySegment segment, bool thorough) =>
         Live(segment) < segment.DeadBytes * (thorough ? LivePartsThorough : 1);

@@ -1,72 +1,39 @@
-using System.Runtime.CompilerServices;
 using Keelson.Base;
 using Keelson.Base.Identity;
 
 namespace Keelson.Store.History;
 
-/// <summary>
-/// The sparse index of a segment whose footer is not on disk yet. One owner appends; readers use immutable views.
-/// </summary>
-internal sealed class SparseIndex(int strideBytes)
+/// <summary>Builds the sparse index of a segment while its blocks are written.</summary>
+internal sealed class SparseIndex
 {
     private const int EntriesAtFirst = 64;
 
-    private byte[] _entries = new byte[EntriesAtFirst * SparseIndexView.EntryBytes];
-    private int _count;
-    private int _lastOffset;
+    private readonly bool _isCompressed;
+    private readonly int _entryBytes;
+    private byte[] _entries;
+    private int _used;
 
-    /// <summary>
-    /// Continues from a root's entries without changing them: the next entry allocates a larger array.
-    /// </summary>
-    public static SparseIndex Of(byte[] entries, int strideBytes)
+    /// <summary>Continues from earlier entries without changing them: the next one allocates a larger array.</summary>
+    public SparseIndex(byte[] entries, bool isCompressed)
     {
-        var view = new SparseIndexView(entries);
-        return new SparseIndex(strideBytes)
-        {
-            _entries = entries,
-            _count = view.Count,
-            _lastOffset = view.Offset(view.Count - 1),
-        };
+        _entries = entries;
+        _used = entries.Length;
+        _isCompressed = isCompressed;
+        _entryBytes = SparseIndexView.EntryBytesOf(isCompressed);
     }
 
-    public SparseIndexView View => ViewOf(Volatile.Read(ref _count));
+    public SparseIndexView View => new(_entries.AsSpan(0, _used), _isCompressed);
 
-    /// <summary>The entries of frames before <paramref name="end"/>.</summary>
-    public SparseIndexView UpTo(int end)
+    /// <param name="storedOffset">Where the block is in the file. A plain segment does not record it.</param>
+    public void Add(ChangeRevision revision, int offset, int storedOffset)
     {
-        SparseIndexView all = View;
-        int count = all.Count == 0 || all.Offset(0) >= end ? 0 : all.FindOffset(end - 1) + 1;
-        return ViewOf(count);
-    }
-
-    /// <summary>Called for every frame; adds an entry if the last one is at least a stride before.</summary>
-    public void Note(ChangeRevision revision, int offset)
-    {
-        if (_count == 0 || offset - _lastOffset >= strideBytes)
+        Invariant.Require(_used == 0 || offset > View.Offset(View.Count - 1));
+        if (_used == _entries.Length)
         {
-            Add(revision, offset);
-        }
-    }
-
-    public void Add(ChangeRevision revision, int offset)
-    {
-        Invariant.Require(_count == 0 || offset > _lastOffset);
-        int used = _count * SparseIndexView.EntryBytes;
-        if (used == _entries.Length)
-        {
-            // Readers may still use the old array, so it does not change. The count is published after the larger
-            // array.
-            byte[] larger = new byte[used * 2];
-            _entries.CopyTo(larger, 0);
-            Volatile.Write(ref _entries, larger);
+            Array.Resize(ref _entries, Math.Max(2 * _used, EntriesAtFirst * _entryBytes));
         }
 
-        SparseIndexView.WriteEntry(_entries.AsSpan(used, SparseIndexView.EntryBytes), revision, offset);
-        _lastOffset = offset;
-        Volatile.Write(ref _count, _count + 1);
+        SparseIndexView.WriteEntry(_entries.AsSpan(_used, _entryBytes), revision, offset, storedOffset);
+        _used += _entryBytes;
     }
-
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private SparseIndexView ViewOf(int count) =>
-        new(Volatile.Read(ref _entries).AsSpan(0, count * SparseIndexView.EntryBytes));
 }

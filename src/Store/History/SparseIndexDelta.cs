@@ -5,11 +5,12 @@ namespace Keelson.Store.History;
 
 /// <summary>
 /// A sparse index as a root stores it. Each entry has three varints: the increase of the main revision, the sub
-/// revision, and the increase of the offset. They take about 5 bytes instead of 16.
+/// revision, and the increase of the offset. They take about 5 bytes instead of 16. In a compressed segment, a fourth
+/// has the increase of the file offset.
 /// </summary>
 internal static class SparseIndexDelta
 {
-    private const int EntryBytesMax = 3 * ProtoSize.VarintBytesMax;
+    private const int EntryBytesMax = 4 * ProtoSize.VarintBytesMax;
 
     public static byte[] Encode(SparseIndexView index)
     {
@@ -17,13 +18,20 @@ internal static class SparseIndexDelta
         var writer = new ProtoWriter(bytes);
         long main = 0;
         int offset = 0;
+        int stored = 0;
         for (int entry = 0; entry < index.Count; entry++)
         {
             ChangeRevision revision = index.Revision(entry);
             writer.Varint((ulong)(revision.Main - main));
             writer.Varint((ulong)revision.Sub);
             writer.Varint((ulong)(index.Offset(entry) - offset));
+            if (index.IsCompressed)
+            {
+                writer.Varint((ulong)(index.StoredOffset(entry) - stored));
+            }
+
             main = revision.Main;
+            stored = index.StoredOffset(entry);
             offset = index.Offset(entry);
         }
 
@@ -31,30 +39,35 @@ internal static class SparseIndexDelta
     }
 
     /// <summary>False if the bytes are not whole entries in ascending order.</summary>
-    public static bool TryDecode(ReadOnlySpan<byte> bytes, out byte[] entries)
+    public static bool TryDecode(ReadOnlySpan<byte> bytes, bool isCompressed, out byte[] entries)
     {
-        byte[] decoded = new byte[CountVarints(bytes) / 3 * SparseIndexView.EntryBytes];
-        int used = 0;
+        int entryBytes = SparseIndexView.EntryBytesOf(isCompressed);
+        entries = new byte[CountVarints(bytes) / (isCompressed ? 4 : 3) * entryBytes];
         long main = 0;
-        long offset = 0;
-        bool isIntact = true;
-        while (isIntact && used < decoded.Length)
+        int offset = 0;
+        int stored = 0;
+        for (int used = 0; used < entries.Length; used += entryBytes)
         {
-            isIntact = TryVarint(ref bytes, out ulong mainStep) & TryVarint(ref bytes, out ulong sub)
-                & TryVarint(ref bytes, out ulong offsetStep);
-            isIntact &= mainStep <= (ulong)(long.MaxValue - main) && sub <= int.MaxValue
-                && offsetStep is > 0 and <= int.MaxValue && offset + (long)offsetStep <= int.MaxValue;
-            if (isIntact)
+            if (!TryVarint(ref bytes, out ulong mainStep) || mainStep > (ulong)(long.MaxValue - main)
+                || !TryVarint(ref bytes, out ulong sub) || sub > int.MaxValue
+                || !TryAdvance(ref bytes, ref offset) || (isCompressed && !TryAdvance(ref bytes, ref stored)))
             {
-                main += (long)mainStep;
-                offset += (long)offsetStep;
-                SparseIndexView.WriteEntry(decoded.AsSpan(used), new ChangeRevision(main, (int)sub), (int)offset);
-                used += SparseIndexView.EntryBytes;
+                return false;
             }
+
+            main += (long)mainStep;
+            SparseIndexView.WriteEntry(
+                entries.AsSpan(used, entryBytes), new ChangeRevision(main, (int)sub), offset, stored);
         }
 
-        entries = decoded;
-        return isIntact && bytes.IsEmpty;
+        return bytes.IsEmpty;
+    }
+
+    private static bool TryAdvance(ref ReadOnlySpan<byte> bytes, ref int offset)
+    {
+        bool isStep = TryVarint(ref bytes, out ulong step) && step > 0 && step <= (ulong)(int.MaxValue - offset);
+        offset += isStep ? (int)step : 0;
+        return isStep;
     }
 
     private static int CountVarints(ReadOnlySpan<byte> bytes)

@@ -5,23 +5,29 @@ using Keelson.Base.Identity;
 namespace Keelson.Store.History;
 
 /// <summary>
-/// The sparse index of a segment, in the format of the footer: 16-byte entries with the revision and the file offset of
-/// a frame, ascending.
+/// The sparse index of a segment, in the format of the footer: ascending entries with the revision and the offset of a
+/// frame. In a compressed segment, each also has the file offset of the block that begins with that frame.
 /// </summary>
 /// <remarks>
 /// Example: the entries are (revision 1, offset 40), (55, 4200) and (90, 8300). The frame of revision 60 is then in the
 /// block from 4200 to 8300, which a reader loads and walks through.
 /// </remarks>
-internal readonly ref struct SparseIndexView(ReadOnlySpan<byte> entries)
+internal readonly ref struct SparseIndexView(ReadOnlySpan<byte> entries, bool isCompressed)
 {
-    public const int EntryBytes = 16;
+    public const int PlainEntryBytes = 16;
+    public const int CompressedEntryBytes = 20;
     public const int EntryMainOffset = 0;
     public const int EntrySubOffset = 8;
     public const int EntryFrameOffset = 12;
+    public const int EntryStoredOffset = 16;
 
     private readonly ReadOnlySpan<byte> _entries = entries;
 
-    public int Count => _entries.Length / EntryBytes;
+    public bool IsCompressed => EntryBytes == CompressedEntryBytes;
+
+    public int EntryBytes { get; } = EntryBytesOf(isCompressed);
+
+    public int Count { get; } = isCompressed ? entries.Length / CompressedEntryBytes : entries.Length / PlainEntryBytes;
 
     public ReadOnlySpan<byte> Bytes => _entries;
 
@@ -34,26 +40,10 @@ internal readonly ref struct SparseIndexView(ReadOnlySpan<byte> entries)
     public int Offset(int entry) =>
         BinaryPrimitives.ReadInt32LittleEndian(_entries[((entry * EntryBytes) + EntryFrameOffset)..]);
 
-    /// <summary>
-    /// Whether the first entry is at <paramref name="start"/> and the offsets ascend to below <paramref name="end"/>.
-    /// Then no entry leads a reader outside, even if someone computed a checksum for wrong content.
-    /// </summary>
-    public bool IsAscendingWithin(int start, int end)
-    {
-        int last = start - 1;
-        for (int entry = 0; entry < Count; entry++)
-        {
-            int offset = Offset(entry);
-            if (offset <= last || offset >= end)
-            {
-                return false;
-            }
-
-            last = offset;
-        }
-
-        return Count > 0 && Offset(0) == start;
-    }
+    /// <summary>The file offset of the entry's block.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public int StoredOffset(int entry) => BinaryPrimitives.ReadInt32LittleEndian(
+        _entries[((entry * EntryBytes) + (IsCompressed ? EntryStoredOffset : EntryFrameOffset))..]);
 
     /// <summary>The last entry at or before <paramref name="revision"/>; 0 when all are after it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -85,10 +75,17 @@ internal readonly ref struct SparseIndexView(ReadOnlySpan<byte> entries)
         return low;
     }
 
-    public static void WriteEntry(Span<byte> entry, ChangeRevision revision, int offset)
+    public static int EntryBytesOf(bool isCompressed) => isCompressed ? CompressedEntryBytes : PlainEntryBytes;
+
+    /// <param name="entry">Exactly one entry, whose length tells its format.</param>
+    public static void WriteEntry(Span<byte> entry, ChangeRevision revision, int offset, int storedOffset)
     {
         BinaryPrimitives.WriteInt64LittleEndian(entry[EntryMainOffset..], revision.Main);
         BinaryPrimitives.WriteInt32LittleEndian(entry[EntrySubOffset..], revision.Sub);
         BinaryPrimitives.WriteInt32LittleEndian(entry[EntryFrameOffset..], offset);
+        if (entry.Length == CompressedEntryBytes)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(entry[EntryStoredOffset..], storedOffset);
+        }
     }
 }

@@ -5,6 +5,7 @@ using Keelson.Hosting.Nodes;
 using Keelson.Hosting.Text;
 using Keelson.Machines.Backups;
 using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.Store;
 using Keelson.Tools.Progress;
 using Keelson.Tools.Settings;
@@ -73,6 +74,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
         var restore = new ClusterRestore(TimeProvider.System, new RestoreProgress())
         {
             Kind = kind,
+            MayCompress = !UpgradeFolder.MayGoBack(),
             Stage = (manifest, folder) =>
             {
                 if (kind != RestoreKind.Directory || kept.Count > 0 || former.Unit is not null)

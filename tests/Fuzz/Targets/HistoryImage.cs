@@ -1,3 +1,4 @@
+using System.Text;
 using Keelson.Base.Identity;
 using Keelson.Base.Memory;
 using Keelson.Base.Seams;
@@ -18,16 +19,27 @@ internal sealed class HistoryImage
         TailBytesMax = 1000,
         CacheBytesMax = 16 * 400,
         IndexStrideBytes = 128,
+        CompressedBlockBytes = 400,
         WriteBytesMax = 300,
         ReadAheadBytes = 500,
         OpenFilesMax = 4,
     };
 
-    public HistoryImage(int revisions)
+    private readonly bool _isCompressed;
+
+    public HistoryImage(int revisions, bool isCompressed = false)
     {
+        _isCompressed = isCompressed;
         SimulatedDisk disk = DiskImage.Empty();
         using var epochs = new EpochGate();
-        using var history = new HistoryStore(Options, epochs, disk, HistoryState.Empty);
+        // The first compressed segment is large enough for a dictionary.
+        HistoryOptions options = isCompressed ? Options with { SegmentBytesMax = 8000, SampleBytes = 12_000 } : Options;
+        using var history = new HistoryStore(options, epochs, disk, HistoryState.Empty);
+        if (isCompressed)
+        {
+            history.BeginCompressing();
+        }
+
         for (int at = 1; at <= revisions; at++)
         {
             var revision = new ChangeRevision(Revision.First.Value + at, 0);
@@ -37,7 +49,7 @@ internal sealed class HistoryImage
             history.EndBatch(new LogIndex(at), new Term(1), at);
         }
 
-        var checkpoint = new HistoryCheckpoint(history, history.Position);
+        using var checkpoint = new HistoryCheckpoint(history, history.Position);
         while (checkpoint.TryTake(out HistoryWrite write))
         {
             DiskOpenMode mode = write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing;
@@ -58,8 +70,16 @@ internal sealed class HistoryImage
 
     public List<ChangeRevision> Changes { get; } = [];
 
-    public static byte[] KeyValue(ChangeRevision revision)
+    public static byte[] Document(int number) => Encoding.ASCII.GetBytes(
+        $$"""{"kind":"Ship","metadata":{"name":"ship-{{number * 7919}}"},"crew":{{number % 40}},"masts":3}""");
+
+    public byte[] KeyValue(ChangeRevision revision)
     {
+        if (_isCompressed && revision.Main % 8 != 0)
+        {
+            return Document((int)(revision.Main % 1000));
+        }
+
         var bytes = new byte[1 + (int)(revision.Main * 13 % 90)];
         new SeededRandom((ulong)revision.Main).Fill(bytes);
         return bytes;

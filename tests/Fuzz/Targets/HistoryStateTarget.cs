@@ -36,5 +36,6 @@ internal sealed class HistoryStateTarget : FuzzTarget
         new FuzzInput(HistoryStateCodec.Encode(HistoryState.Empty)),
         new FuzzInput(HistoryStateCodec.Encode(new HistoryImage(3).State)),
         new FuzzInput(HistoryStateCodec.Encode(new HistoryImage(120).State)),
+        new FuzzInput(HistoryStateCodec.Encode(new HistoryImage(60, isCompressed: true).State)),
     ];
 }

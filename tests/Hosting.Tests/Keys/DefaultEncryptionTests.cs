@@ -11,6 +11,7 @@ using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.Objects.CoreV1;
+using Keelson.Processes;
 using Keelson.Rpc;
 
 namespace Keelson.Hosting.Tests.Keys;
@@ -161,7 +162,7 @@ internal sealed class DefaultEncryptionTests : HostFixture
         try
         {
             return Directory.GetFiles(Path.Combine(Root, "store"), "history-*")
-                .Any(static file => File.ReadAllText(file, Encoding.Latin1).Contains(PlainText));
+                .Any(static file => StoredFile.Find(File.ReadAllBytes(file), Encoding.Latin1.GetBytes(PlainText)) >= 0);
         }
         catch (FileNotFoundException)
         {

@@ -83,7 +83,7 @@ internal sealed record NodeSettings
     private static int DrawLogSegmentBytes(SeededRandom random) =>
         LogSegmentBytesMin + (LogOptions.BlockBytes * random.Below(random.Below(2) == 0 ? 8 : 200));
 
-    /// <summary>The patches follow from another size, so that recorded seeds keep their draws.</summary>
+    /// <summary>Patches and compression follow from other sizes, so that recorded seeds keep their draws.</summary>
     private static EngineTuning DrawTuning(SeededRandom random)
     {
         EngineTuning sizes = DrawSizes(random);
@@ -91,6 +91,10 @@ internal sealed record NodeSettings
         {
             LeafPatchShare = sizes.TreePieceBytes % 3 == 0 ? null : 1,
             ParentRecordsMax = 1 + (sizes.TreePieceBytes % 5),
+            MayCompress = () => sizes.HistoryChunkBytes % 4 != 0,
+            CompressionDelay = TimeSpan.FromSeconds(sizes.HistoryChunkBytes % 7),
+            // Training takes long, so only some runs have samples that are small enough for a dictionary.
+            HistorySampleBytes = sizes.HistoryChunkBytes % 5 == 0 ? 8 << 10 : 4 << 20,
         };
     }
 

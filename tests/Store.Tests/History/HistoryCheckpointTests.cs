@@ -8,7 +8,9 @@ using Keelson.Store.History;
 namespace Keelson.Store.Tests.History;
 
 [Category("Long")]
-public sealed class HistoryCheckpointTests
+[TestFixture(false)]
+[TestFixture(true)]
+public sealed class HistoryCheckpointTests(bool compresses)
 {
     [SeededProperty(MaxTest = 100)]
     public void Issue17247_CheckpointAtAnyMoment_ReadersAndCursorsSeeNoDifference(ulong seed)
@@ -17,7 +19,7 @@ public sealed class HistoryCheckpointTests
         // memory tail and the files overlap between a checkpoint and the next trim.
         var disk = new SimulatedDisk(new SeededRandom(seed));
         var random = new SeededRandom(~seed);
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         var cursor = new HistoryCursor(model.History);
         cursor.Seek(Revision.First);
@@ -49,7 +51,7 @@ public sealed class HistoryCheckpointTests
     public void Reopen_FromState_ContinuesAndReadsEverything(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         model.AppendBatches(25);
         host.Checkpoint(model.History);
@@ -57,7 +59,7 @@ public sealed class HistoryCheckpointTests
         model.AppendBatches(10);
 
         using var epochs = new EpochGate();
-        using var reopened = new HistoryStore(HistoryModel.Tiny, epochs, disk, host.Start(fromOlder: false));
+        using var reopened = HistoryModel.Open(epochs, disk, host.Start(fromOlder: false), compresses);
         HistoryModel.Replay(model, reopened, batches);
         model.Check(reopened);
         Assert.That(reopened.Position, Is.EqualTo(model.History.Position));
@@ -82,10 +84,10 @@ public sealed class HistoryCheckpointTests
         {
             using var epochs = new EpochGate();
             using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, host.Start(random.Below(3) == 0));
-            from = BatchOf(model, history.Position);
+            from = model.BatchesUpTo(history.Position);
             ReplaySome(model, history, from, random);
             host.Checkpoint(history);
-            from = BatchOf(model, history.Position);
+            from = model.BatchesUpTo(history.Position);
         }
 
         Dictionary<string, byte[]> files = host.Files();
@@ -124,12 +126,12 @@ public sealed class HistoryCheckpointTests
         SegmentState segment = state.Segments[random.Below(state.Segments.Length)];
         string name = HistorySegmentLayout.FileName(segment.Id);
         bool isOpen = segment.Id == state.Position.Segment;
-        int length = isOpen ? segment.End : host.Files()[name].Length;
+        int length = isOpen ? segment.StoredEnd : host.Files()[name].Length;
         int offset = random.Below(length);
         disk.FlipBit(name, offset, random.Below(8));
 
         using var epochs = new EpochGate();
-        using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, state);
+        using var history = HistoryModel.Open(epochs, disk, state, compresses);
         foreach (HistoryChange each in model.Changes)
         {
             // A read returns what was written or reports damage. It never returns other bytes.
@@ -146,7 +148,7 @@ public sealed class HistoryCheckpointTests
         HistoryState state = HistoryHost.Decode(host.Newer);
         disk.Delete(HistorySegmentLayout.FileName(state.Segments[0].Id));
         using var epochs = new EpochGate();
-        using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, state);
+        using var history = HistoryModel.Open(epochs, disk, state, compresses);
         Assert.Throws<StoreDamageException>(() => history.Read(state.Segments[0].First));
     }
 
@@ -242,7 +244,7 @@ public sealed class HistoryCheckpointTests
     public void Complete_HistoryWasEmptyWhenItBegan_LeavesTheFirstSegmentOpen()
     {
         var disk = new SimulatedDisk(new SeededRandom(7));
-        using var model = new HistoryModel(7, disk);
+        using var model = new HistoryModel(7, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         HistoryPosition nothing = model.History.Position;
         model.AppendBatches(3);
@@ -251,11 +253,26 @@ public sealed class HistoryCheckpointTests
         Assert.That(HistoryHost.Decode(host.Newer).Position, Is.EqualTo(model.History.Position));
     }
 
+    /// <summary>The reader took the new frames for part of the file, and reported that as too short.</summary>
+    [Test]
+    public void Read_ByAReaderFromBeforeTheFirstAppendAfterAStart_FindsTheLastChange()
+    {
+        SimulatedDisk disk = CheckpointTwice(9, _ => { }, out HistoryHost host);
+        using HistoryModel model = ModelOf(9, 60);
+        using var epochs = new EpochGate();
+        HistoryOptions roomy = HistoryModel.Tiny with { SegmentBytesMax = 1 << 20 };
+        using var history = HistoryModel.Open(epochs, disk, host.Start(fromOlder: false), compresses, roomy);
+        using EpochPin pin = epochs.Enter();
+        var reader = new HistoryReader(history);
+        history.EndBatch(new LogIndex(61), new Term(9), 0);
+        Assert.That(reader.Read(model.Changes[^1].Revision).ToArray(), Is.EqualTo(model.Changes[^1].KeyValue));
+    }
+
     [Test]
     public void Trim_TailAboveItsBound_DropsOnlyWhatIsOnDisk()
     {
         var disk = new SimulatedDisk(new SeededRandom(5));
-        using var model = new HistoryModel(5, disk);
+        using var model = new HistoryModel(5, disk, compresses: compresses);
         model.AppendBatches(100);
         long before = model.History.TailBytes;
         model.History.Trim();
@@ -267,20 +284,20 @@ public sealed class HistoryCheckpointTests
             model.History.TailBytes, Is.LessThan(HistoryModel.Tiny.TailBytesMax + HistoryModel.Tiny.ChunkBytes));
     }
 
-    private static HistoryModel ModelOf(ulong seed, int batches)
+    private HistoryModel ModelOf(ulong seed, int batches)
     {
-        var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)));
+        var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)), compresses: compresses);
         model.AppendBatches(batches);
         return model;
     }
 
     /// <summary>Writes two checkpoints of a history of 60 batches, until the disk fails as it was told to.</summary>
-    private static SimulatedDisk CheckpointTwice(ulong seed, Action<SimulatedDisk> prepare, out HistoryHost host)
+    private SimulatedDisk CheckpointTwice(ulong seed, Action<SimulatedDisk> prepare, out HistoryHost host)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
         prepare(disk);
         host = new HistoryHost(disk);
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         try
         {
             model.AppendBatches(30);
@@ -296,22 +313,19 @@ public sealed class HistoryCheckpointTests
         return disk;
     }
 
-    private static void StartAfterPowerCut(ulong seed, long call, bool fromOlder)
+    private void StartAfterPowerCut(ulong seed, long call, bool fromOlder)
     {
         SimulatedDisk disk = CheckpointTwice(
             seed, each => each.FailCall(call, DiskFault.PowerCut), out HistoryHost host);
         using HistoryModel model = ModelOf(seed, 60);
         using var epochs = new EpochGate();
-        using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, host.Start(fromOlder));
-        HistoryModel.Replay(model, history, BatchOf(model, history.Position));
+        using var history = HistoryModel.Open(epochs, disk, host.Start(fromOlder), compresses);
+        HistoryModel.Replay(model, history, model.BatchesUpTo(history.Position));
         model.Check(history);
         host.Checkpoint(history);
         history.Trim();
         model.Check(history);
     }
-
-    private static int BatchOf(HistoryModel model, HistoryPosition position) =>
-        position.Segment == 0 ? 0 : model.BatchEnds.FindIndex(each => each.End.ChainHash == position.ChainHash) + 1;
 
     private static void ReplaySome(HistoryModel model, HistoryStore history, int from, SeededRandom random)
     {

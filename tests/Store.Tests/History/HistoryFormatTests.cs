@@ -21,8 +21,8 @@ public sealed class HistoryFormatTests
             ["segment"] = HistorySegmentLayout.SegmentOffset,
             ["first main"] = HistorySegmentLayout.FirstMainOffset,
             ["first sub"] = HistorySegmentLayout.FirstSubOffset,
-            ["zero"] = HistorySegmentLayout.FirstSubOffset + sizeof(int),
-            ["frames"] = HistorySegmentLayout.HeaderBytes,
+            ["dictionary"] = HistorySegmentLayout.DictionaryLengthOffset,
+            ["end"] = HistorySegmentLayout.HeaderBytes,
         });
         AssertTable("Frame", new()
         {
@@ -53,7 +53,8 @@ public sealed class HistoryFormatTests
             ["main"] = SparseIndexView.EntryMainOffset,
             ["sub"] = SparseIndexView.EntrySubOffset,
             ["frame"] = SparseIndexView.EntryFrameOffset,
-            ["end"] = SparseIndexView.EntryBytes,
+            ["block"] = SparseIndexView.EntryStoredOffset,
+            ["end"] = SparseIndexView.CompressedEntryBytes,
         });
     }
 
@@ -118,7 +119,7 @@ public sealed class HistoryFormatTests
     private static HistoryState StateOf(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: seed % 2 == 1);
         for (ulong batch = 0; batch < seed % 60; batch++)
         {
             model.AppendBatch();

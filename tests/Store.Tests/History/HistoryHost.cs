@@ -27,7 +27,7 @@ internal sealed class HistoryHost(IDisk disk)
     /// <summary>Writes a checkpoint up to a position.</summary>
     public void Checkpoint(HistoryStore history, HistoryPosition position)
     {
-        var checkpoint = new HistoryCheckpoint(history, position);
+        using var checkpoint = new HistoryCheckpoint(history, position);
         while (checkpoint.TryTake(out HistoryWrite write))
         {
             Assert.That(write.Bytes.Length, Is.InRange(1, history.Options.WriteBytesMax));
@@ -45,7 +45,9 @@ internal sealed class HistoryHost(IDisk disk)
             return;
         }
 
-        DiskOpenMode mode = write.Offset == 0 ? DiskOpenMode.New : DiskOpenMode.Existing;
+        DiskOpenMode mode = write.Offset == 0 && !disk.List().Contains(write.FileName)
+            ? DiskOpenMode.New
+            : DiskOpenMode.Existing;
         using IDiskFile file = disk.Open(write.FileName, mode);
         file.Write(write.Offset, write.Bytes);
     }

@@ -16,20 +16,24 @@ internal sealed class HistoryModel : IDisposable
         TailBytesMax = 1000,
         CacheBytesMax = 16 * 400,
         IndexStrideBytes = 128,
+        CompressedBlockBytes = 256,
         WriteBytesMax = 300,
         ReadAheadBytes = 500,
         OpenFilesMax = 2,
     };
 
     private readonly SeededRandom _random;
+    private readonly bool _compresses;
     private long _index;
 
-    public HistoryModel(ulong seed, IDisk disk, HistoryOptions? options = null)
+    /// <param name="compresses">Whether the history does. Most of its values then repeat themselves.</param>
+    public HistoryModel(ulong seed, IDisk disk, HistoryOptions? options = null, bool compresses = false)
     {
+        _compresses = compresses;
         _random = new SeededRandom(seed);
         Disk = disk;
         Epochs = new EpochGate();
-        History = new HistoryStore(options ?? Tiny, Epochs, disk, HistoryState.Empty);
+        History = Open(Epochs, disk, HistoryState.Empty, compresses, options);
     }
 
     public IDisk Disk { get; }
@@ -45,6 +49,22 @@ internal sealed class HistoryModel : IDisposable
     public List<(int Changes, HistoryBatchEnd End)> BatchEnds { get; } = [];
 
     public Revision Current { get; private set; } = Revision.First;
+
+    public static HistoryStore Open(
+        EpochGate epochs, IDisk disk, HistoryState state, bool compresses, HistoryOptions? options = null)
+    {
+        var history = new HistoryStore(options ?? Tiny, epochs, disk, state);
+        if (compresses)
+        {
+            history.BeginCompressing();
+        }
+
+        return history;
+    }
+
+    /// <summary>The number of batches before a position of a history with this content.</summary>
+    public int BatchesUpTo(HistoryPosition position) =>
+        position.Segment == 0 ? 0 : BatchEnds.FindIndex(each => each.End.ChainHash == position.ChainHash) + 1;
 
     public void AppendBatches(int count)
     {
@@ -145,6 +165,11 @@ internal sealed class HistoryModel : IDisposable
         int size = _random.Below(20) == 0 ? 300 + _random.Below(3000) : 8 + _random.Below(60);
         byte[] keyValue = new byte[size];
         _random.Fill(keyValue);
+        for (int at = 4; _compresses && size % 5 != 0 && at < size; at++)
+        {
+            keyValue[at] = keyValue[at - 4];
+        }
+
         HistoryFlags flags = _random.Below(3) == 0 ? HistoryFlags.Tombstone : HistoryFlags.None;
         keyValue.CopyTo(History.Append(revision, flags, size));
         Changes.Add(new HistoryChange(revision, flags, keyValue));

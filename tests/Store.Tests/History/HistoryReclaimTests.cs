@@ -7,13 +7,15 @@ using Keelson.Store.History;
 
 namespace Keelson.Store.Tests.History;
 
-public sealed class HistoryReclaimTests
+[TestFixture(false)]
+[TestFixture(true)]
+public sealed class HistoryReclaimTests(bool compresses)
 {
     [SeededProperty(MaxTest = 60)]
     public void Reclaim_AnyDeadFrames_KeepsLiveFramesAndShrinks(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         Dictionary<ChangeRevision, bool> isLive = [];
         for (int round = 0; round < 4; round++)
@@ -37,7 +39,7 @@ public sealed class HistoryReclaimTests
 
         Assert.That(ReclaimRun.Choose(model.History, new Revision(1)).IsEmpty, Is.True);
         using var epochs = new EpochGate();
-        using var reopened = new HistoryStore(HistoryModel.Tiny, epochs, disk, HistoryHost.Decode(host.Newer));
+        using var reopened = HistoryModel.Open(epochs, disk, HistoryHost.Decode(host.Newer), compresses);
         Check(model, reopened, isLive, new Revision(1 + (model.Current.Value * 3 / 4)));
     }
 
@@ -45,7 +47,7 @@ public sealed class HistoryReclaimTests
     public void Cursor_WhileSegmentsAreSwapped_MissesNothingAboveTheCompactRevision(ulong seed)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         Fill(model, host, 120);
         Revision compact = new(1 + (model.Current.Value / 2));
@@ -85,7 +87,7 @@ public sealed class HistoryReclaimTests
     {
         // etcd issue 19179: a watch that starts exactly at the compact revision receives the events of that revision.
         var disk = new SimulatedDisk(new SeededRandom(8));
-        using var model = new HistoryModel(8, disk);
+        using var model = new HistoryModel(8, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         Fill(model, host, 60);
         HistorySegment[] segments = model.History.View.Segments;
@@ -122,7 +124,7 @@ public sealed class HistoryReclaimTests
             {
                 SimulatedDisk disk = ReclaimOnce(Seed, number, out HistoryHost host);
                 using var epochs = new EpochGate();
-                using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, host.Start(fromOlder));
+                using var history = HistoryModel.Open(epochs, disk, host.Start(fromOlder), compresses);
                 int from = history.Position.Segment == 0
                     ? 0
                     : model.BatchEnds.FindIndex(each => each.End.ChainHash == history.Position.ChainHash) + 1;
@@ -137,7 +139,7 @@ public sealed class HistoryReclaimTests
     {
         var isLive = new Dictionary<ChangeRevision, bool>();
         var disk = new SimulatedDisk(new SeededRandom(4));
-        using var model = new HistoryModel(4, disk);
+        using var model = new HistoryModel(4, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         Fill(model, host, 60);
         Kill(model, isLive, model.Current, 4);
@@ -156,7 +158,7 @@ public sealed class HistoryReclaimTests
     {
         var isLive = new Dictionary<ChangeRevision, bool>();
         var disk = new SimulatedDisk(new SeededRandom(4));
-        using var model = new HistoryModel(4, disk);
+        using var model = new HistoryModel(4, disk, compresses: compresses);
         var host = new HistoryHost(disk);
         Fill(model, host, 60);
         Kill(model, isLive, model.Current, 4);
@@ -227,9 +229,9 @@ public sealed class HistoryReclaimTests
         Assert.That(model.Walk(cursor, model.Current), Is.EqualTo(owed));
     }
 
-    private static HistoryModel ModelOf(ulong seed, Dictionary<ChangeRevision, bool> isLive, out Revision compact)
+    private HistoryModel ModelOf(ulong seed, Dictionary<ChangeRevision, bool> isLive, out Revision compact)
     {
-        var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)));
+        var model = new HistoryModel(seed, new SimulatedDisk(new SeededRandom(seed)), compresses: compresses);
         model.AppendBatches(60);
         compact = new Revision(1 + (model.Current.Value / 2));
         model.AppendBatches(10);
@@ -241,7 +243,7 @@ public sealed class HistoryReclaimTests
     /// Runs a checkpoint, a reclaim pass and two more checkpoints, and deletes the old files. The given disk call
     /// fails.
     /// </summary>
-    private static SimulatedDisk ReclaimOnce(ulong seed, long? failAt, out HistoryHost host)
+    private SimulatedDisk ReclaimOnce(ulong seed, long? failAt, out HistoryHost host)
     {
         var disk = new SimulatedDisk(new SeededRandom(seed));
         if (failAt is { } number)
@@ -250,7 +252,7 @@ public sealed class HistoryReclaimTests
         }
 
         host = new HistoryHost(disk);
-        using var model = new HistoryModel(seed, disk);
+        using var model = new HistoryModel(seed, disk, compresses: compresses);
         try
         {
             model.AppendBatches(60);

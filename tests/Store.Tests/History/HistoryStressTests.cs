@@ -6,7 +6,9 @@ using Keelson.Store.History;
 
 namespace Keelson.Store.Tests.History;
 
-public sealed class HistoryStressTests
+[TestFixture(false)]
+[TestFixture(true)]
+public sealed class HistoryStressTests(bool compresses)
 {
     private const int Revisions = 6000;
 
@@ -19,7 +21,7 @@ public sealed class HistoryStressTests
     {
         var disk = new SimulatedDisk(new SeededRandom(9));
         using var epochs = new EpochGate();
-        using var history = new HistoryStore(HistoryModel.Tiny, epochs, disk, HistoryState.Empty);
+        using var history = HistoryModel.Open(epochs, disk, HistoryState.Empty, compresses);
         long published = 1;
         Exception? failure = null;
         Thread[] readers =

@@ -55,11 +55,15 @@ public sealed class ListReadsTests
         const int BadOffset = Keys * ValueBytes / 2;
         const int KeysPerBlock = 5;
         var disk = new SimulatedDisk(new SeededRandom(1)) { DiesOfFault = false };
+        // Values that compress would end before that offset.
+        byte[] value = new byte[ValueBytes];
+        var random = new SeededRandom(2);
         using (var store = KeyValueStore.Open(disk, new StoreOptions()))
         {
             for (int key = 0; key < Keys; key++)
             {
-                store.Put($"{key}", new Bytes(new byte[ValueBytes]));
+                random.Fill(value);
+                store.Put($"{key}", new Bytes(value));
             }
         }
 

@@ -157,7 +157,7 @@ public sealed class NewerFormatTests : IDisposable
         Change(Stopped, segment, static bytes =>
         {
             Span<byte> header = bytes.AsSpan(0, HistorySegmentLayout.HeaderBytes);
-            header[HistorySegmentLayout.VersionOffset] = 2;
+            header[HistorySegmentLayout.VersionOffset] = (byte)(FileFormat.History.Newest + 1);
             byte[] covered =
             [
                 .. header[HistorySegmentLayout.VersionOffset..HistorySegmentLayout.ChecksumOffset],

@@ -148,6 +148,7 @@ public sealed class ReclaimPassTests
             },
         };
         byte[] value = new byte[4000];
+        new SeededRandom(2).Fill(value);
         await using (var before = KeyValueStore.Open(_disk, options))
         {
             await before.ImportAsync(

@@ -70,7 +70,10 @@ internal sealed class SmallDiskStore : IAsyncDisposable
     {
         var request = new ProtoBuffer();
         var options = new PutOptions { Lease = new LeaseId(lease) };
-        RequestEncoder.Put(request, key, new Bytes(new byte[ValueBytes]), options);
+        // Values that compress would not fill the disk.
+        byte[] value = new byte[ValueBytes];
+        new SeededRandom(3).Fill(value);
+        RequestEncoder.Put(request, key, new Bytes(value), options);
         return await ProposeAsync(RequestKind.Put, request);
     }
 

@@ -22,7 +22,7 @@ namespace Keelson.Store.Tests.Host;
 /// that a client can read, and is installed completely or not at all.
 /// </summary>
 [Category("Long")]
-public sealed class StateTransferTests
+public sealed partial class StateTransferTests
 {
     private const int SegmentBytes = 2 << 20;
 

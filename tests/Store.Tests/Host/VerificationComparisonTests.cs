@@ -167,7 +167,13 @@ public sealed class VerificationComparisonTests
         LogSegmentBytes = 4 << 20,
         TailBytesMax = 4 << 10,
         Observer = observer,
-        Tuning = new EngineTuning { HistorySegmentBytes = 8 << 10, HistoryChunkBytes = 2 << 10 },
+        Tuning = new EngineTuning
+        {
+            HistorySegmentBytes = 8 << 10,
+            HistoryChunkBytes = 2 << 10,
+            // Frames are forged in place.
+            MayCompress = static () => false,
+        },
         Failed = static _ => { },
     };
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Keelson.Etcd;
 using Keelson.EtcdServer;
+using Keelson.Processes;
 using Keelson.Rpc;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
@@ -74,11 +75,12 @@ internal sealed class DiskMember(StoreServerOptions options)
         int flipped = 0;
         foreach (string path in Files(pattern))
         {
-            int offset = ReadShared(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text));
+            byte[] bytes = ReadShared(path);
+            int offset = StoredFile.Find(bytes, Encoding.UTF8.GetBytes(text));
             if (offset >= 0)
             {
                 using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, Sharing);
-                RandomAccess.Write(file, [(byte)(text[0] ^ 1)], offset);
+                RandomAccess.Write(file, [(byte)(bytes[offset] ^ 1)], offset);
                 flipped++;
             }
         }

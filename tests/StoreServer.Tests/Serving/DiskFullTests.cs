@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Google.Protobuf;
 using Keelson.Etcd;
 using Keelson.Rpc;
@@ -58,7 +59,7 @@ internal sealed class DiskFullTests
         var put = new PutRequest
         {
             Key = ByteString.CopyFromUtf8($"key-{key}"),
-            Value = ByteString.CopyFrom(new byte[ValueBytes]),
+            Value = ByteString.CopyFrom(RandomNumberGenerator.GetBytes(ValueBytes)),
         };
         return node.SendBytesAsync("/etcdserverpb.KV/Put", put.ToByteArray(), TimeLimit);
     }

@@ -62,7 +62,8 @@ internal static class StoreInspection
         foreach (SegmentState segment in history.Segments)
         {
             yield return $"  {HistorySegmentLayout.FileName(segment.Id)}  revisions {segment.First} to {segment.Last}, "
-                + $"{segment.End} bytes, {segment.DeadBytes} dead";
+                + $"{segment.End} bytes, {segment.DeadBytes} dead"
+                + (segment.IsCompressed ? $", compressed to {segment.StoredEnd}" : "");
         }
 
         IReadOnlyList<TreeSegment> trees = root.DecodeTreeSegments();

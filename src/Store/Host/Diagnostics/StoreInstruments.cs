@@ -27,7 +27,7 @@ internal sealed class StoreInstruments : IDisposable
         _meter.CreateObservableCounter(
             "keelson.store.puts", () => current().Operations.Puts, "{put}", "Keys that were put, in transactions too.");
         _meter.CreateObservableUpDownCounter(
-            "keelson.store.size", () => current().BytesOnDisk, "By", "Bytes of the database on disk.");
+            "keelson.store.size", () => current().StoredBytes, "By", "Bytes of the database on disk.");
         _meter.CreateObservableGauge(
             "keelson.store.revision", () => current().State.Revision.Value, "{revision}", "The newest revision.");
         _meter.CreateObservableUpDownCounter(

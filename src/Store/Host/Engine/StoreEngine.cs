@@ -133,8 +133,11 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     /// <summary>Callers report here the damage that their reads meet.</summary>
     public KnownDamage Damage { get; }
 
-    /// <summary>Bytes of history and tree on disk, garbage included; etcd's "db size".</summary>
+    /// <summary>Bytes of history and tree before compression, garbage included; etcd's "db size".</summary>
     public long BytesOnDisk => Math.Max(_maintenance.Sizes.OnDiskBytes, BytesInUse);
+
+    /// <summary><see cref="BytesOnDisk"/> after compression: what the files take.</summary>
+    public long StoredBytes => Math.Max(0, BytesOnDisk - _maintenance.Sizes.SavedBytes);
 
     /// <summary>Live bytes, including those written since the last count; the quota applies to them.</summary>
     public long BytesInUse

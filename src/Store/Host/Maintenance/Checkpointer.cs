@@ -174,6 +174,7 @@ internal sealed class Checkpointer
             Sequence = _roots.Count == 0 ? 0 : _roots[0].Sequence + 1,
             Lineage = _roots.Count == 0 ? 0 : _roots[0].Lineage,
             HasPatches = _pages.HasRecords,
+            IsCompressing = _history.IsCompressing,
             State = state,
             Trees = [.. addresses.Zip(trees, static (address, tree) =>
                 new SavedTree(address, tree.LiveCount, tree.EntryCount))],
@@ -242,7 +243,7 @@ internal sealed class Checkpointer
 
     private HistoryState WriteHistory(HistoryPosition position)
     {
-        var checkpoint = new HistoryCheckpoint(_history, position);
+        using var checkpoint = new HistoryCheckpoint(_history, position);
         while (checkpoint.TryTake(out HistoryWrite write))
         {
             _files.Write(write.FileName, write.Offset, write.Bytes);

@@ -39,6 +39,7 @@ internal sealed class MaintenanceLoop
     private readonly ReclaimPass _pass;
     private readonly SlowWrites _slowWrites;
     private readonly UnusedCaches _unusedCaches;
+    private readonly CompressionStart _compression = null!;
     private volatile Box _sizes;
     private StoreState? _lastState;
     private Revision _lastPass;
@@ -85,7 +86,11 @@ internal sealed class MaintenanceLoop
 
     public required Scrubber Scrubber { get; init; }
 
-    public required IClock Clock { get; init; }
+    public required IClock Clock
+    {
+        get;
+        init => (field, _compression) = (value, new CompressionStart(_parts, value.MonotonicMilliseconds));
+    }
 
     /// <inheritdoc cref="Checkpointer.Roots"/>
     public IReadOnlyList<RootRecord> Roots => _checkpointer.Roots;
@@ -379,6 +384,7 @@ internal sealed class MaintenanceLoop
             return;
         }
 
+        _compression.BeginIfDue(Clock.MonotonicMilliseconds);
         _limits.WasCheckpointRefused = !_checkpointer.TryWrite(start);
         if (_limits.WasCheckpointRefused)
         {

@@ -111,6 +111,7 @@ internal sealed class Reclaimer
             _files.Abandon();
             // An earlier slice may have made the file.
             Array.ForEach([.. pass.Files.Intersect(_parts.Disk.List())], _parts.Disk.Delete);
+            pass.Dispose();
             _copying = null;
             return true;
         }
@@ -125,6 +126,7 @@ internal sealed class Reclaimer
         _copiedMark = null;
         _copying = null;
         pass.Complete();
+        pass.Dispose();
         _replaced = pass;
         _rootsSinceReplaced = 0;
         Passes++;

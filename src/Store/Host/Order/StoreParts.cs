@@ -46,6 +46,11 @@ internal sealed class StoreParts : IDisposable
         State = roots.Count == 0 ? StoreState.Empty : roots[0].OpenTrees(Pages);
         LastInheritedSegment = Pages.LastSegment;
         History = new HistoryStore(HistoryOptions(options), Epochs, disk, history);
+        if (roots is [{ IsCompressing: true }, ..])
+        {
+            History.BeginCompressing();
+        }
+
         Machine = new StateMachine(Pages, History, State) { ResponseBytesMax = options.Tuning.ResponseBytesMax };
         Machine.LargeDeletions.HeldBytesMax = 2 * LeafBytesDue;
     }
@@ -154,6 +159,12 @@ internal sealed class StoreParts : IDisposable
                 RootSlots.MakeDurable(disk, parts.Roots[0]);
             }
 
+            // An empty store has no earlier program to go back to.
+            if (parts.Roots.Count == 0 && parts.Log.LastIndex.Value == 0)
+            {
+                parts.CompressIfAllowed();
+            }
+
             return parts;
         }
         catch
@@ -164,8 +175,12 @@ internal sealed class StoreParts : IDisposable
     }
 
     /// <summary>An empty store without a log, to be filled by a restore. Its first checkpoint makes it valid.</summary>
-    public static StoreParts CreateWithoutLog(IDisk disk, StoreOptions options) =>
-        CreateBeside(disk, options, SegmentNumbers.First, root: null);
+    public static StoreParts CreateWithoutLog(IDisk disk, StoreOptions options)
+    {
+        StoreParts parts = CreateBeside(disk, options, SegmentNumbers.First, root: null);
+        parts.CompressIfAllowed();
+        return parts;
+    }
 
     /// <summary>
     /// A store without a log in the directory of a running store. It is empty, or starts from a root of the running
@@ -179,6 +194,15 @@ internal sealed class StoreParts : IDisposable
     /// <summary>The state of a root, without the log after it.</summary>
     public static StoreParts OpenRoot(IDisk disk, StoreOptions options, RootRecord root) =>
         new(disk, options, [root], root.DecodeHistory(), SegmentNumbers.First.Tree);
+
+    /// <inheritdoc cref="HistoryStore.BeginCompressing"/>
+    public void CompressIfAllowed()
+    {
+        if (Tuning.MayCompress())
+        {
+            History.BeginCompressing();
+        }
+    }
 
     /// <summary>Runs a removal of the files that no root refers to, unless <see cref="KeepsUnnamedFiles"/>.</summary>
     public void RemoveUnlessKept(Action remove)
@@ -248,6 +272,7 @@ internal sealed class StoreParts : IDisposable
         CacheBytesMax = options.ValueCacheBytesMax,
         SegmentBytesMax = options.Tuning.HistorySegmentBytes,
         ChunkBytes = options.Tuning.HistoryChunkBytes,
+        SampleBytes = options.Tuning.HistorySampleBytes,
         OpenFilesMax = options.HistoryFilesMax,
     };
 

@@ -31,12 +31,17 @@ internal sealed class DamagedStore : IStateTarget, IDisposable
         _old =
             [.. roots.Count == 0 ? disk.List().Where(RootRecord.MayName) : roots.SelectMany(root => root.FileNames())];
         _liveBytes = roots is [var newest, ..]
-            ? newest.DecodeHistory().Segments.Sum(static segment => segment.End - segment.DeadBytes)
+            ? newest.DecodeHistory().Segments
+                .Sum(static each => (each.End - each.DeadBytes) * each.StoredEnd / each.End)
                 + newest.DecodeTreeSegments().Sum(static segment => segment.LiveBytes)
             : null;
         var first = new SegmentNumbers(
             NumberedFile.FindLast(_old, "history-") + 1, (int)NumberedFile.FindLast(_old, "tree-") + 1);
         _empty = StoreParts.CreateBeside(new SharedDisk(disk), options, first, root: null);
+        if (roots is [{ IsCompressing: true }, ..])
+        {
+            _empty.History.BeginCompressing();
+        }
     }
 
     /// <summary>

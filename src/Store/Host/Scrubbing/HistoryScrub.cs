@@ -1,87 +1,96 @@
+using Keelson.Base.Memory;
 using Keelson.Base.Seams;
 using Keelson.Store.History;
 
 namespace Keelson.Store.Host.Scrubbing;
 
-/// <summary>Checks the header, the frames and the footer of one history segment.</summary>
-internal sealed class HistoryScrub(IDiskFile file, SegmentState segment)
+/// <summary>Checks all of one history segment: its header, dictionary and footer, and each block and frame.</summary>
+internal sealed class HistoryScrub(SegmentState segment)
 {
+    /// <summary>Blocks are read together up to this many bytes of frames.</summary>
     private const int PieceBytes = 256 << 10;
 
+    private byte[] _stored = [];
+    private byte[] _frames = [];
+
     /// <summary>Each item is a piece that was read, in bytes.</summary>
-    /// <param name="isClosed">Whether the segment has a footer.</param>
+    /// <param name="openIndex">The sparse index if the segment is open; null if it has a footer.</param>
     /// <exception cref="StoreDamageException">The file is not what was written.</exception>
-    public IEnumerable<int> Run(bool isClosed)
+    public IEnumerable<int> Run(IDisk disk, byte[]? openIndex)
     {
-        int offset = HistorySegmentLayout.HeaderBytes;
-        if (!HistorySegmentLayout.IsHeader(Read(0, new byte[offset]), segment.Id, segment.First))
+        using var file = HistoryFile.Open(disk, segment.Id, segment.First, segment.IsCompressed);
+        WrittenPart written = segment.Written(openIndex ?? ReadIndex(file));
+        if (openIndex is null)
         {
-            throw Damage(0, "this segment's header");
+            yield return written.Index!.Length;
         }
 
-        var piece = new byte[Math.Min(PieceBytes, segment.End)];
-        while (offset < segment.End)
+        for (int entry = 0; entry < written.Table.Index.Count;)
         {
-            int bytes =
-                CheckFrames(offset, Read(offset, piece.AsSpan(0, Math.Min(piece.Length, segment.End - offset))));
-            if (bytes == 0 && piece.Length >= segment.End - offset)
+            yield return CheckPiece(file, written.Table, ref entry);
+        }
+    }
+
+    private static Span<byte> Fit(ref byte[] buffer, int length)
+    {
+        if (buffer.Length < length)
+        {
+            buffer = new byte[Math.Max(length, Math.Min(2 * length, PieceBytes))];
+        }
+
+        return buffer.AsSpan(0, length);
+    }
+
+    private byte[] ReadIndex(HistoryFile file)
+    {
+        NativeBlock footer = file.ReadFooter(segment.Written(index: null));
+        byte[] index = [.. footer.Span[HistorySegmentLayout.FooterHeadBytes..]];
+        footer.Free();
+        return index;
+    }
+
+    /// <summary>Checks blocks from <paramref name="entry"/> on, and moves past them. Returns the bytes read.</summary>
+    private int CheckPiece(HistoryFile file, BlockTable table, ref int entry)
+    {
+        int last = entry;
+        while (last + 1 < table.Index.Count && table.Span(entry, last + 1).Length <= PieceBytes)
+        {
+            last++;
+        }
+
+        BlockPlace piece = table.Span(entry, last);
+        Span<byte> stored = Fit(ref _stored, piece.StoredLength);
+        file.Read(piece.StoredOffset, stored);
+        for (; entry <= last; entry++)
+        {
+            BlockPlace block = table[entry];
+            CheckBlock(file, block, stored.Slice(block.StoredOffset - piece.StoredOffset, block.StoredLength));
+        }
+
+        return piece.StoredLength;
+    }
+
+    private void CheckBlock(HistoryFile file, BlockPlace block, Span<byte> stored)
+    {
+        Span<byte> frames = block.IsCompressed ? Fit(ref _frames, block.Length) : stored;
+        if (block.IsCompressed && !file.TryDecode(stored, frames))
+        {
+            throw HistoryDamage.Block(segment.FileName, block);
+        }
+
+        while (!frames.IsEmpty)
+        {
+            int length = HistoryFrameLayout.FrameBytes(frames);
+            if (length == 0 || !HistoryFrameLayout.IsIntact(frames[..length]))
             {
-                throw Damage(offset, "a whole frame");
+                throw new StoreDamageException(
+                    segment.FileName,
+                    block.StoredOffsetOf(block.End - frames.Length),
+                    length == 0 ? "a whole frame" : "a frame with its checksum",
+                    "other bytes");
             }
 
-            // A frame may be larger than a piece.
-            if (bytes <= 0)
-            {
-                piece = new byte[Math.Min(2L * piece.Length, segment.End - offset)];
-            }
-
-            offset += bytes;
-            yield return bytes;
-        }
-
-        if (isClosed)
-        {
-            yield return CheckFooter();
+            frames = frames[length..];
         }
     }
-
-    /// <summary>Returns the length of the whole frames with which the bytes begin.</summary>
-    private int CheckFrames(int offset, ReadOnlySpan<byte> bytes)
-    {
-        int done = 0;
-        while (HistoryFrameLayout.FrameBytes(bytes[done..]) is > 0 and var length)
-        {
-            if (!HistoryFrameLayout.IsIntact(bytes.Slice(done, length)))
-            {
-                throw Damage(offset + done, "a frame with its checksum");
-            }
-
-            done += length;
-        }
-
-        return done;
-    }
-
-    private int CheckFooter()
-    {
-        ReadOnlySpan<byte> head = Read(segment.End, new byte[HistorySegmentLayout.FooterHeadBytes]);
-        int length = HistorySegmentLayout.FooterBytes(head, segment.Id, segment.End / HistoryFrameLayout.HeaderBytes);
-        if (length == 0 || !HistorySegmentLayout.IsFooterIntact(Read(segment.End, new byte[length])))
-        {
-            throw Damage(segment.End, "a footer with its checksum");
-        }
-
-        return length;
-    }
-
-    private ReadOnlySpan<byte> Read(int offset, Span<byte> destination)
-    {
-        int read = file.Read(offset, destination);
-        return read == destination.Length
-            ? destination
-            : throw new StoreDamageException(segment.FileName, offset, $"{destination.Length} bytes", $"{read} bytes");
-    }
-
-    private StoreDamageException Damage(int offset, string expected) =>
-        new(segment.FileName, offset, expected, "other bytes");
 }

@@ -114,12 +114,12 @@ internal sealed class ScrubPass(IDisk disk, Func<IReadOnlyList<RootRecord>> root
     private IEnumerable<int> CheckHistory()
     {
         HashSet<ulong> done = [];
-        foreach (SegmentState[] segments in roots().Select(static root => root.DecodeHistory().Segments))
+        foreach (HistoryState state in roots().Select(static root => root.DecodeHistory()))
         {
-            foreach (SegmentState segment in segments.Where(each => done.Add(each.Id) && IsNeeded(each.FileName)))
+            foreach (SegmentState segment in state.Segments.Where(each => done.Add(each.Id) && IsNeeded(each.FileName)))
             {
-                using IDiskFile file = _disk.Open(segment.FileName, DiskOpenMode.Existing);
-                foreach (int bytes in new HistoryScrub(file, segment).Run(isClosed: segment != segments[^1]))
+                byte[]? openIndex = segment == state.Segments[^1] ? state.OpenIndex : null;
+                foreach (int bytes in new HistoryScrub(segment).Run(_disk, openIndex))
                 {
                     yield return bytes;
                 }

@@ -116,6 +116,12 @@ internal sealed class StateBuild : IDisposable
     private void Begin(RootRecord? own)
     {
         _parts = StoreParts.CreateBeside(new SharedDisk(_live.Disk), _options, _live.NumbersBeside, own);
+        // Frames arrive uncompressed, so the format is the receiver's choice.
+        if (_live.History.IsCompressing)
+        {
+            _parts.History.BeginCompressing();
+        }
+
         _state = new WorkingState(_parts.Pages, _parts.History, _parts.State);
         _load = new BulkLoad(_parts, _state);
         _sorter = new VersionSorter(_parts, _state, _load);
