@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Keelson.Bench.Embedded.Cases;
+using Keelson.Bench.Embedded.Compression;
 using Keelson.Bench.Embedded.Documents;
 using Keelson.Bench.Embedded.Reports;
 using Keelson.Bench.Embedded.Stores;
@@ -69,6 +70,15 @@ remote.SetAction((line, _) => RemoteClients.CompareAsync(
     Path.GetFullPath(line.GetRequiredValue(dataRoot)),
     line.GetRequiredValue(results)));
 root.Add(remote);
+Argument<string> objects = new("objects") { Description = "the store of a stopped master" };
+Command compression = new("compression", "a compressed history beside a plain one, etcd and SQLite")
+{
+    server, objects, rounds, dataRoot, results,
+};
+compression.SetAction((line, _) =>
+    new FormatComparison(line.GetValue(rounds), Path.GetFullPath(line.GetRequiredValue(dataRoot)))
+        .RunAsync(line.GetRequiredValue(server), line.GetRequiredValue(objects), line.GetRequiredValue(results)));
+root.Add(compression);
 Option<int> orders = new("--orders")
 {
     Description = "how many documents",
