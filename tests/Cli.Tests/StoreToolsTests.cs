@@ -228,11 +228,11 @@ internal sealed class StoreToolsTests
     {
         string root = Path.Combine(Data, "root-0");
         byte[] bytes = await File.ReadAllBytesAsync(root);
-        bytes[8] = 3;
+        bytes[8] = 4;
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(28), Crc32C.Compute(bytes.AsSpan(0, 28)));
         await File.WriteAllBytesAsync(root, bytes);
         Assert.That(await RunAsync(1, [.. arguments, Data]), Does.Contain(
-            "root-0 was written by a newer Keelson: format 3; this one reads up to 2. Use the newer one, or restore"));
+            "root-0 was written by a newer Keelson: format 4; this one reads up to 3. Use the newer one, or restore"));
     }
 
     [Test]
