@@ -77,15 +77,15 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
     }
 
     /// <summary>
-    /// The dictionary of a compressed segment, which may be empty. Null if the file cannot be read: a checkpoint can do
-    /// without it, and reads and the scrubber report the damage.
+    /// The dictionary of a compressed segment, which may be empty. Null if it cannot be read: a checkpoint then writes
+    /// blocks that are readable without it, and reads and the scrubber report the damage.
     /// </summary>
     public byte[]? TryReadDictionary(HistorySegment segment)
     {
         try
         {
             using var held = _files.Hold(segment);
-            return held.File.Dictionary.ToArray();
+            return held.File.LoadDictionary().ToArray();
         }
         catch (Exception exception) when (exception is DiskException or StoreDamageException)
         {
@@ -182,6 +182,11 @@ internal sealed class HistoryBlocks(HistoryOptions options, EpochGate epochs, ID
         try
         {
             using var held = _files.Hold(segment);
+            if (run.IsCompressed)
+            {
+                held.File.LoadDictionary();
+            }
+
             held.File.Read(run.StoredOffset, stored.AsSpan(0, run.StoredLength));
             // Pre-faults memory that the allocator then reuses for the blocks.
             NativeBlock.AllocateMapped(run.Length).Free();

@@ -12,12 +12,10 @@ internal sealed class HistoryFile : IDisposable
     private readonly IDiskFile _file;
     private readonly string _name;
     private readonly ulong _id;
+    private int _dictionaryBytes;
     private BlockDecoder? _decoder;
 
     private HistoryFile(IDiskFile file, string name, ulong id) => (_file, _name, _id) = (file, name, id);
-
-    /// <summary>Empty unless the segment is compressed and has one.</summary>
-    public ReadOnlyMemory<byte> Dictionary => _decoder?.Dictionary ?? default;
 
     /// <summary>A file with the right name may have the wrong content. The header says which segment it is.</summary>
     /// <exception cref="StoreVersionException">A newer program wrote it.</exception>
@@ -27,7 +25,7 @@ internal sealed class HistoryFile : IDisposable
         var file = new HistoryFile(OpenExisting(disk, name), name, id);
         try
         {
-            file.ReadStart(first, isCompressed);
+            file.ReadHeader(first, isCompressed);
             return file;
         }
         catch
@@ -35,6 +33,24 @@ internal sealed class HistoryFile : IDisposable
             file.Dispose();
             throw;
         }
+    }
+
+    /// <summary>
+    /// Reads the dictionary once; empty if the segment has none. Only compressed blocks need it, so the others stay
+    /// readable if it is damaged.
+    /// </summary>
+    public ReadOnlyMemory<byte> LoadDictionary()
+    {
+        if (Volatile.Read(ref _decoder) is null)
+        {
+            BlockDecoder created = _dictionaryBytes == 0 ? new BlockDecoder([]) : ReadDictionary(_dictionaryBytes);
+            if (Interlocked.CompareExchange(ref _decoder, created, null) is not null)
+            {
+                created.Dispose();
+            }
+        }
+
+        return _decoder!.Dictionary;
     }
 
     /// <summary>Fills <paramref name="destination"/> with the bytes of the file, as they are stored.</summary>
@@ -56,6 +72,7 @@ internal sealed class HistoryFile : IDisposable
             return;
         }
 
+        LoadDictionary();
         byte[] rented = BytePool.Rent(block.StoredLength);
         Span<byte> stored = rented.AsSpan(0, block.StoredLength);
         Read(block.StoredOffset, stored);
@@ -67,10 +84,13 @@ internal sealed class HistoryFile : IDisposable
         }
     }
 
-    /// <summary>Gets the frames of a block from its stored bytes; false if those are damaged.</summary>
+    /// <summary>
+    /// Gets the frames of a block from its stored bytes; false if those are damaged. A compressed one needs
+    /// <see cref="LoadDictionary"/> first.
+    /// </summary>
     public bool TryDecode(ReadOnlySpan<byte> stored, Span<byte> frames) => stored.Length == frames.Length
         ? stored.TryCopyTo(frames)
-        : _decoder?.TryDecode(stored, frames) == true;
+        : _decoder!.TryDecode(stored, frames);
 
     /// <summary>Reads and checks the footer. Its entries follow its head. The caller frees it.</summary>
     public NativeBlock ReadFooter(WrittenPart written)
@@ -128,19 +148,14 @@ internal sealed class HistoryFile : IDisposable
         }
     }
 
-    private void ReadStart(ChangeRevision first, bool isCompressed)
+    private void ReadHeader(ChangeRevision first, bool isCompressed)
     {
         Span<byte> header = stackalloc byte[HistorySegmentLayout.HeaderBytes];
         if (_file.Read(0, header) < header.Length
-            || !HistorySegmentLayout.IsHeader(header, _id, first, isCompressed, out int dictionaryBytes))
+            || !HistorySegmentLayout.IsHeader(header, _id, first, isCompressed, out _dictionaryBytes))
         {
             FileFormat.History.Reads(HistorySegmentLayout.VersionOf(header, _id), _name);
             throw new StoreDamageException(_name, 0, "this segment's header", "other bytes");
-        }
-
-        if (isCompressed)
-        {
-            _decoder = dictionaryBytes == 0 ? new BlockDecoder([]) : ReadDictionary(dictionaryBytes);
         }
     }
 

@@ -113,7 +113,7 @@ public sealed class CompressedHistoryTests
     }
 
     [Test]
-    public void Checkpoint_WhenTheDictionaryIsDamaged_StillWritesTheNewFrames()
+    public void Checkpoint_WhenTheDictionaryIsDamaged_WritesFramesThatAreReadableWithoutIt()
     {
         var disk = new SimulatedDisk(new SeededRandom(3));
         HistoryHost host = Write(disk, Trained, 100, Document);
@@ -124,11 +124,33 @@ public sealed class CompressedHistoryTests
         {
             Append(history, 100, Document(100));
             host.Checkpoint(history);
+        }
+
+        using (var history = new HistoryStore(Trained, epochs, disk, host.Start(fromOlder: false)))
+        using (epochs.Enter())
+        {
+            Assert.That(history.Read(RevisionOf(100)).ToArray(), Is.EqualTo(Document(100)));
             Assert.That(() => history.Read(RevisionOf(0)).Length, Throws.TypeOf<StoreDamageException>());
         }
 
         disk.FlipBit(name, HistorySegmentLayout.HeaderBytes + 50, 1);
         AssertHas(disk, host, Trained, 101, Document);
+    }
+
+    /// <summary>The reader's view has no memory tail, while the segment has grown beyond its file.</summary>
+    [Test]
+    public void Reader_ThatBeganBeforeTheFirstAppendAfterAStart_ReadsTheLastBlock([Values] bool compresses)
+    {
+        var disk = new SimulatedDisk(new SeededRandom(8));
+        HistoryHost host = Write(disk, Trained, 10, Document, compresses);
+        using var epochs = new EpochGate();
+        using var history = new HistoryStore(Trained, epochs, disk, host.Start(fromOlder: false));
+        using EpochPin pin = epochs.Enter();
+        var reader = new HistoryReader(history);
+
+        Append(history, 10, Document(10));
+
+        Assert.That(reader.Read(RevisionOf(9)).ToArray(), Is.EqualTo(Document(9)));
     }
 
     [TestCase(100)]
@@ -217,9 +239,10 @@ public sealed class CompressedHistoryTests
         history.EndBatch(new LogIndex(number + 1), new Term(1), number);
     }
 
-    private static HistoryHost Write(IDisk disk, HistoryOptions options, int count, Func<int, byte[]> valueOf)
+    private static HistoryHost Write(
+        IDisk disk, HistoryOptions options, int count, Func<int, byte[]> valueOf, bool compresses = true)
     {
-        using var model = new HistoryModel(0, disk, options, compresses: true);
+        using var model = new HistoryModel(0, disk, options, compresses);
         for (int number = 0; number < count; number++)
         {
             Append(model.History, number, valueOf(number));

@@ -19,6 +19,7 @@ internal sealed class HistoryScrub(SegmentState segment)
     public IEnumerable<int> Run(IDisk disk, byte[]? openIndex)
     {
         using var file = HistoryFile.Open(disk, segment.Id, segment.First, segment.IsCompressed);
+        file.LoadDictionary();
         WrittenPart written = segment.Written(openIndex ?? ReadIndex(file));
         if (openIndex is null)
         {
