@@ -21,7 +21,8 @@ public sealed class ClosedLogTests
         var disk = new SimulatedDisk(new SeededRandom(1));
         var engine = StoreEngine.OpenEmbedded(disk, KeepsNoLog);
         await engine.PutAsync("a", "1");
-        disk.Faults = gate.Pass;
+        // If a small record after the first put were held instead, the stop could come before this write.
+        disk.Faults = call => call.Length > value.Length ? gate.Pass(call) : DiskFault.None;
         gate.Close();
         Task late = engine.PutAsync("b", value);
         await TestWait.UntilAsync(() => gate.IsHolding, "the write began");
