@@ -5,7 +5,6 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Keys;
-using Keelson.Machines.Upgrades;
 using Keelson.Rpc.Server;
 using Keelson.StoreServer;
 using Keelson.StoreServer.Options;
@@ -82,10 +81,9 @@ internal sealed class ArbiterHost : IAsyncDisposable
             RefusesClientWrites = true,
             QuotaBackendBytes = -1,
             RespondAsMachine = service.RespondToMemberAsync,
-            Tuning = UpgradeFolder.Guarded(options.Store.Tuning, options.Upgrades),
         };
         member = MasterStore.WithPeers(
-            MasterStore.OnSocket(member, directory), directory, options.Listen, options.Address);
+            MasterStore.OnSocket(member, directory, options.Upgrades), directory, options.Listen, options.Address);
         StoreNode? store = _resources.Push(
             await EtcdInterfaces.StartNodeAsync(member, context.LoggerOf("StoreServer"), cancellation));
         cancellation.ThrowIfCancellationRequested();

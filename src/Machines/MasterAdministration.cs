@@ -48,7 +48,6 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
             member = member with { RespondAsMachine = _service.RespondToMemberAsync };
         }
 
-        member = member with { Tuning = UpgradeFolder.Guarded(member.Tuning, options.Upgrades) };
         return _member = await EtcdInterfaces.StartNodeAsync(WithBump(member), logger, cancellation);
     }
 

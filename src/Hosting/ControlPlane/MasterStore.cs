@@ -26,10 +26,10 @@ internal static class MasterStore
             return options.Store with { ListenClientUrls = [] };
         }
 
-        return OnSocket(options.Store, options.DataDirectory);
+        return OnSocket(options.Store, options.DataDirectory, options.Upgrades);
     }
 
-    public static StoreServerOptions OnSocket(StoreServerOptions store, string directory)
+    public static StoreServerOptions OnSocket(StoreServerOptions store, string directory, UpgradeTarget upgrades)
     {
         var socket = EndpointUrl.Unix(StoreMembers.SocketIn(directory));
         return store with
@@ -39,6 +39,7 @@ internal static class MasterStore
             AdvertiseClientUrls = [socket],
             IsUnattended = true,
             PeersCopy = Path.Combine(directory, OwnFiles.StorePeers),
+            Tuning = store.Tuning with { MayCompress = () => store.Tuning.MayCompress() && !upgrades.MayGoBack() },
         };
     }
 

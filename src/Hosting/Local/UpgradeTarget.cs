@@ -7,5 +7,8 @@ internal sealed record UpgradeTarget(string Program, string? Exclusion)
 {
     public static UpgradeTarget NotInstalled { get; } = Excluded("it does not run as keelson.service");
 
+    /// <summary>Whether an earlier program may still come back, which must then be able to read the data.</summary>
+    public Func<bool> MayGoBack { get; init; } = static () => false;
+
     public static UpgradeTarget Excluded(string reason) => new("", reason);
 }

@@ -5,7 +5,6 @@ using Keelson.Hosting.Local;
 using Keelson.Machines.Plans;
 using Keelson.NodeAgent.Files;
 using Keelson.Rpc.Certificates;
-using Keelson.Store;
 
 namespace Keelson.Machines.Upgrades;
 
@@ -122,22 +121,18 @@ internal static class UpgradeFolder
         }
     }
 
-    /// <summary>Whether a guard may bring the previous program back. If that cannot be read, it may.</summary>
+    /// <summary><see cref="UpgradeRules.MayGoBack"/> for this machine.</summary>
     public static bool MayGoBack()
     {
         try
         {
-            return ReadState() is { IsGuarded: true };
+            return UpgradeRules.MayGoBack(ReadState(), hasFiles: Directory.Exists(Files));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return true;
+            return UpgradeRules.MayGoBack(state: null, hasFiles: Directory.Exists(Files));
         }
     }
-
-    /// <summary>For a store that the previous program must be able to read while it may come back.</summary>
-    public static EngineTuning Guarded(EngineTuning tuning, UpgradeTarget target) =>
-        tuning with { MayCompress = () => tuning.MayCompress() && (target.Exclusion is not null || !MayGoBack()) };
 
     /// <summary>The service and the guard both change the state, so each change sees the latest.</summary>
     /// <exception cref="IOException">The disk is full, for example.</exception>

@@ -58,7 +58,7 @@ internal sealed class UpgradeFollower(
     private bool Rest()
     {
         _troubles.Clear(Topic);
-        if (!IsUpgrading || UpgradeFolder.ReadState() is { IsOver: true })
+        if (!target.MayGoBack())
         {
             // The release from before an upgrade needs its own files until the upgrade has ended.
             MachineLife.In(directory).Convert(context.Warnings.WriteLine);

@@ -41,6 +41,15 @@ internal static class UpgradeRules
         _ => UpgradeStep.Wait,
     };
 
+    /// <summary>
+    /// Whether another program may still have to read this machine's data: from its check before an upgrade or a
+    /// rollback until the end of the watch, and while the guard stops the service to bring it back.
+    /// </summary>
+    /// <param name="state">Null if there is none, or it is unreadable.</param>
+    /// <param name="hasFiles">Whether the folder has the files of an upgrade.</param>
+    public static bool MayGoBack(UpgradeState? state, bool hasFiles) =>
+        state is { IsGuarded: true } or { IsChanging: true } || (hasFiles && state is not { IsOver: true });
+
     /// <summary>The machine had the release, and now runs a program that the guard has not installed.</summary>
     public static UpgradeState Replace(UpgradeState state) =>
         state with { Phase = RolloutPhase.Returned, Reason = "its program was replaced by hand" };

@@ -1,5 +1,6 @@
 using Keelson.Hosting.Local;
 using Keelson.Machines.Status;
+using Keelson.Machines.Upgrades;
 using Keelson.NodeAgent.Files;
 using Keelson.Tools.Processes;
 using Keelson.Tools.Units;
@@ -34,6 +35,8 @@ internal static class InstalledProgram
             return UpgradeTarget.Excluded("it runs on the .NET runtime, and not as one file");
         }
 
-        return endsPods ? UpgradeTarget.Excluded("a restart would end its pods") : new(program, Exclusion: null);
+        return endsPods
+            ? UpgradeTarget.Excluded("a restart would end its pods")
+            : new(program, Exclusion: null) { MayGoBack = UpgradeFolder.MayGoBack };
     }
 }

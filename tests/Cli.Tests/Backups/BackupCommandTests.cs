@@ -3,7 +3,10 @@ using Keelson.Client;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
+using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
+using Keelson.Processes;
+using Keelson.Support;
 
 namespace Keelson.Cli.Tests.Backups;
 
@@ -119,6 +122,36 @@ internal sealed class BackupCommandTests
         await StartRestoredAsync(machines, 2, file, machines.AddressOf(2));
         Assert.That(await ReadAsync(machines.ClientOf(2)), Is.EqualTo(["saved"]));
         await machines.ExpectStatusAsync(2, 0, "nodes         1 of 1 ready");
+    }
+
+    /// <summary>Method: the restore has a <c>/var/lib</c> of its own, with or without an upgrade's files.</summary>
+    [Test]
+    public async Task Restore_DuringAnUpgrade_WritesAStoreThatTheEarlierProgramReads()
+    {
+        string[] isolated = ["--map-root-user", "--mount"];
+        if ((await Subprocess.RunAsync("unshare", [.. isolated, "true"])).ExitCode != 0)
+        {
+            Assert.Ignore("this system allows no user namespace");
+        }
+
+        using var machines = new LoopbackMachines();
+        string file = $"{machines.DirectoryOf(1)}.tar";
+        await machines.UpAsync(1, "--simulated-nodes", "0");
+        await SucceedAsync(machines, 1, "backup", file);
+
+        Assert.That(await RestoreAsync(2, beside: UpgradeFolder.Files), Does.Not.Contain("compressed to"));
+        Assert.That(await RestoreAsync(3, beside: UpgradeFolder.Root), Does.Contain("compressed to"));
+
+        async Task<string> RestoreAsync(int machine, string beside)
+        {
+            const string Script = """
+                mount -t tmpfs none /var/lib; mkdir -p "$1"; file=$2 data=$3; shift 3
+                "$@" restore "$file" --data-dir "$data" && "$@" store inspect "$data/store"
+                """;
+            string[] words = ["sh", "-ec", Script, "sh", beside, file, machines.DirectoryOf(machine)];
+            return (await Subprocess.RunAsync("unshare", [.. isolated, .. words, .. KeelsonProcess.Program]))
+                .RequireSuccess();
+        }
     }
 
     /// <summary>Types the line that the restore prints, but stays on loopback and without containers.</summary>
