@@ -71,6 +71,11 @@ internal sealed record EngineTuning
     public Func<bool> MayCompress { get; init; } = static () => true;
 
     /// <summary>
+    /// Whether an empty store compresses at once. One that joins a cluster does not, because that may be in an upgrade.
+    /// </summary>
+    public bool CompressesWhenEmpty { get; init; } = true;
+
+    /// <summary>
     /// How long a store with a plain history stays open before it begins to compress: as long as an upgrade is watched.
     /// </summary>
     public TimeSpan CompressionDelay { get; init; } = TimeSpan.FromHours(1);

@@ -8,9 +8,9 @@ internal readonly record struct FileFormat(int Oldest, int Newest)
 {
     /// <summary>
     /// Version 2 is written only while the store has users, 3 only while its log has its own directory, 4 only with a
-    /// generation: older programs refuse them.
+    /// generation, 5 only once the history is compressed: older programs refuse them.
     /// </summary>
-    public static FileFormat Identity => new(1, 4);
+    public static FileFormat Identity => new(1, 5);
 
     /// <summary>Version 2 is written only once a leaf has been patched, 3 once the history is compressed.</summary>
     public static FileFormat Root => new(1, 3);

@@ -205,7 +205,10 @@ internal sealed partial class StoreNode
         // The process around an unattended store limits its own writes.
         AdmitsGrowth = fits => _options.IsInMemory || _options.IsUnattended
             || (ReachedQuotaBytes is null && _cluster!.Roster.AdmitsGrowth(_cluster.Identity.Member, fits)),
-        Tuning = _options.IsInMemory ? _options.Tuning.ForMemory() : _options.Tuning.ForMember(),
+        Tuning = (_options.IsInMemory ? _options.Tuning.ForMemory() : _options.Tuning.ForMember()) with
+        {
+            CompressesWhenEmpty = _cluster!.Start.Origin.IsFounder,
+        },
     }).Within(MemoryBytes);
 
     private Store.StoreOptions WithBackup(Store.StoreOptions engine)

@@ -5,6 +5,7 @@ internal static class StatePieceLayout
 {
     public const int KindOffset = 0;
     public const int DetailOffset = 1;
+    public const int CompressesOffset = 2;
     public const int HeaderBytes = 8;
 
     /// <summary>Begin, detail: the pieces continue from the receiver's position.</summary>

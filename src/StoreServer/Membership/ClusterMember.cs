@@ -28,7 +28,7 @@ internal sealed class ClusterMember : IAsyncDisposable
     private readonly CommitTracker _committed;
     private readonly FoundableNote _foundable;
     private readonly ILogger _logger;
-    private readonly AuthEnabledMark _users;
+    private readonly IdentityMarks _marks;
     private Task _reconciling = Task.CompletedTask;
     private MemberEngine? _member;
     private MemberChanges? _changes;
@@ -42,7 +42,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         _start = start;
         _platform = platform;
         _logger = platform.Logger;
-        _users = new AuthEnabledMark(start.Origin);
+        _marks = new IdentityMarks(start.Origin);
         _committed = new CommitTracker(start, platform);
         _foundable = new FoundableNote(platform);
         _network = new PeerNetwork(options, start, platform, meter, _committed)
@@ -214,8 +214,8 @@ internal sealed class ClusterMember : IAsyncDisposable
         };
     }
 
-    /// <inheritdoc cref="AuthEnabledMark.Mend"/>
-    public bool MendIdentity(Base.Seams.IDisk disk) => _users.Mend(disk);
+    /// <inheritdoc cref="IdentityMarks.Mend"/>
+    public bool MendIdentity(Base.Seams.IDisk disk) => _marks.Mend(disk);
 
     /// <inheritdoc cref="PeerNetwork.MendFiles"/>
     public void MendPeerFiles() => _network.MendFiles();
@@ -352,6 +352,7 @@ internal sealed class ClusterMember : IAsyncDisposable
                 FollowSettings(engine);
             }
 
+            _marks.FollowFormat(engine);
             if (state.AppliedTerm > _committed.Last.Term)
             {
                 // A new leader can now record its term.
@@ -364,7 +365,7 @@ internal sealed class ClusterMember : IAsyncDisposable
 
     private void FollowSettings(StoreEngine engine)
     {
-        _users.Follow(engine);
+        _marks.FollowUsers(engine);
         MemberRoster roster = Roster = MemberRoster.Read(engine);
         IsLearner = roster.Find(Identity.Member)?.IsLearner == true;
         _network.Follow(roster);

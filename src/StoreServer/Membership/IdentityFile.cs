@@ -28,6 +28,9 @@ internal static class IdentityFile
 
     /// <summary>Older programs would work with members of any generation.</summary>
     internal const int GenerationVersion = 4;
+
+    /// <summary>Older programs cannot read the history. The fields are those of the version before.</summary>
+    internal const int CompressionVersion = 5;
     internal const int MagicOffset = IdentityHeader.MagicOffset;
     internal const int ChecksumOffset = IdentityHeader.ChecksumOffset;
     internal const int VersionOffset = IdentityHeader.VersionOffset;
@@ -123,7 +126,7 @@ internal static class IdentityFile
 
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes[CountOffset..]);
         int version = BinaryPrimitives.ReadInt32LittleEndian(bytes[VersionOffset..]);
-        int trailerBytes = version == GenerationVersion ? TrailerBytes : 0;
+        int trailerBytes = version >= GenerationVersion ? TrailerBytes : 0;
         if (count is < 0 or > MembersMax || bytes.Length != HeaderBytes + (count * sizeof(ulong)) + trailerBytes)
         {
             return null;
@@ -142,6 +145,7 @@ internal static class IdentityFile
             Generation = Generation.Read(trailer),
             HasUsers = trailer.IsEmpty ? version >= UsersVersion : trailer[^2] != 0,
             HasSeparateLog = trailer.IsEmpty ? version == SeparateLogVersion : trailer[^1] != 0,
+            IsCompressing = version >= CompressionVersion,
         };
     }
 
@@ -149,7 +153,7 @@ internal static class IdentityFile
     {
         Invariant.Require(origin.FirstMembers.Count <= MembersMax);
         int version = VersionOf(origin);
-        byte[] trailer = version == GenerationVersion
+        byte[] trailer = version >= GenerationVersion
             ? [.. origin.Generation.Encode(), Convert.ToByte(origin.HasUsers), Convert.ToByte(origin.HasSeparateLog)]
             : [];
         byte[] bytes = [.. new byte[HeaderBytes + (origin.FirstMembers.Count * sizeof(ulong))], .. trailer];
@@ -172,6 +176,7 @@ internal static class IdentityFile
 
     private static int VersionOf(MemberOrigin origin) => origin switch
     {
+        { IsCompressing: true } => CompressionVersion,
         { Generation.Id: not 0 } => GenerationVersion,
         { HasSeparateLog: true } => SeparateLogVersion,
         { HasUsers: true } => UsersVersion,

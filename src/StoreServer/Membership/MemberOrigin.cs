@@ -17,7 +17,16 @@ internal sealed record MemberOrigin(NodeIdentity Identity, IReadOnlyList<MemberI
     /// </summary>
     public bool HasSeparateLog { get; init; }
 
+    /// <summary>The member's store compresses its history: a program that cannot read that must say so early.</summary>
+    public bool IsCompressing { get; init; }
+
     public Generation Generation { get; init; }
+
+    /// <summary>
+    /// Whether the member has founded its cluster, and not with a release from before generations. If its store is
+    /// still empty, the cluster has no earlier program to go back to.
+    /// </summary>
+    public bool IsFounder => FirstMembers.Count > 0 && Generation.Id != 0;
 
     /// <summary>The origin of a member that starts for the first time.</summary>
     public static MemberOrigin Of(StoreServerOptions options) =>

@@ -85,6 +85,7 @@ internal sealed class IdentityChange(MemberFacts facts, MemberPlatform platform,
         {
             HasUsers = facts.Origin?.HasUsers == true,
             HasSeparateLog = facts.Origin?.HasSeparateLog == true,
+            IsCompressing = facts.Origin?.IsCompressing == true,
         };
         if (facts.Content.HasFiles)
         {

@@ -92,6 +92,7 @@ internal sealed record NodeSettings
             LeafPatchShare = sizes.TreePieceBytes % 3 == 0 ? null : 1,
             ParentRecordsMax = 1 + (sizes.TreePieceBytes % 5),
             MayCompress = () => sizes.HistoryChunkBytes % 4 != 0,
+            CompressesWhenEmpty = sizes.HistoryChunkBytes % 3 == 0,
             CompressionDelay = TimeSpan.FromSeconds(sizes.HistoryChunkBytes % 7),
             // Training takes long, so only some runs have samples that are small enough for a dictionary.
             HistorySampleBytes = sizes.HistoryChunkBytes % 5 == 0 ? 8 << 10 : 4 << 20,

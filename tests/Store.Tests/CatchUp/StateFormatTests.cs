@@ -29,6 +29,7 @@ public sealed class StateFormatTests
         Dictionary<string, int> offsets = Document.Offsets("Piece");
         Assert.That(offsets["Kind"], Is.EqualTo(StatePieceLayout.KindOffset));
         Assert.That(offsets["Detail"], Is.EqualTo(StatePieceLayout.DetailOffset));
+        Assert.That(offsets["Compresses"], Is.EqualTo(StatePieceLayout.CompressesOffset));
         string rows = string.Join('\n', Document.Rows("Piece"));
         Assert.That(rows, Does.Contain(string.Join(
             ", ", Enum.GetValues<StatePieceKind>().Select(kind => $"{(int)kind} {kind}"))));

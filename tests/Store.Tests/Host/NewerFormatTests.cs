@@ -83,7 +83,7 @@ public sealed class NewerFormatTests : IDisposable
 
     /// <summary>A newer server raises only this version when older programs would misread its directory.</summary>
     [Test]
-    public void Open_OfANewerServersDirectory_NamesItsIdentity([Values(2, 3, 4)] int version)
+    public void Open_OfANewerServersDirectory_NamesItsIdentity([Values(2, 5, 6)] int version)
     {
         byte[] identity = new byte[40];
         BinaryPrimitives.WriteUInt32LittleEndian(identity, IdentityHeader.Magic);

@@ -52,6 +52,16 @@ internal sealed class IdentityFileTests
     }
 
     [Test]
+    public void Identity_OfAStoreThatCompresses_KeepsItsMarks([Values(0, 1)] int id, [Values] bool hasUsers)
+    {
+        Generation generation = id == 0 ? default : new Generation(1, GenerationKind.Restored, 2, 3);
+        MemberOrigin origin =
+            Origin with { Generation = generation, HasUsers = hasUsers, HasSeparateLog = true, IsCompressing = true };
+        IdentityFile.Write(_disk, origin);
+        Assert.That(IdentityFile.TryRead(_disk)! with { FirstMembers = origin.FirstMembers }, Is.EqualTo(origin));
+    }
+
+    [Test]
     public void Document_Offsets_MatchTheCode()
     {
         string document = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/formats/identity.md");

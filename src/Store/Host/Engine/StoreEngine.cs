@@ -139,6 +139,9 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     /// <summary><see cref="BytesOnDisk"/> after compression: what the files take.</summary>
     public long StoredBytes => Math.Max(0, BytesOnDisk - _maintenance.Sizes.SavedBytes);
 
+    /// <inheritdoc cref="History.HistoryStore.IsCompressing"/>
+    public bool IsCompressing => _parts.History.IsCompressing;
+
     /// <summary>Live bytes, including those written since the last count; the quota applies to them.</summary>
     public long BytesInUse
     {

@@ -39,7 +39,7 @@ internal sealed class MaintenanceLoop
     private readonly ReclaimPass _pass;
     private readonly SlowWrites _slowWrites;
     private readonly UnusedCaches _unusedCaches;
-    private readonly CompressionStart _compression = null!;
+    private readonly long _openedAt;
     private volatile Box _sizes;
     private StoreState? _lastState;
     private Revision _lastPass;
@@ -89,7 +89,7 @@ internal sealed class MaintenanceLoop
     public required IClock Clock
     {
         get;
-        init => (field, _compression) = (value, new CompressionStart(_parts, value.MonotonicMilliseconds));
+        init => (field, _openedAt) = (value, value.MonotonicMilliseconds);
     }
 
     /// <inheritdoc cref="Checkpointer.Roots"/>
@@ -384,7 +384,12 @@ internal sealed class MaintenanceLoop
             return;
         }
 
-        _compression.BeginIfDue(Clock.MonotonicMilliseconds);
+        // Release 0.6.0 cannot open the store after this root, so whoever has upgraded it gets time to go back.
+        if (Clock.MonotonicMilliseconds - _openedAt >= _parts.Tuning.CompressionDelay.TotalMilliseconds)
+        {
+            _parts.CompressIfAllowed();
+        }
+
         _limits.WasCheckpointRefused = !_checkpointer.TryWrite(start);
         if (_limits.WasCheckpointRefused)
         {

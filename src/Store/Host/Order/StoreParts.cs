@@ -159,8 +159,7 @@ internal sealed class StoreParts : IDisposable
                 RootSlots.MakeDurable(disk, parts.Roots[0]);
             }
 
-            // An empty store has no earlier program to go back to.
-            if (parts.Roots.Count == 0 && parts.Log.LastIndex.Value == 0)
+            if (parts.Roots.Count == 0 && parts.Log.LastIndex.Value == 0 && options.Tuning.CompressesWhenEmpty)
             {
                 parts.CompressIfAllowed();
             }
@@ -198,7 +197,7 @@ internal sealed class StoreParts : IDisposable
     /// <inheritdoc cref="HistoryStore.BeginCompressing"/>
     public void CompressIfAllowed()
     {
-        if (Tuning.MayCompress())
+        if (!History.IsCompressing && Tuning.MayCompress())
         {
             History.BeginCompressing();
         }

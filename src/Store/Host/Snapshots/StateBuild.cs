@@ -97,7 +97,8 @@ internal sealed class StateBuild : IDisposable
         ReadOnlySpan<byte> body = piece[StatePieceLayout.HeaderBytes..];
         return kind switch
         {
-            StatePieceKind.Begin => Begin(body, resumes: detail == StatePieceLayout.Resumes),
+            StatePieceKind.Begin => Begin(
+                body, resumes: detail == StatePieceLayout.Resumes, piece[StatePieceLayout.CompressesOffset] != 0),
             StatePieceKind.Frames => AddFrames(body),
             StatePieceKind.Entries => AddEntries((AuxiliaryTree)detail, body),
             StatePieceKind.End => End(),
@@ -116,7 +117,6 @@ internal sealed class StateBuild : IDisposable
     private void Begin(RootRecord? own)
     {
         _parts = StoreParts.CreateBeside(new SharedDisk(_live.Disk), _options, _live.NumbersBeside, own);
-        // Frames arrive uncompressed, so the format is the receiver's choice.
         if (_live.History.IsCompressing)
         {
             _parts.History.BeginCompressing();
@@ -167,7 +167,7 @@ internal sealed class StateBuild : IDisposable
         }
     }
 
-    private string? Begin(ReadOnlySpan<byte> body, bool resumes)
+    private string? Begin(ReadOnlySpan<byte> body, bool resumes, bool senderCompresses)
     {
         if (body.Length != RootLayout.MetadataBytes || (resumes && Position.IsStart))
         {
@@ -178,6 +178,12 @@ internal sealed class StateBuild : IDisposable
         {
             Close();
             Begin(own: null);
+        }
+
+        // Such a cluster has left 0.6.0 for good, and its disks may have no room for a plain history.
+        if (senderCompresses)
+        {
+            _parts.CompressIfAllowed();
         }
 
         ForgetEntries();

@@ -165,6 +165,8 @@ internal sealed class StateSource : IDisposable
         header.Clear();
         header[StatePieceLayout.KindOffset] = (byte)kind;
         header[StatePieceLayout.DetailOffset] = detail;
+        header[StatePieceLayout.CompressesOffset] =
+            Convert.ToByte(kind == StatePieceKind.Begin && _snapshot.History.IsCompressing);
         _piece.Advance(StatePieceLayout.HeaderBytes);
     }
 }
