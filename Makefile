@@ -1,6 +1,6 @@
 # `make` alone lists the targets. The scripts are in eng/ and bench/cases/.
 .DEFAULT_GOAL := help
-.PHONY: run cluster masters build package unit check lint test format compare-kinds help fuzz compare simulate chaos
+.PHONY: run cluster masters build store package unit check lint test format compare-kinds help fuzz compare simulate chaos
 .PHONY: chaos-masters chaos-apps overload mutants test-memory test-connections bench profile test-all docs
 
 ##@ Build and run
@@ -16,9 +16,13 @@ masters: ## Run three masters and kill the leader during a rollout (needs root)
 ## NODES=2
 	@eng/masters.sh rollout --nodes "$(or $(NODES),2)"
 
-build: ## Build the native executable in out/keelson
+build: ## Build the native executables keelson and keelson-store in out/keelson
 ## PLATFORM=linux-arm64
 	@PLATFORM="$(PLATFORM)" eng/build.sh
+
+store: ## Build only keelson-store, which replaces etcd
+## PLATFORM=linux-arm64
+	@PLATFORM="$(PLATFORM)" eng/build.sh store
 
 package: ## Build NuGet packages, a .deb, a tarball and an image in out/package
 ## PLATFORM=linux-arm64

@@ -22,9 +22,9 @@ beside_etcd() {
         || fail "etcd could not be fetched, which needs Debian: name a program of your own with ETCD=PATH"
     local yardstick=${ETCD:-.peers/etcd-server-forky/usr/bin/etcd}
     "$yardstick" --version >/dev/null || fail "$yardstick does not run: name an etcd with ETCD=PATH"
-    find_program
+    find_store
     etcd=$(etcd_at "$yardstick")
-    keelson="keelson=$program store"
+    keelson="keelson=$store"
     servers=("$etcd" "$keelson")
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packs the program for machines: a tarball and a Debian package.
+# Packs the program for machines, with the keelson-store beside it if there is one: a tarball and a Debian package.
 # usage: eng/archives.sh PROGRAM VERSION FOLDER
 source "$(dirname "$0")/environment.sh"
 
@@ -12,9 +12,10 @@ trap 'rm -rf "$work"' EXIT
 umask 022
 
 pack_tarball() {
-    install -D -m 755 "$program" "$work/tar/keelson"
+    install_programs "$program" "$work/tar"
     install -m 644 LICENSE "$work/tar"
-    tar -C "$work/tar" --owner 0 --group 0 -czf "$folder/keelson-$version-linux-$architecture.tar.gz" keelson LICENSE
+    (cd "$work/tar" && tar --owner 0 --group 0 -cz keelson* LICENSE) \
+        >"$folder/keelson-$version-linux-$architecture.tar.gz"
 }
 
 # Read from the file, because dpkg-shlibdeps knows neither another architecture nor OpenSSL, which is loaded later.
@@ -34,7 +35,7 @@ write_changelog() {
 
 pack_debian() {
     local root=$work/deb
-    install -D -m 755 "$program" "$root/usr/bin/keelson"
+    install_programs "$program" "$root/usr/bin"
     install -D -m 644 LICENSE "$root/usr/share/doc/keelson/copyright"
     install -D -m 755 -t "$root/DEBIAN" eng/package/debian/{postinst,prerm,postrm}
     write_changelog | gzip -9n >"$root/usr/share/doc/keelson/changelog.gz"

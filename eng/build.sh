@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Publishes the program to out/keelson: one native file that needs no .NET. Without a C compiler, which links it, the
-# program is built for the .NET runtime, which must then be on the machine.
+# Publishes keelson and keelson-store to out/keelson: native files that need no .NET. Without a C compiler, which links
+# them, they are built for the .NET runtime, which must then be on the machine.
+# usage: eng/build.sh [store]     with that word, only keelson-store
 # PLATFORM=linux-arm64 or linux-x64 in the environment: for machines of another kind than this one, in out/PLATFORM
 source "$(dirname "$0")/environment.sh"
 
@@ -27,7 +28,7 @@ restore() {
 }
 
 restore_quietly() {
-    dotnet restore src/Cli "${options[@]}" "$@" -v q >out/restore.log 2>&1
+    dotnet restore src/StoreProgram "${options[@]}" "$@" -v q >out/restore.log 2>&1
 }
 
 choose_kind() {
@@ -46,16 +47,34 @@ choose_kind() {
     restore || fail "the packages did not restore: $(cat out/restore.log)"
 }
 
+# $1: a project, $2: its executable, $3: how long that takes. Each is published apart, as they share names of files.
+publish() {
+    local folder=out/artifacts/publish/$rid/$2
+    say "publishing $2 (the first time takes $3 on two cores)"
+    rm -rf "$folder"
+    dotnet_with_progress publish "$1" --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
+        -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
+        -p:NativeDebugSymbols=false -p:CopyOutputSymbolsToPublishDirectory=false -o "$folder"
+    mkdir -p "$target"
+    if [ -e "$folder/$2.dll" ]; then
+        rm -f "$target.sources"
+        cp -a --remove-destination "$folder/." "$target"
+    else
+        cp --remove-destination "$folder/$2" "$target"
+    fi
+    say "$target/$2 is built ($(du -h "$target/$2" | cut -f 1))"
+}
+
+[[ ${1:-store} = store ]] || fail "expected the word store or none, found $1"
 sources=$(source_hash)
 say "restoring packages"
 mkdir -p out
 choose_kind
-say "publishing to $target (the first time takes about ten minutes on two cores)"
-rm -rf "$target" "$target.sources"
-dotnet_with_progress publish src/Cli --no-restore -c "$configuration" "${options[@]}" "${kind[@]}" \
-    -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false \
-    -p:NativeDebugSymbols=false -p:CopyOutputSymbolsToPublishDirectory=false -o "$target"
-# Those of the libraries come all the same, and a native program has no use for them.
-rm -f "$target"/*.pdb
-echo "$sources" >"$target.sources"
-say "$target/keelson is built ($(du -h "$target/keelson" | cut -f 1))"
+rm -f "$target.store-sources"
+[ $# -gt 0 ] || rm -rf "$target" "$target.sources"
+publish src/StoreProgram keelson-store "a few minutes"
+echo "$sources" >"$target.store-sources"
+if [ $# -eq 0 ]; then
+    publish src/Cli keelson "about ten minutes"
+    echo "$sources" >"$target.sources"
+fi

@@ -95,6 +95,14 @@ find_program() {
     program=${program:-out/keelson/keelson}
 }
 
+# Sets store, the command of a store server: that of SERVER, or the native keelson-store, built unless it is current.
+find_store() {
+    store=${SERVER:-${KEELSON_PROGRAM:-out/keelson/keelson-store}}
+    [ -n "${SERVER:-${KEELSON_PROGRAM:-}}" ] || [ "$(cat out/keelson.store-sources 2>/dev/null)" = "$(source_hash)" ] ||
+        eng/build.sh store
+    [[ $store = *keelson-store ]] || store+=" store"
+}
+
 # Sets program: the native executable if it was built from these sources, otherwise a build for the .NET runtime.
 # $1: a folder for that build, so that later builds do not replace the files of a running program.
 prepare_program() {
@@ -139,6 +147,14 @@ architecture() {
         linux-x64) echo amd64 ;;
         linux-arm64) echo arm64 ;;
     esac
+}
+
+# Copies keelson, and the keelson-store beside it if there is one. $1: the former's path, $2: a folder
+install_programs() {
+    local small
+    small=$(dirname "$1")/keelson-store
+    install -D -m 755 "$1" "$2/keelson"
+    [ ! -f "$small" ] || install -m 755 "$small" "$2"
 }
 
 product_version() { sed -n 's|.*<Version>\(.*\)</Version>.*|\1|p' Directory.Build.props; }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Packs the program as a container image, and writes the manifest that runs three store members from it. The image has
-# no shell: only the program, the libraries of this system that it needs, public CAs and time zones.
+# no shell: only the program, the keelson-store beside it, the libraries of this system that they need, public CAs and
+# time zones.
 # usage: eng/image.sh PROGRAM VERSION FOLDER     exits with 3 if this system lacks a library of the image
 source "$(dirname "$0")/environment.sh"
 source eng/oci.sh
@@ -10,6 +11,7 @@ program=$1 version=$2 folder=$3
 user=65532
 # Docker gives a new volume the owner of the folder that it covers. All but the first are usual with etcd's image.
 data_folders=(var/lib/keelson var/lib/etcd var/etcd etcd-data etcd data)
+variables='"PATH=/usr/local/bin:/usr/bin", "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"'
 work=$(mktemp -d)
 root=$work/root
 trap 'rm -rf "$work"' EXIT
@@ -65,14 +67,18 @@ add_libraries_of() {
 }
 
 add_program() {
-    local loader
-    install -D -m 755 "$program" "$root/usr/bin/keelson"
+    local loader store=/usr/bin/keelson
+    install_programs "$program" "$root/usr/bin"
+    if [ -e "$root/usr/bin/keelson-store" ]; then
+        store=/usr/bin/keelson-store
+        variables+=', "KEELSON_STORE_PROGRAM='$store'"'
+    fi
     install -D -m 644 LICENSE "$root/usr/share/doc/keelson/copyright"
     # etcd's image has its program here, and under that name ours is the store.
     mkdir -p "$root/usr/local/bin"
-    ln -s /usr/bin/keelson "$root/usr/local/bin/etcd"
+    ln -s "$store" "$root/usr/local/bin/etcd"
     # Health checks that were written for that image call `etcdctl endpoint health`.
-    ln -s /usr/bin/keelson "$root/usr/local/bin/etcdctl"
+    ln -s "$store" "$root/usr/local/bin/etcdctl"
     add_libraries_of "$program"
     # .NET loads OpenSSL at its first use.
     add_library libssl.so.3
@@ -130,7 +136,7 @@ write_image "$work/layer" "localhost/keelson:$version" '{
     "Cmd": ["/usr/local/bin/etcd"],
     "ExposedPorts": {"2379/tcp": {}, "2380/tcp": {}},
     "WorkingDir": "/var/lib/keelson",
-    "Env": ["PATH=/usr/local/bin:/usr/bin", "SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt"],
+    "Env": ['"$variables"'],
     "Labels": {"org.opencontainers.image.title": "Keelson", "org.opencontainers.image.version": "'"$version"'"}
 }' "$folder/keelson-$version-image-$(architecture).tar"
 sed "s/:VERSION\$/:$version/" eng/package/store.yaml >"$folder/keelson-$version-store.yaml"

@@ -26,7 +26,7 @@ if [ -e "$(program_folder)/keelson.dll" ]; then
         -p:PublishSingleFile=true -p:IncludeNativeLibrariesForSelfExtract=true -p:EnableCompressionInSingleFile=true \
         -p:PublishDocumentationFiles=false -p:PublishReferencesDocumentationFiles=false -o "out/package/$rid"
 else
-    cp "$(program_folder)/keelson" "out/package/$rid/"
+    cp "$(program_folder)"/keelson{,-store} "out/package/$rid/"
 fi
 eng/archives.sh "out/package/$rid/keelson" "$version" out/package
 # The script has said why if this system cannot make the image.

@@ -8,7 +8,7 @@ folder=out/profile
 
 # The usual build, except that it is not stripped. MSBuild would not link again for that alone, now or the next time.
 build_with_symbols() (
-    forget_link() { rm -f artifacts/bin/Keelson.Cli/*/native/keelson; }
+    forget_link() { rm -f artifacts/bin/Keelson.{Cli,StoreProgram}/*/native/keelson{,-store}; }
     trap forget_link EXIT
     forget_link
     StripSymbols=false PLATFORM='' eng/build.sh

@@ -4,8 +4,8 @@
 source "$(dirname "$0")/../lib.sh"
 
 [ -n "${FLAGS:-}" ] || fail "expected the flags to compare, as in FLAGS='--peer-auto-tls'"
-find_program
-servers=("without=$program store" "with=$program store $FLAGS")
+find_store
+servers=("without=$store" "with=$store $FLAGS")
 compare put get --members "${MEMBERS:-1}"
 paced put 1000 --members "${MEMBERS:-1}"
 finish

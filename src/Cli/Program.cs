@@ -1,24 +1,27 @@
-using System.CommandLine.Help;
+using System.Diagnostics.CodeAnalysis;
 using Keelson.ApiServer;
 using Keelson.Cli.Commands;
-using Keelson.EtcdServer.Logging;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.Tools.Serving;
+using Keelson.Tools.Stores;
 
 namespace Keelson.Cli;
 
 /// <summary>The entry point; each command has its own file.</summary>
 internal static class Program
 {
-    private const string Description = "Keelson runs a Kubernetes cluster and an etcd-compatible key-value store";
+    private const string StoreOnlySwitch = "Keelson.IsStoreOnly";
 
     /// <summary>
-    /// By default System.CommandLine ends the process two seconds after a signal. Commands need longer to stop in
-    /// order.
+    /// The native compiler keeps the entry point of each assembly that it uses. In <c>keelson-store</c> this is
+    /// constant, so that the other commands are left out.
     /// </summary>
-    private static readonly InvocationConfiguration Running = new() { ProcessTerminationTimeout = null };
+    [FeatureSwitchDefinition(StoreOnlySwitch)]
+    private static bool IsStoreOnly => AppContext.TryGetSwitch(StoreOnlySwitch, out bool isOn) && isOn;
 
-    public static async Task<int> Main(string[] args)
+    public static Task<int> Main(string[] args) => IsStoreOnly ? StoreEntry.RunAloneAsync(args) : RunWholeAsync(args);
+
+    private static async Task<int> RunWholeAsync(string[] args)
     {
         if (CniPlugin.IsCalled(args))
         {
@@ -26,30 +29,20 @@ internal static class Program
                 Environment.GetEnvironmentVariable, Console.OpenStandardInput(), Console.OpenStandardOutput());
         }
 
-        // A failure to write progress or errors to stderr must not end the command.
-        Console.SetError(
-            new StreamWriter(LogTargets.Open(["stderr"], null, TimeProvider.System)) { AutoFlush = true });
+        CommandEntry.PrepareProcess();
         if (!OperatingSystem.IsLinux())
         {
             return await RunOutsideLinuxAsync(args);
         }
 
-        ProvideHome();
         (string program, args) = StoreCommand.SkipEntrypoint(StoreCommand.ReadProgramPath(), args);
-        if (HealthCommand.IsEtcdctl(program))
+        if (!HealthCommand.IsEtcdctl(program) && StoreCommand.FindFlags(program, args) is { } flags)
         {
-            return await HealthCommand.RunAsEtcdctlAsync(args);
+            await StoreHandover.TryAsync(StoreCommand.IsEtcd(program) ? program : null, flags);
         }
 
-        // etcd's flags follow the syntax of Go's flag package, so the store's own parser reads them.
-        if (StoreCommand.FindFlags(program, args) is { } flags)
+        if (await StoreEntry.TryRunAsync(program, args) is { } exitCode)
         {
-            int exitCode = await StoreCommand.RunAsync(flags);
-            if (exitCode == ExitCode.Success && StoreCommand.IsEtcd(program))
-            {
-                StopSignals.Reraise();
-            }
-
             return exitCode;
         }
 
@@ -75,56 +68,39 @@ internal static class Program
         return code;
     }
 
-    public static RootCommand CreateCommands()
-    {
-        var root = new RootCommand(Description)
-        {
-            SetupCommand.Create().InGroup(HelpGroup.Cluster),
-            UpCommand.Create().InGroup(HelpGroup.Cluster),
-            StatusCommand.Create().InGroup(HelpGroup.Cluster),
-            DashboardCommand.Create().InGroup(HelpGroup.Cluster),
-            HistoryCommand.Create().InGroup(HelpGroup.Cluster),
-            KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
-            CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
-            ConfigCommand.Create().InGroup(HelpGroup.Cluster),
-            UpgradeCommand.Create().InGroup(HelpGroup.Cluster),
-            RotateCommand.Create().InGroup(HelpGroup.Cluster),
-            BackupCommand.Create().InGroup(HelpGroup.Cluster),
-            RestoreCommand.Create().InGroup(HelpGroup.Cluster),
-            InstallCommand.Create().InGroup(HelpGroup.Cluster),
-            UninstallCommand.Create().InGroup(HelpGroup.Cluster),
-            EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
-            TokenCommand.Create().InGroup(HelpGroup.Machines),
-            JoinCommand.Create().InGroup(HelpGroup.Machines),
-            LogsCommand.Create().InGroup(HelpGroup.Machines),
-            SupportCommand.Create().InGroup(HelpGroup.Machines),
-            LeaveCommand.Create().InGroup(HelpGroup.Machines),
-            ReconnectCommand.Create().InGroup(HelpGroup.Machines),
-            StoreCommand.Create().InGroup(HelpGroup.Store),
-            KeysCommand.Create().InGroup(HelpGroup.Store),
-            GatewayCommand.Create().InGroup(HelpGroup.Store),
-            GrpcProxyCommand.Create().InGroup(HelpGroup.Store),
-            ImportCommand.Create().InGroup(HelpGroup.Store),
-            MirrorCommand.Create().InGroup(HelpGroup.Store),
-            ApiServerCommand.Create().InGroup(HelpGroup.Components),
-            ControllersCommand.Create().InGroup(HelpGroup.Components),
-            SchedulerCommand.Create().InGroup(HelpGroup.Components),
-            NodeCommand.Create().InGroup(HelpGroup.Components),
-            ProxyCommand.Create().InGroup(HelpGroup.Components),
-        };
-        root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
-        return root;
-    }
-
-    /// <summary>.NET looks for certificates in the user's home for each chain, and throws if there is none.</summary>
-    private static void ProvideHome()
-    {
-        if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME"))
-            && Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is "" or "/")
-        {
-            Environment.SetEnvironmentVariable("HOME", "/");
-        }
-    }
+    public static RootCommand CreateCommands() => CommandEntry.RootOf(
+        SetupCommand.Create().InGroup(HelpGroup.Cluster),
+        UpCommand.Create().InGroup(HelpGroup.Cluster),
+        StatusCommand.Create().InGroup(HelpGroup.Cluster),
+        DashboardCommand.Create().InGroup(HelpGroup.Cluster),
+        HistoryCommand.Create().InGroup(HelpGroup.Cluster),
+        KubeconfigCommand.Create().InGroup(HelpGroup.Cluster),
+        CertificatesCommand.Create().InGroup(HelpGroup.Cluster),
+        ConfigCommand.Create().InGroup(HelpGroup.Cluster),
+        UpgradeCommand.Create().InGroup(HelpGroup.Cluster),
+        RotateCommand.Create().InGroup(HelpGroup.Cluster),
+        BackupCommand.Create().InGroup(HelpGroup.Cluster),
+        RestoreCommand.Create().InGroup(HelpGroup.Cluster),
+        InstallCommand.Create().InGroup(HelpGroup.Cluster),
+        UninstallCommand.Create().InGroup(HelpGroup.Cluster),
+        EnvtestCommand.Create().InGroup(HelpGroup.Cluster),
+        TokenCommand.Create().InGroup(HelpGroup.Machines),
+        JoinCommand.Create().InGroup(HelpGroup.Machines),
+        LogsCommand.Create().InGroup(HelpGroup.Machines),
+        SupportCommand.Create().InGroup(HelpGroup.Machines),
+        LeaveCommand.Create().InGroup(HelpGroup.Machines),
+        ReconnectCommand.Create().InGroup(HelpGroup.Machines),
+        StoreCommand.Create().InGroup(HelpGroup.Store),
+        KeysCommand.Create().InGroup(HelpGroup.Store),
+        GatewayCommand.Create().InGroup(HelpGroup.Store),
+        GrpcProxyCommand.Create().InGroup(HelpGroup.Store),
+        ImportCommand.Create().InGroup(HelpGroup.Store),
+        MirrorCommand.Create().InGroup(HelpGroup.Store),
+        ApiServerCommand.Create().InGroup(HelpGroup.Components),
+        ControllersCommand.Create().InGroup(HelpGroup.Components),
+        SchedulerCommand.Create().InGroup(HelpGroup.Components),
+        NodeCommand.Create().InGroup(HelpGroup.Components),
+        ProxyCommand.Create().InGroup(HelpGroup.Components));
 
     private static async Task<int> RunOutsideLinuxAsync(string[] args)
     {
@@ -141,10 +117,9 @@ internal static class Program
     /// <summary>Without the other commands, whose defaults are Linux's.</summary>
     private static Task<int> RunKeysAsync(string[] args)
     {
-        var root = new RootCommand(Description) { KeysCommand.Create().InGroup(HelpGroup.Store) };
-        root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
+        RootCommand root = CommandEntry.RootOf(KeysCommand.Create().InGroup(HelpGroup.Store));
         // A key may begin with @, which would name a file of further arguments.
-        return RunAsync(root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null }));
+        return CommandEntry.RunAsync(root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null }));
     }
 
     /// <param name="isUpstream">Whether the program was started by kube-apiserver's name.</param>
@@ -162,7 +137,7 @@ internal static class Program
                 .Parse(isUpstream ? KubeApiServerLine.Translate(args) : KubeApiServerLine.WithoutUnused(args));
             // Without the help page, which would bury the error in the output of a test or a pod.
             return result.Errors.Count == 0
-                ? await RunAsync(result)
+                ? await CommandEntry.RunAsync(result)
                 : throw new FormatException(string.Join('\n', result.Errors.Select(static error => error.Message)));
         }
         catch (FormatException exception)
@@ -176,14 +151,15 @@ internal static class Program
     {
         if (!MachineFlags.ReadsFile(args))
         {
-            return await RunAsync(SubcommandOrder.Parse(root, args));
+            return await CommandEntry.RunAsync(SubcommandOrder.Parse(root, args));
         }
 
         try
         {
             FlagSet typed = FlagSet.Parse(args[1..]);
             ParseResult flags = new MachineFlags(root).Merge(args[0], typed);
-            return await new SettingsGuard(MachineFlags.FindDirectory(typed)).RunAsync(() => RunAsync(flags));
+            var guard = new SettingsGuard(MachineFlags.FindDirectory(typed));
+            return await guard.RunAsync(() => CommandEntry.RunAsync(flags));
         }
         catch (Exception exception) when (exception is FormatException or IOException)
         {
@@ -191,7 +167,4 @@ internal static class Program
             return exception is FormatException ? ExitCode.Usage : ExitCode.Failure;
         }
     }
-
-    private static async Task<int> RunAsync(ParseResult result) =>
-        await LineChecks.ReportAsync(result) ?? await result.InvokeAsync(Running);
 }

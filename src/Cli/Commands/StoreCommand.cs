@@ -15,7 +15,7 @@ namespace Keelson.Cli.Commands;
 /// </summary>
 internal static class StoreCommand
 {
-    private const string Name = "store";
+    public const string Name = "store";
 
     /// <summary>
     /// etcd's flags, if the remaining arguments are etcd flags; null if they belong to a command. Started under etcd's

@@ -50,7 +50,7 @@ internal static class UpFlags
 
     private static readonly Option<string?> Scheduling = Define.Flag<string?>(
         "--scheduler-config", "Path to a KubeSchedulerConfiguration. Give every master the same.")
-        .AsPath(PathKind.SchedulerConfig);
+        .AsPath(ConfigPathKinds.Scheduler);
 
     private static readonly Option<bool> WithoutControllers =
         Define.Flag<bool>(FlagNames.DisableControllers, "Do not run the controllers.").Shared(FlagSharing.Masters);

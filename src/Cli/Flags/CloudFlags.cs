@@ -9,7 +9,7 @@ internal static class CloudFlags
     public static Option<string?> Config { get; } = Define.Flag<string?>(
         "--cloud-config",
         "Configuration file of the local cloud provider: zones, addresses, routes and load balancing.")
-        .AsPath(PathKind.CloudConfig);
+        .AsPath(ConfigPathKinds.Cloud);
 
     public static Option<string> Provider { get; } = Define.Text(
         "--cloud-provider", "", "Set to external to taint the node until a cloud provider initializes it.")

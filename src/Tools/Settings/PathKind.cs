@@ -2,8 +2,6 @@ using Keelson.Base.Input;
 using Keelson.EtcdServer.Logging;
 using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
-using Keelson.Hosting.Scheduling;
-using Keelson.Machines.Cloud;
 
 namespace Keelson.Tools.Settings;
 
@@ -22,10 +20,6 @@ internal sealed record PathKind(Func<string, string?>? Validate)
     public static PathKind FileOrNone { get; } = new(ValidateFile) { MayBeEmpty = true };
 
     public static PathKind OptionalFile { get; } = new(static path => Path.Exists(path) ? ValidateFile(path) : null);
-
-    public static PathKind SchedulerConfig { get; } = new(ValidateScheduler);
-
-    public static PathKind CloudConfig { get; } = new(ValidateCloud);
 
     /// <summary>A file to write, or "-" for the standard output.</summary>
     public static PathKind Log { get; } = OptionalFile with
@@ -81,7 +75,7 @@ internal sealed record PathKind(Func<string, string?>? Validate)
             : null;
     }
 
-    private static string? ValidateFile(string path)
+    public static string? ValidateFile(string path)
     {
         if (Directory.Exists(path))
         {
@@ -100,32 +94,6 @@ internal sealed record PathKind(Func<string, string?>? Validate)
             ? null
             : $"the socket of a container runtime, and {found}: start the runtime, or name its socket "
                 + $"(usually {string.Join(" or ", ContainerRuntimes.DefaultSockets.Take(2))})";
-    }
-
-    private static string? ValidateScheduler(string path)
-    {
-        try
-        {
-            _ = SchedulerSetup.Read(path);
-            return null;
-        }
-        catch (FormatException exception)
-        {
-            return ValidateFile(path) ?? $"a valid KubeSchedulerConfiguration: {exception.Message}";
-        }
-    }
-
-    private static string? ValidateCloud(string path)
-    {
-        try
-        {
-            _ = CloudFile.Read(path);
-            return null;
-        }
-        catch (IOException exception)
-        {
-            return ValidateFile(path) ?? $"a list of machines in JSON: {exception.GetBaseException().Message}";
-        }
     }
 
     /// <summary>Replaces each path in a flag's value by the result of a function.</summary>

@@ -38,6 +38,7 @@ internal static class ReferenceRules
         ["Dashboard"] = ["Base", "Client", "Objects", "Rpc"],
         ["Tools"] = ["Cluster", "Machines", "S3"],
         ["Cli"] = ["Dashboard", "Hosting", "Tools"],
+        ["StoreProgram"] = ["Cli"],
     };
 
     // Samples may only use published packages, like any other program.

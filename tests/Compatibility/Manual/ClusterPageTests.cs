@@ -55,12 +55,19 @@ internal sealed partial class ClusterPageTests : PageFixture
             machine.Run("etcdctl --endpoints unix://$PWD/data/store.sock get --prefix --keys-only /registry/deploy"),
             Does.Contain("/registry/deployments/default/web\n"));
         ManualPage store = readme.Section("Replace etcd");
+        string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
+        if (!machine.Try("test -e out/keelson/keelson-store").Succeeded)
+        {
+            // A build for the .NET runtime has it in another folder.
+            machine.Replacements["out/keelson/keelson-store"] =
+                $"dotnet '{PeerPrograms.Root}/artifacts/bin/Keelson.StoreProgram/{configuration}/keelson-store.dll'";
+        }
+
         machine.Start(store.Commands.First());
         machine.Await("etcdctl endpoint health");
         machine.Follow(store, store.Commands.Skip(1));
 
         ManualPage operators = ManualPage.Read(Operators);
-        string configuration = Path.GetFileName(TestContext.CurrentContext.TestDirectory);
         string build = Path.Combine(PeerPrograms.Root, "artifacts/bin/Keelson.Samples.Operator", configuration);
         string[] account = [.. operators.Section("In a pod").Commands];
         machine.Replacements["dotnet run --project samples/Operator -- --manifests"] =

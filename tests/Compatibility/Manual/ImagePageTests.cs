@@ -25,8 +25,7 @@ internal sealed class ImagePageTests : PageFixture
         machine.Profile = [.. machine.Profile, $"export ETCDCTL_ENDPOINTS={service}:2379"];
         machine.Await("etcdctl put ship beagle");
         Assert.That(
-            machine.Run("ps -C keelson -o uid=,args= | awk '$3 == \"store\" { print $1 }'"),
-            Is.EqualTo("65532\n65532\n65532\n"));
+            machine.Run("ps -C keelson-store -o uid= | tr -d ' '"), Is.EqualTo("65532\n65532\n65532\n"));
         Assert.That(machine.Run("kubectl exec keelson-store-0 -- etcd --version"), Does.StartWith("etcd Version"));
 
         // All members come back at other addresses.
