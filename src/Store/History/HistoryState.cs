@@ -22,7 +22,7 @@ internal sealed record HistoryState
     /// </summary>
     public required byte[] OpenIndex { get; init; }
 
-    public SparseIndexView OpenIndexView => new(OpenIndex, Segments is [.., { IsCompressed: true }]);
+    internal SparseIndexView OpenIndexView => new(OpenIndex, Segments is [.., { IsCompressed: true }]);
 
     /// <summary>The batch boundary at which this state was taken.</summary>
     public required HistoryPosition Position { get; init; }

@@ -16,5 +16,5 @@ internal sealed record WrittenPart(int End, int StoredEnd, bool IsCompressed, by
     public bool IsPlain => End > 0 && !IsCompressed;
 
     /// <summary>All blocks; none once the index is only in the footer.</summary>
-    public BlockTable Table => new(new SparseIndexView(Index, IsCompressed), End, StoredEnd);
+    internal BlockTable Table => new(new SparseIndexView(Index, IsCompressed), End, StoredEnd);
 }
