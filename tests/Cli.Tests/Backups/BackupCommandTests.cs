@@ -6,7 +6,6 @@ using Keelson.Hosting.Local.Life;
 using Keelson.Machines.Upgrades;
 using Keelson.Objects.CoreV1;
 using Keelson.Processes;
-using Keelson.Support;
 
 namespace Keelson.Cli.Tests.Backups;
 
