@@ -81,6 +81,9 @@ internal sealed class Checkpointer
     /// <summary>Bytes that the last checkpoint wrote; 0 before the first.</summary>
     public long LastWrittenBytes { get; private set; }
 
+    /// <summary>Bytes that all checkpoints and spills have written since the store was opened.</summary>
+    public long WrittenBytes => _files.WrittenBytes;
+
     /// <summary>The tree segments that only spills of this store have written.</summary>
     private IEnumerable<TreeSegment> Spilled => _pages.Segments.Where(segment => segment.Number > _lastNamedSegment);
 
@@ -145,6 +148,9 @@ internal sealed class Checkpointer
             RemoveEmptySpilled();
         });
     }
+
+    /// <summary>Closes and removes the files of a checkpoint that has met damage.</summary>
+    public void Abandon() => _files.Abandon();
 
     /// <summary>Writes the newest root to the other slot too. No start needs the log before it then.</summary>
     public void RepeatRoot()

@@ -129,9 +129,7 @@ internal sealed class MaintenanceLoop
                 WriteRequested(start!);
                 break;
             case MaintenanceStep.RequestCheckpoint:
-                _requested = true;
-                IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
-                _apply.RunBetweenBatches(state => Begin(state, sparse));
+                RequestCheckpoint();
                 break;
             case MaintenanceStep.Reclaim:
                 Reclaim();
@@ -170,6 +168,18 @@ internal sealed class MaintenanceLoop
             IsIdle = _isIdle,
             CheckpointFits = _reserve.Fits(0),
         };
+    }
+
+    private void RequestCheckpoint()
+    {
+        _requested = true;
+        IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
+        if (sparse.Count > 0)
+        {
+            _pass.NoteMovedPages();
+        }
+
+        _apply.RunBetweenBatches(state => Begin(state, sparse));
     }
 
     private void WriteRequested(CheckpointStart start)
@@ -262,7 +272,34 @@ internal sealed class MaintenanceLoop
 
         if (_parts.Tuning.SleepsWhenIdle)
         {
+            ShrinkTree(state);
             DoUnlessFull(ShrinkLog);
+        }
+    }
+
+    /// <summary>Moves the live pages to a new file, and writes roots until none names the old ones.</summary>
+    private void ShrinkTree(StoreState state)
+    {
+        if (state.AppliedIndex != _checkpointer.CheckpointedIndex || state.Before is not null
+            || !_reclaimer.IsTreeWorthRewriting(_checkpointer.WrittenBytes))
+        {
+            return;
+        }
+
+        // The pages that the last batch has replaced keep their files until the next batch ends.
+        _parts.Pages.Freeze();
+        try
+        {
+            for (int round = 0; round < ReclaimPass.CheckpointsPerRound && _reserve.Fits(0); round++)
+            {
+                _parts.Pages.Evict();
+                Write(_checkpointer.Begin(state, _reclaimer.SparseTreeSegments(thorough: true)));
+            }
+        }
+        catch (Exception exception) when (StoreDamageException.Find(exception) is not null)
+        {
+            // All writes are saved. Reads and the scrubber report the damage, while the store can still be repaired.
+            _checkpointer.Abandon();
         }
     }
 
@@ -349,11 +386,14 @@ internal sealed class MaintenanceLoop
     private bool BeginsPass(StoreState state)
     {
         long garbageMin = Math.Max(_sizes.Value.InUseBytes, _parts.History.Options.SegmentBytesMax / GarbageDivisor);
-        if (state.Revision == _lastPass || _sizes.Value.OnDiskBytes - _sizes.Value.InUseBytes <= garbageMin)
+        bool hasGarbage = _sizes.Value.OnDiskBytes - _sizes.Value.InUseBytes > garbageMin;
+        if (state.Revision == _lastPass || !(hasGarbage || _reclaimer.IsTreeWorthRewriting(_checkpointer.WrittenBytes)))
         {
             return false;
         }
 
+        // The pages that the last batch has replaced keep their files until the next batch ends.
+        WantBatch();
         _lastPass = state.Revision;
         _pass.Request();
         return true;

@@ -14,7 +14,7 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     /// A tree segment is emptied by one checkpoint and forgotten two later; its file is removed when both roots are
     /// newer.
     /// </summary>
-    private const int CheckpointsPerRound = 5;
+    public const int CheckpointsPerRound = 5;
 
     /// <summary>Under constant writes there is always more to reclaim, so the number of rounds is limited.</summary>
     private const int RoundsMax = 64;
@@ -22,6 +22,7 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     private int _requested;
     private volatile int _roundsLeft;
     private int _checkpointsLeft;
+    private bool _hasMovedPages;
     private long _began;
 
     /// <summary>True from the start of a pass until its last round has ended.</summary>
@@ -50,6 +51,11 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
         }
     }
 
+    /// <summary>
+    /// The next checkpoint empties tree segments. If it is the first of the pass, another round must free their files.
+    /// </summary>
+    public void NoteMovedPages() => _hasMovedPages |= _roundsLeft == RoundsMax;
+
     /// <summary>A checkpoint was written.</summary>
     public void Checkpointed() => _checkpointsLeft = Math.Max(0, _checkpointsLeft - 1);
 
@@ -64,6 +70,7 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
             return;
         }
 
+        (found, _hasMovedPages) = (found || _hasMovedPages, false);
         _checkpointsLeft = found ? CheckpointsPerRound : 0;
         _roundsLeft = found ? _roundsLeft - 1 : 0;
         if (!IsRunning)

@@ -29,6 +29,9 @@ internal sealed class Reclaimer
     /// </summary>
     private const int SparseDivisorThorough = 8;
 
+    /// <summary>A store at rest tolerates this fraction of its live pages as garbage.</summary>
+    private const int RestingDivisor = 3;
+
     private const int RootSlotCount = 2;
 
     /// <summary>Well below a request's timeout, also on a disk that reads leaves slowly.</summary>
@@ -198,6 +201,27 @@ internal sealed class Reclaimer
         }
 
         return sparse;
+    }
+
+    /// <summary>
+    /// Whether a store that is idle or closing should rewrite its tree files. Random keys make each checkpoint of a
+    /// load write most leaves again, and no later checkpoint may come that would free the old ones.
+    /// </summary>
+    /// <param name="writtenBytes">
+    /// What the store has written since it was opened. A short run does not pay for a large tree.
+    /// </param>
+    public bool IsTreeWorthRewriting(long writtenBytes)
+    {
+        long live = 0;
+        long garbage = 0;
+        foreach (TreeSegment segment in _parts.Pages.Segments)
+        {
+            live += segment.LiveBytes;
+            garbage += segment.Bytes - segment.LiveBytes;
+        }
+
+        return garbage > Math.Max(live / RestingDivisor, _parts.Tuning.SparseTreeSegmentBytesMin)
+            && writtenBytes > 0 && live <= Math.Max(writtenBytes, _parts.Tuning.TreeSegmentBytes);
     }
 
     private bool IsLive(HistoryFrame frame)
