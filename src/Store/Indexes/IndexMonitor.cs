@@ -81,12 +81,13 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         try
         {
             IReadOnlyCollection<Bytes>? keys = await changes.ListAsync(after, revision, cancellation);
-            IAsyncEnumerable<Bytes> suspects = keys?.Select(index.Layout.NameOfItem).ToAsyncEnumerable()
-                ?? Repair.ScanAsync(state, after, compared: null, cancellation);
+            IAsyncEnumerable<Suspect> suspects = keys is null
+                ? Repair.ScanAsync(state, after, compared: null, cancellation)
+                : Named(keys.Select(index.Layout.NameOfItem));
             suspects = suspects.Concat(Repair.ListUnknownAsync(state, cancellation));
-            await foreach (Bytes[] names in suspects.Chunk(IndexRepair.ItemsMax))
+            await foreach (Suspect[] some in suspects.Chunk(IndexRepair.ItemsMax))
             {
-                (await Repair.ExamineAsync(names, state, compares: false, cancellation))
+                (await Repair.ExamineAsync(some, state, compares: false, cancellation))
                     .ForEach(item => stale[item.Name] = item with { Before = after });
                 if (stale.Count > UnrepairedMax)
                 {
@@ -118,6 +119,9 @@ internal sealed class IndexMonitor(DeclaredIndex index)
             _ = Task.Run(async () => await CheckAndTidyAsync(CancellationToken.None).AsTask().IgnoreFailure());
         }
     }
+
+    private static IAsyncEnumerable<Suspect> Named(IEnumerable<Bytes> names) =>
+        names.Select(static name => new Suspect(name)).ToAsyncEnumerable();
 
     /// <summary>The check of an embedded store's newest revision, if it needs no lookup and no write.</summary>
     private IndexCheck? FindEmbedded()
@@ -283,9 +287,9 @@ internal sealed class IndexMonitor(DeclaredIndex index)
     {
         Dictionary<Bytes, StaleItem> stale = [];
         bool hasRepaired = false;
-        await foreach (Bytes[] names in suspects.Names.Chunk(IndexRepair.ItemsMax))
+        await foreach (Suspect[] some in suspects.Items.Chunk(IndexRepair.ItemsMax))
         {
-            foreach (StaleItem item in await Repair.ExamineAsync(names, state, ComparesChanges, cancellation))
+            foreach (StaleItem item in await Repair.ExamineAsync(some, state, ComparesChanges, cancellation))
             {
                 stale[item.Name] = item with { Before = suspects.BeforeOf(item.Name) };
             }
@@ -354,7 +358,7 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         if (await _changes.ListAsync(since, state.Revision, cancellation) is not { } keys)
         {
             _hasWorked |= last is null || state.Through.Value == 0;
-            IAsyncEnumerable<Bytes> scanned =
+            IAsyncEnumerable<Suspect> scanned =
                 Repair.ScanAsync(state, state.Through, ComparesChanges ? since : default(Revision?), cancellation);
             return new(scanned.Concat(Repair.ListUnknownAsync(state, cancellation)), _ => state.Through);
         }
@@ -362,8 +366,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         IEnumerable<Bytes> names = keys.Select(index.Layout.NameOfItem);
         Revision BeforeOf(Bytes name) => last!.Stale.GetValueOrDefault(name)?.Before ?? after;
         return buildsOnLast
-            ? new(names.Union(last!.Stale.Keys).ToAsyncEnumerable(), BeforeOf)
-            : new(names.ToAsyncEnumerable().Concat(Repair.ListUnknownAsync(state, cancellation)), _ => after);
+            ? new(Named(names.Union(last!.Stale.Keys)), BeforeOf)
+            : new(Named(names).Concat(Repair.ListUnknownAsync(state, cancellation)), _ => after);
     }
 
     /// <summary>Spares later checks some work. The caller's result does not depend on it.</summary>
@@ -423,9 +427,8 @@ internal sealed class IndexMonitor(DeclaredIndex index)
         }
     }
 
-    /// <param name="Names">Of the items that may be stale.</param>
-    /// <param name="BeforeOf">For each, a revision from before it became so.</param>
-    private sealed record SuspectItems(IAsyncEnumerable<Bytes> Names, Func<Bytes, Revision> BeforeOf);
+    /// <param name="BeforeOf">For each name, a revision from before the item became stale.</param>
+    private sealed record SuspectItems(IAsyncEnumerable<Suspect> Items, Func<Bytes, Revision> BeforeOf);
 
     private sealed class RepairCount(IProgress<long>? progress)
     {

@@ -24,12 +24,12 @@ internal sealed class IndexRepair(DeclaredIndex index)
     private IndexLayout Layout => index.Layout;
 
     /// <summary>
-    /// The names of the items that may be stale, for when the store cannot say what has changed. It reads all receipts,
-    /// and the keys of all items.
+    /// The items that may be stale, for when the store cannot say what has changed. It reads all receipts, and the keys
+    /// of all items.
     /// </summary>
     /// <param name="through">Items that have not changed since this revision are known to be right.</param>
     /// <param name="compared">If given, all items that have changed after it are named, stale or not.</param>
-    public async IAsyncEnumerable<Bytes> ScanAsync(
+    public async IAsyncEnumerable<Suspect> ScanAsync(
         IndexState state, Revision through, Revision? compared, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using IAsyncEnumerator<KeyValue> items = Walk(Layout.Items, state, keysOnly: true, cancellation);
@@ -43,12 +43,15 @@ internal sealed class IndexRepair(DeclaredIndex index)
             bool takesReceipt = hasReceipt && (!takesItem || item == receipt);
             if (!takesItem)
             {
-                yield return receipt;
+                yield return new Suspect(receipt, Receipt.Read(item: null, receipts.Current));
             }
-            else if (items.Current.ModRevision > compared || (items.Current.ModRevision > through
-                && !Receipt.Read(items.Current, takesReceipt ? receipts.Current : null).Of(state.Id.Number).IsCurrent))
+            else if (items.Current.ModRevision is var modified && (modified > compared || modified > through))
             {
-                yield return item;
+                var held = Receipt.Read(items.Current, takesReceipt ? receipts.Current : null);
+                if (modified > compared || !held.Of(state.Id.Number).IsCurrent)
+                {
+                    yield return new Suspect(item, held);
+                }
             }
 
             if (takesItem)
@@ -63,8 +66,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
         }
     }
 
-    /// <summary>The names of the items that some program could not read, or that were too new for it.</summary>
-    public IAsyncEnumerable<Bytes> ListUnknownAsync(IndexState state, CancellationToken cancellation)
+    /// <summary>The items that some program could not read, or that were too new for it.</summary>
+    public IAsyncEnumerable<Suspect> ListUnknownAsync(IndexState state, CancellationToken cancellation)
     {
         Bytes entries = Layout.EntriesOf(state.Id.Number);
         var query = new RangeQuery
@@ -74,7 +77,7 @@ internal sealed class IndexRepair(DeclaredIndex index)
             KeysOnly = true,
         };
         return Store.EnumerateAsync(query, cancellation)
-            .Select(entry => IndexKeys.Split(new Bytes(entry.Key.Memory[entries.Length..])).Name);
+            .Select(entry => new Suspect(IndexKeys.Split(new Bytes(entry.Key.Memory[entries.Length..])).Name));
     }
 
     /// <summary>Whether <see cref="ListUnknownAsync"/> would name an item.</summary>
@@ -88,18 +91,23 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// Those of some items that are stale in a state. Only they are read with their values, and those that a program
     /// could not read: it may have been an earlier version than this one.
     /// </summary>
+    /// <param name="suspects">Their receipts, if they have any, are those of that state.</param>
     /// <param name="compares">Whether to read all values, and compare them with their current entries.</param>
     /// <exception cref="StaleReadException">One has differed, so the program has left the stored index.</exception>
     public async ValueTask<List<StaleItem>> ExamineAsync(
-        Bytes[] names, IndexState state, bool compares, CancellationToken cancellation)
+        Suspect[] suspects, IndexState state, bool compares, CancellationToken cancellation)
     {
-        Bytes[] keys = [.. Array.ConvertAll(names, Layout.ItemOf), .. Array.ConvertAll(names, Layout.ReceiptOf)];
-        int keysOnly = compares ? 0 : names.Length;
+        Bytes[] names = Array.ConvertAll(suspects, static each => each.Name);
+        // A scan has read the receipts, and names only items whose values are needed.
+        bool isScanned = Array.TrueForAll(suspects, static each => each.Receipt is not null);
+        Bytes[] receipts = isScanned ? [] : Array.ConvertAll(names, Layout.ReceiptOf);
+        Bytes[] keys = [.. Array.ConvertAll(names, Layout.ItemOf), .. receipts];
+        int keysOnly = compares || isScanned ? 0 : names.Length;
         KeyValue?[] found = (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation, keysOnly)).Found;
         List<(int At, Receipt Receipt)> doubtful = [];
         for (int at = 0; at < names.Length; at++)
         {
-            var receipt = Receipt.Read(found[at], found[names.Length + at]);
+            Receipt receipt = isScanned ? suspects[at].Receipt! : Receipt.Read(found[at], found[names.Length + at]);
             ReceiptPart part = receipt.Of(state.Id.Number);
             if (compares && index.Comparison.Differs(found[at], part))
             {
@@ -121,7 +129,7 @@ internal sealed class IndexRepair(DeclaredIndex index)
         }
 
         keys = [.. doubtful.ConvertAll(each => keys[each.At])];
-        found = compares
+        found = keysOnly == 0
             ? [.. doubtful.ConvertAll(each => found[each.At])]
             : (await PointReads.ReadAsync(Store, keys, state.Revision, cancellation)).Found;
         (DeclaredIndex, int)[] others =
@@ -236,8 +244,8 @@ internal sealed class IndexRepair(DeclaredIndex index)
     /// <summary>An item that has changed is left to the next check, so that a busy one holds nothing up.</summary>
     private async Task<StaleItem[]> ExamineAgainAsync(StaleItem[] items, IndexState now, CancellationToken cancellation)
     {
-        Bytes[] names = Array.ConvertAll(items, static item => item.Name);
-        List<StaleItem> again = await ExamineAsync(names, now, index.Comparison.HasOtherWriters, cancellation);
+        Suspect[] suspects = Array.ConvertAll(items, static item => new Suspect(item.Name));
+        List<StaleItem> again = await ExamineAsync(suspects, now, index.Comparison.HasOtherWriters, cancellation);
         HashSet<(Bytes, Revision)> before = [.. items.Select(static item => (item.Name, item.Modified))];
         return [.. again.Where(item => before.Contains((item.Name, item.Modified)))];
     }

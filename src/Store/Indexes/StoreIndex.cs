@@ -78,9 +78,9 @@ public sealed class StoreIndex<T, TKey> : CollectionQuery<T, TKey>
         DeclaredIndex index = _reader.Index;
         await index.Monitor.SettleAsync(progress: null, cancellationToken);
         IndexState repaired = await index.Binding.OpenAsync(cancellationToken);
-        await foreach (Bytes name in index.Repair.ListUnknownAsync(repaired, cancellationToken))
+        await foreach (Suspect item in index.Repair.ListUnknownAsync(repaired, cancellationToken))
         {
-            yield return name;
+            yield return item.Name;
         }
     }
 
