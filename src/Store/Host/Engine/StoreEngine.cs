@@ -47,6 +47,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
     private readonly ILoop _watchThread;
     private readonly ILoop _expiryThread;
     private readonly LateResponder _lateResponder;
+    private readonly LoneWrites _loneWrites;
     private readonly ILogWriters _logWriters;
     private readonly ClusterClock _clock;
     private readonly IClock _wallClock;
@@ -63,6 +64,7 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
         Damage = new KnownDamage(parts.Disk, options.Damaged);
         _random = dependencies.Random;
         _threads = dependencies.Threads;
+        _loneWrites = new LoneWrites(_threads);
         _clock = new ClusterClock(clock, parts.State.ClusterTimeMilliseconds, options.Tuning.LeaseStallMilliseconds);
         _queue = new ProposalQueue(
             Math.Min(options.WaitingBytesMax, long.MaxValue / 2) + options.ReservedRequestBytesMax);
@@ -311,7 +313,11 @@ internal sealed partial class StoreEngine : IStateTarget, IAsyncDisposable
 
         // The commit loop may be blocked on the disk, and the request must time out all the same.
         _commit.Expiry.Wake();
-        if (wakes && continuesOn == ContinuesOn.WaitingThread)
+        if (continuesOn == ContinuesOn.OwnThread)
+        {
+            _loneWrites.Start(proposal, _commitThread, Apply.IsIdle && _queue.WaitingBytes <= request.Length, wakes);
+        }
+        else if (wakes && continuesOn == ContinuesOn.WaitingThread)
         {
             _commitThread.StepInline();
         }

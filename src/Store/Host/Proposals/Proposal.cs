@@ -39,6 +39,10 @@ internal sealed class Proposal(ProposalPool pool) : IValueTaskSource<RequestOutc
     /// <summary>Whether the caller continues on a thread other than the one that completes it.</summary>
     public bool HasThread => ContinuesOn is ContinuesOn.OwnThread or ContinuesOn.WaitingThread;
 
+    /// <summary>Whether the caller has neither a timeout nor a way to cancel.</summary>
+    public bool WaitsForever =>
+        _timeout is { Milliseconds: ProposalTimeout.Forever, Cancellation.CanBeCanceled: false };
+
     /// <summary>Set when the request is applied, reported when its batch is published.</summary>
     public RequestOutcome Outcome { get; set; }
 

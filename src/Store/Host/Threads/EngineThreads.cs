@@ -27,10 +27,11 @@ namespace Keelson.Store.Host.Threads;
 /// </code>
 /// The rest of this folder serves two purposes. <b>Fewer thread switches</b>, each of which costs more than most steps:
 /// a thread that brings work may run the step itself (<see cref="ILoop.StepInline"/>), write the log itself
-/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>). A
-/// server's socket threads do the same once they have handled a read (<see cref="INetworkThreads"/>). <b>Progress while
-/// callers block</b> every thread of the pool: a blocking call announces itself to <see cref="PooledSteps"/>, and
-/// <see cref="StarvationMonitor"/> notices those that do not; steps then move to <see cref="LoopWorkers"/>.
+/// (<see cref="ILogWriters.TryPerform"/>) and then run the caller's continuation (<see cref="NextOnThread"/>), which
+/// may do the same for its next write (<c>LoneWrites</c>). A server's socket threads do the same once they have handled
+/// a read (<see cref="INetworkThreads"/>). <b>Progress while callers block</b> every thread of the pool: a blocking
+/// call announces itself to <see cref="PooledSteps"/>, and <see cref="StarvationMonitor"/> notices those that do not;
+/// steps then move to <see cref="LoopWorkers"/>.
 /// </remarks>
 internal sealed class EngineThreads : IEngineThreads
 {

@@ -12,6 +12,12 @@ internal static class NextOnThread
     [ThreadStatic]
     private static IThreadPoolWorkItem? _work;
 
+    [ThreadStatic]
+    private static bool _isRunning;
+
+    /// <summary>Whether this thread runs a continuation: the code of a caller that has awaited a step.</summary>
+    public static bool IsRunning => _isRunning;
+
     /// <summary>Announces that this thread is about to run steps, and can run a continuation afterwards.</summary>
     public static void Expect() => _isExpected = true;
 
@@ -30,9 +36,17 @@ internal static class NextOnThread
     /// <summary>Called after the steps: runs the continuation, if one was set.</summary>
     public static void Run()
     {
+        _isRunning = true;
+        Take()?.Execute();
+        _isRunning = false;
+    }
+
+    /// <summary>Like <see cref="Run"/>, but leaves the continuation to the caller.</summary>
+    public static IThreadPoolWorkItem? Take()
+    {
         _isExpected = false;
         IThreadPoolWorkItem? work = _work;
         _work = null;
-        work?.Execute();
+        return work;
     }
 }
